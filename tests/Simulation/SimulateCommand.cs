@@ -10,6 +10,9 @@ internal static class SimulateCommand
 {
     private const int SabotageSeeds = 200;
 
+    /// <summary>So many histories between two lines that say how far a long run has come.</summary>
+    private const int SeedsPerLine = 100;
+
     private static readonly Option<int> Seeds = new("--seeds") { Description = "How many histories to run", DefaultValueFactory = _ => 100 };
 
     private static readonly Option<int[]> Nodes = new("--nodes")
@@ -85,11 +88,17 @@ internal static class SimulateCommand
         {
             int nodes = sizes[place];
             int share = (seeds + place) / sizes.Length;
+            int done = 0;
             Tally tally = SeedRunner.Run(first, share, nodes, Broken.None, jobs, outcome =>
             {
                 if (outcome.Violation is not null)
                 {
                     Console.WriteLine($"{nodes} nodes, {outcome.Describe()}");
+                }
+
+                if (++done % SeedsPerLine == 0 && done < share)
+                {
+                    Console.Error.WriteLine($"{nodes} nodes: {done} of {share} seeds are done");
                 }
 
                 return false;
