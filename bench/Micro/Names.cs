@@ -12,6 +12,7 @@ public class Names
 
     private readonly byte[] _query = new byte[64];
     private readonly byte[] _reply = new byte[DnsQuery.DatagramBytesMax];
+    private readonly char[] _name = new char[DnsName.CharactersMax];
     private NameTable _table = NameTable.Empty;
     private int _queryBytes;
 
@@ -38,7 +39,7 @@ public class Names
     public int Answer()
     {
         ReadOnlySpan<byte> message = _query.AsSpan(0, _queryBytes);
-        DnsQuery.Read(message, out DnsQuery query);
+        DnsQuery.Read(message, _name, out DnsQuery query);
         return DnsReplyWriter.Write(message, query, _table.Find(query.Question), s_timeToLive, DnsQuery.DatagramBytesMin, _reply);
     }
 }

@@ -26,11 +26,16 @@ public readonly record struct NetworkSubnets(Block First, ImmutableArray<Network
     /// <summary>The subnet that an address is in.</summary>
     public Block? Holding(uint address)
     {
-        foreach (Block subnet in All)
+        if (First.Contains(address))
         {
-            if (subnet.Contains(address))
+            return First;
+        }
+
+        foreach (NetworkSubnet further in Further)
+        {
+            if (further.Subnet.Contains(address))
             {
-                return subnet;
+                return further.Subnet;
             }
         }
 

@@ -23,10 +23,7 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
         QueryOutcome outcome = resolver.Answer(datagram, DnsTransport.Datagram, answer, out int bytes);
         if (outcome == QueryOutcome.Forward)
         {
-            SocketAddress asker = new(AddressFamily.InterNetwork, sender.Length);
-            sender.CopyTo(asker.Buffer.Span);
-            byte[] message = datagram.ToArray();
-            _ = Task.Run(() => ForwardAsync(message, asker), CancellationToken.None);
+            Forward(datagram.ToArray(), sender);
         }
 
         return outcome == QueryOutcome.Reply ? bytes : 0;
@@ -35,6 +32,14 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
     void IDatagramAnswerer.Unsent() => counters.Failed();
 
     void IDatagramAnswerer.Failed(Exception reason) => _ended.TrySetException(reason);
+
+    /// <summary>A method of its own: the compiler would make the closure for every datagram.</summary>
+    private void Forward(byte[] message, ReadOnlySpan<byte> sender)
+    {
+        SocketAddress asker = new(AddressFamily.InterNetwork, sender.Length);
+        sender.CopyTo(asker.Buffer.Span);
+        _ = Task.Run(() => ForwardAsync(message, asker), CancellationToken.None);
+    }
 
     private async Task ForwardAsync(byte[] message, SocketAddress asker)
     {

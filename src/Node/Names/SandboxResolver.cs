@@ -1,5 +1,5 @@
+using System.Buffers;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using MeshNet.Protocol.Names;
 
 namespace MeshNet.Node.Names;
@@ -14,18 +14,22 @@ internal sealed class SandboxResolver(
     NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder upstreams,
     Func<Task<(string V4, string V6)>> readRoutes, CancellationToken stopping)
 {
+    /// <summary>Holds the name of the question that this thread is answering.</summary>
+    [ThreadStatic]
+    private static char[]? s_name;
+
     private readonly Places _forwards = new(settings.ForwardsPerSandboxMax);
     private volatile NameTable _table = table;
 
     public void Publish(NameTable table) => _table = table;
 
-    /// <summary>Answers without waiting.</summary>
+    /// <summary>Answers without waiting, and without an allocation.</summary>
     /// <param name="reply">At least <see cref="DnsQuery.DatagramBytesMax"/> bytes.</param>
     public QueryOutcome Answer(ReadOnlySpan<byte> message, DnsTransport transport, Span<byte> reply, out int replyBytes)
     {
         replyBytes = 0;
         long since = Stopwatch.GetTimestamp();
-        DnsQueryStatus status = DnsQuery.Read(message, out DnsQuery query);
+        DnsQueryStatus status = DnsQuery.Read(message, s_name ??= new char[DnsName.CharactersMax], out DnsQuery query);
         if (status == DnsQueryStatus.Ignored)
         {
             return QueryOutcome.Silence;
@@ -53,26 +57,28 @@ internal sealed class SandboxResolver(
 
         counters.Answered(since);
         int bytesMax = transport == DnsTransport.Datagram ? query.DatagramReplyBytesMax : ushort.MaxValue;
-        replyBytes = DnsReplyWriter.Write(message, query, Draw(answer), settings.TimeToLive, bytesMax, reply);
+        replyBytes = WriteDrawn(message, query, answer, bytesMax, reply);
         return QueryOutcome.Reply;
     }
 
     /// <summary>
-    /// Drawn and not taken in turn: a library that asks for A and AAAA together would always get the same one of two, and who stands behind
-    /// a container that has ended would get its share as well.
+    /// The order is drawn and not taken in turn: a library that asks for A and AAAA together would always get the same one of two, and who
+    /// stands behind a container that has ended would get its share as well.
     /// </summary>
-    private static NameAnswer Draw(in NameAnswer answer) => answer with { Addresses = Shuffle(answer.Addresses), Hosts = Shuffle(answer.Hosts) };
-
-    private static ImmutableArray<T> Shuffle<T>(ImmutableArray<T> items)
+    private int WriteDrawn(ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, int bytesMax, Span<byte> reply)
     {
-        if (items.Length < 2)
+        int count = answer.Addresses.Length + answer.Hosts.Length;
+        int[] borrowed = ArrayPool<int>.Shared.Rent(count);
+        Span<int> order = borrowed.AsSpan(0, count);
+        for (int place = 0; place < count; place++)
         {
-            return items;
+            order[place] = place;
         }
 
-        T[] drawn = [.. items];
-        Random.Shared.Shuffle(drawn);
-        return ImmutableCollectionsMarshal.AsImmutableArray(drawn);
+        Random.Shared.Shuffle(order);
+        int bytes = DnsReplyWriter.Write(message, query, answer, settings.TimeToLive, bytesMax, reply, order);
+        ArrayPool<int>.Shared.Return(borrowed);
+        return bytes;
     }
 
     /// <summary>Asks another resolver, and always gives a reply: its own, or that there was none.</summary>

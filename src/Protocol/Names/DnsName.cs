@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
 namespace MeshNet.Protocol.Names;
@@ -7,6 +6,9 @@ namespace MeshNet.Protocol.Names;
 public static class DnsName
 {
     public const int BytesMax = 255;
+
+    /// <summary>As text, in which a byte may take four characters.</summary>
+    public const int CharactersMax = 4 * BytesMax;
 
     private const int LabelBytesMax = 63;
 
@@ -38,23 +40,21 @@ public static class DnsName
     }
 }
 
-/// <summary>Names that ask for the holder of an IPv4 address: 10.1.2.3 is <c>3.2.1.10.in-addr.arpa</c> (RFC 1035 section 3.5).</summary>
-public static class ReverseName
+/// <summary>Names that ask for the holder of an address: 10.1.2.3 is <c>3.2.1.10.in-addr.arpa</c> (RFC 1035 section 3.5).</summary>
+public readonly record struct ReverseName(UInt128 Address, bool IsIpv6)
 {
     private const string Suffix = ".in-addr.arpa";
     private const string Ipv6Suffix = ".ip6.arpa";
     private const int Ipv6Digits = 32;
 
     /// <param name="name">In lower case, without the final dot.</param>
-    public static bool TryParse(string name, [NotNullWhen(true)] out IPAddress? address)
-    {
-        address = name.EndsWith(Suffix, StringComparison.Ordinal) ? ParseIpv4(name.AsSpan(0, name.Length - Suffix.Length))
-            : name.EndsWith(Ipv6Suffix, StringComparison.Ordinal) ? ParseIpv6(name.AsSpan(0, name.Length - Ipv6Suffix.Length))
-            : null;
-        return address is not null;
-    }
+    /// <returns>Null for any other name.</returns>
+    public static ReverseName? Read(ReadOnlySpan<char> name) =>
+        name.EndsWith(Suffix, StringComparison.Ordinal) ? ParseIpv4(name[..^Suffix.Length])
+        : name.EndsWith(Ipv6Suffix, StringComparison.Ordinal) ? ParseIpv6(name[..^Ipv6Suffix.Length])
+        : null;
 
-    private static IPAddress? ParseIpv4(ReadOnlySpan<char> digits)
+    private static ReverseName? ParseIpv4(ReadOnlySpan<char> digits)
     {
         uint address = 0;
         int parts = 0;
@@ -69,11 +69,11 @@ public static class ReverseName
             parts++;
         }
 
-        return parts == 4 ? Ipv4.ToAddress(address) : null;
+        return parts == 4 ? new(address, IsIpv6: false) : null;
     }
 
     /// <summary>One hexadecimal digit a label, the last one first (RFC 3596, 2.5).</summary>
-    private static IPAddress? ParseIpv6(ReadOnlySpan<char> digits)
+    private static ReverseName? ParseIpv6(ReadOnlySpan<char> digits)
     {
         if (digits.Length != (2 * Ipv6Digits) - 1)
         {
@@ -95,6 +95,6 @@ public static class ReverseName
             }
         }
 
-        return new IPAddress(Convert.FromHexString(text));
+        return new(UInt128.Parse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture), IsIpv6: true);
     }
 }

@@ -17,7 +17,12 @@ public readonly record struct DnsQuery(DnsHeader Header, DnsQuestion Question, i
 
     /// <summary>Reads a message.</summary>
     /// <param name="query">Holds the header alone unless the status is <see cref="DnsQueryStatus.Valid"/>.</param>
-    public static DnsQueryStatus Read(ReadOnlySpan<byte> message, out DnsQuery query)
+    public static DnsQueryStatus Read(ReadOnlySpan<byte> message, out DnsQuery query) =>
+        Read(message, new char[DnsName.CharactersMax], out query);
+
+    /// <summary>The same without an allocation.</summary>
+    /// <param name="name">Takes the question's name, and has room for <see cref="DnsName.CharactersMax"/>.</param>
+    public static DnsQueryStatus Read(ReadOnlySpan<byte> message, Memory<char> name, out DnsQuery query)
     {
         query = default;
         if (!DnsHeader.TryRead(message, out DnsHeader header) || header.IsReply)
@@ -33,7 +38,7 @@ public readonly record struct DnsQuery(DnsHeader Header, DnsQuestion Question, i
 
         DnsReader reader = new(message, DnsHeader.Bytes);
         if (header.Questions != 1
-            || !reader.TryReadName(out string name)
+            || !reader.TryReadName(name.Span, out int characters)
             || !reader.TryReadUInt16(out ushort type)
             || !reader.TryReadUInt16(out ushort @class))
         {
@@ -46,18 +51,19 @@ public readonly record struct DnsQuery(DnsHeader Header, DnsQuestion Question, i
             return DnsQueryStatus.FormatError;
         }
 
-        query = new(header, new DnsQuestion(name, (DnsType)type, (DnsClass)@class), questionBytes, edns);
+        query = new(header, new DnsQuestion(new(name[..characters]), (DnsType)type, (DnsClass)@class), questionBytes, edns);
         return DnsQueryStatus.Valid;
     }
 
     private static bool TryReadEdns(ref DnsReader reader, DnsHeader header, out DnsEdns? edns)
     {
         edns = null;
+        Span<char> owner = stackalloc char[DnsName.CharactersMax];
         // Each record takes bytes of the message, so a lie in a count ends the loop with the message.
         int records = header.Answers + header.Authorities + header.Additionals;
         for (int i = 0; i < records; i++)
         {
-            if (!reader.TryReadName(out _)
+            if (!reader.TryReadName(owner, out _)
                 || !reader.TryReadUInt16(out ushort type)
                 || !reader.TryReadUInt16(out ushort @class)
                 || !reader.TryReadUInt32(out uint timeToLive)
@@ -101,7 +107,7 @@ public enum DnsQueryStatus
 
 /// <summary>What a query asks.</summary>
 /// <param name="Name">As <see cref="DnsReader.TryReadName"/> gives it: in lower case, without the final dot; the root is empty.</param>
-public readonly record struct DnsQuestion(string Name, DnsType Type, DnsClass Class);
+public readonly record struct DnsQuestion(NameText Name, DnsType Type, DnsClass Class);
 
 /// <summary>What a query's OPT record says (RFC 6891 section 6.1.2).</summary>
 /// <param name="PayloadBytes">The largest datagram that the asker takes; below 512 it means 512.</param>

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 
 namespace MeshNet.Protocol.Names;
 
@@ -56,10 +55,10 @@ public ref struct DnsReader(ReadOnlySpan<byte> message, int position = 0)
     /// Reads a name, compressed or not (RFC 1035 section 4.1.4), into lower-case text without the final dot. A byte that is not
     /// printable ASCII, a dot within a label and a backslash become <c>\DDD</c> (section 5.1), so that they never look like another name.
     /// </summary>
-    public bool TryReadName(out string name)
+    /// <param name="text">Has room for <see cref="DnsName.CharactersMax"/>.</param>
+    public bool TryReadName(scoped Span<char> text, out int characters)
     {
-        name = "";
-        StringBuilder text = new();
+        characters = 0;
         int at = Position;
         // A pointer may only lead to before the labels that it ends, and not into the header, so that every chain of them ends.
         int pointerLimit = Position;
@@ -107,7 +106,7 @@ public ref struct DnsReader(ReadOnlySpan<byte> message, int position = 0)
                 return false;
             }
 
-            AppendLabel(text, _message.Slice(at + 1, length));
+            characters = AppendLabel(text, characters, _message.Slice(at + 1, length));
             at += 1 + length;
         }
 
@@ -116,27 +115,30 @@ public ref struct DnsReader(ReadOnlySpan<byte> message, int position = 0)
             Position = at + 1;
         }
 
-        name = text.ToString();
         return true;
     }
 
-    private static void AppendLabel(StringBuilder text, ReadOnlySpan<byte> label)
+    private static int AppendLabel(Span<char> text, int end, ReadOnlySpan<byte> label)
     {
-        if (text.Length > 0)
+        if (end > 0)
         {
-            text.Append('.');
+            text[end++] = '.';
         }
 
         foreach (byte value in label)
         {
             if (value is <= 0x20 or >= 0x7F or (byte)'.' or (byte)'\\')
             {
-                text.Append(CultureInfo.InvariantCulture, $"\\{value:D3}");
+                text[end++] = '\\';
+                _ = value.TryFormat(text[end..], out int digits, "D3", CultureInfo.InvariantCulture);
+                end += digits;
             }
             else
             {
-                text.Append(char.ToLowerInvariant((char)value));
+                text[end++] = char.ToLowerInvariant((char)value);
             }
         }
+
+        return end;
     }
 }

@@ -11,6 +11,7 @@ public static class DnsReplyWriter
 
     private const int OptBytes = 11;
     private const int RecordHeadBytes = 12;
+    private const int Ipv6Bytes = 16;
 
     /// <summary>Priority, weight and port, which stand before the name in an SRV record (RFC 2782).</summary>
     private const int ServiceBytes = 6;
@@ -21,9 +22,11 @@ public static class DnsReplyWriter
     /// <summary>Writes a reply with the answer's records; those that do not fit are left out and the reply says that it was cut.</summary>
     /// <param name="message">The query as it came.</param>
     /// <param name="bytesMax">The largest reply that the asker takes, at least 512.</param>
+    /// <param name="order">The places of the answer's addresses or hosts, in the order in which they are written; empty: as they are.</param>
     /// <returns>The reply's length.</returns>
     public static int Write(
-        ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, TimeSpan timeToLive, int bytesMax, Span<byte> destination)
+        ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, TimeSpan timeToLive, int bytesMax, Span<byte> destination,
+        ReadOnlySpan<int> order = default)
     {
         DnsResponseCode code = answer.Kind == NameAnswerKind.NoSuchName ? DnsResponseCode.NoSuchName : DnsResponseCode.NoError;
         int position = DnsHeader.Bytes + CopyQuestion(message, query, destination);
@@ -40,7 +43,7 @@ public static class DnsReplyWriter
         Span<byte> data = stackalloc byte[ServiceBytes + DnsName.BytesMax];
         for (; written < wanted; written++)
         {
-            (DnsType type, int dataBytes) = WriteData(answer, written, data);
+            (DnsType type, int dataBytes) = WriteData(answer, order.IsEmpty ? written : order[written], data);
             if (position + RecordHeadBytes + dataBytes > limit)
             {
                 break;
@@ -86,9 +89,9 @@ public static class DnsReplyWriter
                 BinaryPrimitives.WriteUInt16BigEndian(destination[2..], 1);
                 BinaryPrimitives.WriteUInt16BigEndian(destination[4..], answer.Port);
                 return (DnsType.Srv, ServiceBytes + WriteName(answer.Hosts[index], destination[ServiceBytes..]));
-            case var _ when answer.Ipv6Network?.Ipv6Of(answer.Addresses[index]) is { } ipv6:
-                ipv6.TryWriteBytes(destination, out int bytes);
-                return (DnsType.Aaaa, bytes);
+            case var _ when answer.Ipv6Network is { Ipv6: { } subnet } network:
+                BinaryPrimitives.WriteUInt128BigEndian(destination, subnet.Start + network.Ipv4Subnets.PlaceOf(answer.Addresses[index]));
+                return (DnsType.Aaaa, Ipv6Bytes);
             default:
                 BinaryPrimitives.WriteUInt32BigEndian(destination, answer.Addresses[index]);
                 return (DnsType.A, sizeof(uint));

@@ -4,19 +4,19 @@ namespace MeshNet.Protocol.Names;
 public sealed class NameIndex
 {
     public static readonly NameIndex Empty =
-        new(EndpointView.None, ImmutableSortedDictionary.Create<string, Namesakes>(StringComparer.Ordinal), new(endpoint => endpoint.Address));
+        new(EndpointView.None, ImmutableSortedDictionary.Create<NameText, Namesakes>(NameText.Order), new(endpoint => endpoint.Address));
 
     private readonly SharedDictionary<EndpointId, EndpointView> _endpoints;
-    private readonly ImmutableSortedDictionary<string, Namesakes> _names;
+    private readonly ImmutableSortedDictionary<NameText, Namesakes> _names;
     private readonly SharedDictionary<uint, EndpointView> _holders;
 
     private NameIndex(
         SharedDictionary<EndpointId, EndpointView> endpoints,
-        ImmutableSortedDictionary<string, Namesakes> names,
+        ImmutableSortedDictionary<NameText, Namesakes> names,
         SharedDictionary<uint, EndpointView> holders) => (_endpoints, _names, _holders) = (endpoints, names, holders);
 
     /// <param name="name">In lower case.</param>
-    public Namesakes this[string name] => _names.GetValueOrDefault(name, Namesakes.None);
+    public Namesakes this[NameText name] => _names.GetValueOrDefault(name, Namesakes.None);
 
     public EndpointView? HolderOf(uint address) => _holders.GetValueOrDefault(address);
 
@@ -34,7 +34,7 @@ public sealed class NameIndex
     /// <summary>The index of other endpoints, best those of the same network a little later.</summary>
     public NameIndex Next(SharedDictionary<EndpointId, EndpointView> endpoints)
     {
-        ImmutableSortedDictionary<string, Namesakes>.Builder names = _names.ToBuilder();
+        ImmutableSortedDictionary<NameText, Namesakes>.Builder names = _names.ToBuilder();
         SharedDictionary<uint, EndpointView> holders = _holders;
         foreach ((_, EndpointView? old, EndpointView? now) in endpoints.ChangesSince(_endpoints))
         {
@@ -62,7 +62,7 @@ public sealed class NameIndex
         return new(endpoints, names.ToImmutable(), holders);
     }
 
-    private static void Put(ImmutableSortedDictionary<string, Namesakes>.Builder names, string name, Namesakes namesakes)
+    private static void Put(ImmutableSortedDictionary<NameText, Namesakes>.Builder names, string name, Namesakes namesakes)
     {
         if (namesakes.Endpoints.IsEmpty)
         {

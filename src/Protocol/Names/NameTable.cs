@@ -6,15 +6,15 @@ public sealed class NameTable
     public static readonly NameTable Empty = new([]);
 
     private readonly ImmutableArray<NetworkNames> _networks;
-    private readonly ImmutableSortedDictionary<string, string> _links;
+    private readonly ImmutableSortedDictionary<NameText, string> _links;
 
     /// <summary>The networks are searched in the order of their names, whatever order the sandbox joined them in.</summary>
     /// <param name="links">Names that are known in this sandbox alone; of two links with one alias the last counts.</param>
     public NameTable(IEnumerable<NetworkNames> networks, IEnumerable<NameLink>? links = null)
     {
         _networks = [.. networks.OrderBy(network => network.Name, StringComparer.Ordinal).ThenBy(network => network.Id)];
-        _links = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
-            .SetItems((links ?? []).Select(link => KeyValuePair.Create(NameComparer.Fold(link.Alias), NameComparer.Fold(link.Name))));
+        _links = ImmutableSortedDictionary.Create<NameText, string>(NameText.Order)
+            .SetItems((links ?? []).Select(link => KeyValuePair.Create((NameText)NameComparer.Fold(link.Alias), NameComparer.Fold(link.Name))));
     }
 
     /// <summary>Whether outside names may be asked for the sandbox: one with only internal networks must not (CVE-2024-29018).</summary>
@@ -41,7 +41,7 @@ public sealed class NameTable
             return Find(question with { Class = DnsClass.Internet }).Kind is NameAnswerKind.Unknown ? NameAnswer.Unknown : NameAnswer.NoData;
         }
 
-        if (ReverseName.TryParse(question.Name, out IPAddress? address))
+        if (ReverseName.Read(question.Name.Span) is { } address)
         {
             return FindHolder(address, question.Type);
         }
@@ -62,7 +62,7 @@ public sealed class NameTable
         return NameAnswer.Unknown;
     }
 
-    private NameAnswer FindHolder(IPAddress address, DnsType type)
+    private NameAnswer FindHolder(ReverseName address, DnsType type)
     {
         bool ours = false;
         foreach (NetworkNames network in _networks)
@@ -74,16 +74,16 @@ public sealed class NameTable
             }
 
             // A container whose name is not known yet, or that DNS cannot carry: the address is in use, and nobody outside knows more of it.
-            return type is DnsType.Ptr or DnsType.Any && name.Length > 0 ? NameAnswer.PointingTo($"{name}.{network.Name}") : NameAnswer.NoData;
+            return type is DnsType.Ptr or DnsType.Any && name.Length > 0 ? NameAnswer.PointingTo(name) : NameAnswer.NoData;
         }
 
         return ours ? NameAnswer.NoSuchName : NameAnswer.Unknown;
     }
 
     /// <summary>The whole name in every network, then <c>name.network</c> split at each dot from the right (both may hold dots).</summary>
-    private (NetworkNames Network, string Name)? Locate(string asked)
+    private (NetworkNames Network, NameText Name)? Locate(NameText asked)
     {
-        string name = _links.GetValueOrDefault(asked, asked);
+        NameText name = _links.TryGetValue(asked, out string? linked) ? linked : asked;
         foreach (NetworkNames network in _networks)
         {
             if (!network.Find(name).IsEmpty)
@@ -92,12 +92,11 @@ public sealed class NameTable
             }
         }
 
-        for (int dot = name.LastIndexOf('.'); dot > 0; dot = name.LastIndexOf('.', dot - 1))
+        for (int dot = name.Span.LastIndexOf('.'); dot > 0; dot = name.Span[..dot].LastIndexOf('.'))
         {
-            string networkName = name[(dot + 1)..];
-            foreach (NetworkNames network in _networks.Where(network => network.Name == networkName))
+            foreach (NetworkNames network in _networks)
             {
-                if (!network.Find(name[..dot]).IsEmpty)
+                if (network.Name == name[(dot + 1)..] && !network.Find(name[..dot]).IsEmpty)
                 {
                     return (network, name[..dot]);
                 }

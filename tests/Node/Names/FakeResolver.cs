@@ -98,7 +98,7 @@ internal sealed class FakeResolver : IDisposable
             return null;
         }
 
-        asked.Enqueue(query.Question.Name);
+        asked.Enqueue(query.Question.Name.ToString());
         if (Silent)
         {
             return null;
@@ -110,7 +110,7 @@ internal sealed class FakeResolver : IDisposable
             return reply[..DnsReplyWriter.WriteFailure(message, query, failure, reply)];
         }
 
-        NameAnswer answer = !_addresses.TryGetValue(query.Question.Name, out string? text) ? NameAnswer.NoSuchName
+        NameAnswer answer = !_addresses.TryGetValue(query.Question.Name.ToString(), out string? text) ? NameAnswer.NoSuchName
             : query.Question.Type == DnsType.A && Ipv4.TryParse(text, out uint address) ? NameAnswer.Of([address])
             : NameAnswer.NoData;
         return reply[..DnsReplyWriter.Write(message, query, answer, TimeSpan.FromMinutes(1), 512, reply)];

@@ -1,9 +1,10 @@
+using MeshNet.Linux.Host;
 using MeshNet.Node.Names;
 using MeshNet.Protocol.Names;
 
 namespace MeshNet.Node.Tests.Names;
 
-/// <summary>What a query for a foreign name costs, and what becomes of it when the host has nothing left.</summary>
+/// <summary>What a query costs, and what becomes of it when the host has nothing left.</summary>
 public sealed class SandboxResolverTests
 {
     [Fact]
@@ -69,6 +70,49 @@ public sealed class SandboxResolverTests
         Assert.Equal(2, first.Count);
     }
 
+    [Theory]
+    [InlineData("other{0}", DnsType.A)]
+    [InlineData("OTHER{0}.demo", DnsType.Aaaa)]
+    [InlineData("other{0}", DnsType.Srv)]
+    [InlineData("tasks.all", DnsType.A)]
+    [InlineData("web", DnsType.A)]
+    [InlineData("_80._tcp.web", DnsType.Srv)]
+    [InlineData("{0}.1.50.10.in-addr.arpa", DnsType.Ptr)]
+    [InlineData("{0}.0.50.10.in-addr.arpa", DnsType.Ptr)]
+    [InlineData("5.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.d.f.ip6.arpa", DnsType.Ptr)]
+    public void Nothing_is_allocated_from_one_datagram_to_the_next(string pattern, DnsType type)
+    {
+        NameCounters counters = new();
+        NameTable table = TestTables.Demo(others: 5000, virtualAddress: "10.50.0.9", ipv6: new((UInt128)0xfd << 120, 64));
+        SandboxResolver resolver = new(new NameServerSettings(), counters, table, engine: null, new Nobody(), () => Task.FromResult(("", "")), default);
+        using Socket server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        using Socket asker = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
+        server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        asker.Connect(server.LocalEndPoint!);
+        using DatagramLoop loop = new();
+        using DatagramService service = new(server, resolver, counters, default);
+        Weighed weighed = new(service);
+        using IDisposable served = loop.Serve(server, weighed);
+
+        long[] bytes = [.. Enumerable.Range(0, 5).Select(_ => BytesOfRound())];
+
+        // The first round makes the index, and another test that begins to collect metrics may cost a later one something.
+        Assert.Equal(0, bytes.Min());
+        Assert.Equal(500, counters.Counts.Answered);
+
+        long BytesOfRound()
+        {
+            long before = weighed.Bytes;
+            for (int number = 0; number < 100; number++)
+            {
+                asker.Send(Query(string.Format(CultureInfo.InvariantCulture, pattern, number), type));
+                asker.Receive(new byte[DnsQuery.DatagramBytesMin]);
+            }
+
+            return weighed.Bytes - before;
+        }
+    }
+
     private static byte[] Ask(SandboxResolver resolver, byte[] message)
     {
         byte[] reply = new byte[DnsQuery.DatagramBytesMax];
@@ -85,6 +129,22 @@ public sealed class SandboxResolverTests
         message[end - 3] = (byte)type;
         message[end - 1] = (byte)DnsClass.Internet;
         return message[..end];
+    }
+
+    /// <summary>Notes all that the loop's thread has allocated, also while it waited, received and sent.</summary>
+    private sealed class Weighed(IDatagramAnswerer answerer) : IDatagramAnswerer
+    {
+        public long Bytes { get; private set; }
+
+        public int Answer(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> sender, Span<byte> answer)
+        {
+            Bytes = GC.GetAllocatedBytesForCurrentThread();
+            return answerer.Answer(datagram, sender, answer);
+        }
+
+        public void Unsent() => answerer.Unsent();
+
+        public void Failed(Exception reason) => answerer.Failed(reason);
     }
 
     private sealed class Nobody : IForwarder

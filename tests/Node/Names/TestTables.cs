@@ -8,9 +8,10 @@ internal static class TestTables
 {
     public const string ContainerId = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
-    /// <summary>A table with a container "web" (alias "www") at the address, and further ones under the alias "all".</summary>
+    /// <summary>A table with a container "web" (alias "www") at the address, and further ones on five hosts under the alias "all".</summary>
     /// <param name="virtualAddress">One for the name "web".</param>
-    public static NameTable Demo(string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualAddress = null)
+    public static NameTable Demo(
+        string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualAddress = null, Ipv6Subnet? ipv6 = null)
     {
         Assert.True(Block.TryParse("10.50.0.0/16", out Block subnet));
         Assert.True(Ipv4.TryParse(address, out uint unit));
@@ -18,15 +19,16 @@ internal static class TestTables
             "demo", 1, subnet, subnet.Start + 1, 100, 0, @internal, FromPool: false,
             ImmutableSortedDictionary<string, string>.Empty, ImmutableSortedDictionary<string, string>.Empty)
         {
+            Ipv6 = ipv6,
             Auxiliary = virtualAddress is null
                 ? ImmutableSortedDictionary<string, string>.Empty
                 : ImmutableSortedDictionary<string, string>.Empty.Add("web", virtualAddress),
         };
         NodeId owner = new(1);
-        List<EndpointView> endpoints = [new(new EndpointId(1), owner, Record("web", unit, ContainerId, "www"))];
+        List<EndpointView> endpoints = [new(new EndpointId(1), owner, Record("web", unit, ContainerId, "www") with { Ports = [new("tcp", 80, 80)] })];
         for (uint i = 0; i < others; i++)
         {
-            endpoints.Add(new(new EndpointId(2 + i), owner, Record($"other{i}", subnet.Start + 256 + i, "", "all")));
+            endpoints.Add(new(new EndpointId(2 + i), new NodeId(1 + (i % 5)), Record($"other{i}", subnet.Start + 256 + i, "", "all")));
         }
 
         NetworkView view = new(new NetworkId(1), network, owner, Closing: false, NameLoses: false,

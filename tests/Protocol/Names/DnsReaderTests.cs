@@ -37,7 +37,7 @@ public sealed class DnsReaderTests
     {
         byte[] message = [.. new byte[12], 0xC0, target, 0, 0];
 
-        Assert.False(new DnsReader(message, 12).TryReadName(out _));
+        Assert.False(TryReadName(new DnsReader(message, 12), out _));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class DnsReaderTests
     {
         byte[] message = [.. new byte[12], 0xC0, 14, 0xC0, 12];
 
-        Assert.False(new DnsReader(message, 14).TryReadName(out _));
+        Assert.False(TryReadName(new DnsReader(message, 14), out _));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class DnsReaderTests
     {
         byte[] message = [.. new byte[12], 1, (byte)'a', 0xC0, 12];
 
-        Assert.False(new DnsReader(message, 12).TryReadName(out _));
+        Assert.False(TryReadName(new DnsReader(message, 12), out _));
     }
 
     [Fact]
@@ -61,8 +61,8 @@ public sealed class DnsReaderTests
     {
         byte[] label = [63, .. Enumerable.Repeat((byte)'a', 63)];
 
-        Assert.True(new DnsReader([.. label, .. label, .. label, 61, .. label[1..62], 0]).TryReadName(out _));
-        Assert.False(new DnsReader([.. label, .. label, .. label, .. label, 0]).TryReadName(out _));
+        Assert.True(TryReadName(new DnsReader([.. label, .. label, .. label, 61, .. label[1..62], 0]), out _));
+        Assert.False(TryReadName(new DnsReader([.. label, .. label, .. label, .. label, 0]), out _));
     }
 
     [Theory]
@@ -73,7 +73,7 @@ public sealed class DnsReaderTests
     [InlineData("\u0040aaa\0")] // the two upper bits 01 mean nothing
     public void A_name_that_the_bytes_do_not_hold_is_refused(string bytes)
     {
-        Assert.False(new DnsReader([.. bytes.Select(c => (byte)c)]).TryReadName(out _));
+        Assert.False(TryReadName(new DnsReader([.. bytes.Select(c => (byte)c)]), out _));
     }
 
     [Fact]
@@ -85,7 +85,9 @@ public sealed class DnsReaderTests
 
     private static string Read(string bytes, int position)
     {
-        Assert.True(new DnsReader([.. bytes.Select(c => (byte)c)], position).TryReadName(out string name));
+        Assert.True(TryReadName(new DnsReader([.. bytes.Select(c => (byte)c)], position), out string name));
         return name;
     }
+
+    private static bool TryReadName(DnsReader reader, out string name) => reader.TryReadName(out name);
 }

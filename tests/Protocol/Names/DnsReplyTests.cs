@@ -61,7 +61,7 @@ public sealed class DnsReplyTests
         Assert.True(cut.Header.IsTruncated);
         Assert.True(cut.Header.IsReply);
         Assert.Equal(0x0102, cut.Header.Id);
-        Assert.Equal("example.org", cut.Question.Name);
+        Assert.Equal("example.org", cut.Question.Name.ToString());
     }
 
     private static byte[] Reply(string name, DnsType type = DnsType.A, ushort id = 0x0102)

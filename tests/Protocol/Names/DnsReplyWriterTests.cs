@@ -127,7 +127,7 @@ public sealed class DnsReplyWriterTests
         ParsedReply parsed = new(reply.AsSpan(0, length));
         Assert.Equal(low, (int)parsed.Header.ResponseCode);
         Assert.Equal(high, parsed.ExtendedCode);
-        Assert.Equal("web", parsed.Question.Name);
+        Assert.Equal("web", parsed.Question.Name.ToString());
     }
 
     [Fact]

@@ -47,6 +47,6 @@ public sealed class NetworkNamesTests
     [
         .. s_names.Select(name => $"{name}: {string.Join(' ', names.Find(name))}"),
         .. names.VirtualAddresses.Select(address => $"{address.Address}: {string.Join(' ', address.Containers)}"),
-        .. Enumerable.Range(0, 6).Select(last => $"{last}: {names.TryFindHolder(new IPAddress([10, 0, 0, (byte)last]), out string name)} {name}"),
+        .. Enumerable.Range(0, 6).Select(last => $"{last}: {names.TryFindHolder(new(0x0A00_0000 + (uint)last, IsIpv6: false), out string name)} {name}"),
     ]);
 }

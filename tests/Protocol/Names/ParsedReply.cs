@@ -60,7 +60,7 @@ internal sealed class ParsedReply
             return;
         }
 
-        Assert.Equal(Question.Name, owner);
+        Assert.Equal(Question.Name.ToString(), owner);
         TimesToLive.Add(timeToLive);
         if ((DnsType)type == DnsType.A)
         {
