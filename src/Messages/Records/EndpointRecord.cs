@@ -153,4 +153,7 @@ public enum EndpointHealth : byte
 
     /// <summary>It was told to end.</summary>
     Stopping = 4,
+
+    /// <summary>Docker has yet to start it: what is sent to it may be lost (docs/adr/0080).</summary>
+    Joining = 5,
 }

@@ -64,6 +64,6 @@ internal enum QueryOutcome
     /// <summary>Nothing is sent.</summary>
     Silence,
 
-    /// <summary>Somebody else is asked: <see cref="SandboxResolver.ForwardAsync"/>.</summary>
+    /// <summary>Somebody else is asked, or a container is waited for: <see cref="SandboxResolver.ForwardAsync"/>.</summary>
     Forward,
 }

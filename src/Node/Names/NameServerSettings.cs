@@ -32,6 +32,9 @@ public sealed record NameServerSettings
     /// </summary>
     public TimeSpan SandboxAppears { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>How long an answer waits for its container to start. Resolver libraries that are in a hurry give up after a second.</summary>
+    public TimeSpan StartWait { get; init; } = TimeSpan.FromMilliseconds(800);
+
     /// <summary>A connection without a query for this long is closed.</summary>
     public TimeSpan ConnectionIdle { get; init; } = TimeSpan.FromSeconds(10);
 

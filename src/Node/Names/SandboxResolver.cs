@@ -19,9 +19,15 @@ internal sealed class SandboxResolver(
     private static char[]? s_name;
 
     private readonly Places _forwards = new(settings.ForwardsPerSandboxMax);
+    private readonly Places _waits = new(settings.ForwardsPerSandboxMax);
     private volatile NameTable _table = table;
+    private volatile TaskCompletionSource _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public void Publish(NameTable table) => _table = table;
+    public void Publish(NameTable table)
+    {
+        _table = table;
+        Interlocked.Exchange(ref _published, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    }
 
     /// <summary>Answers without waiting, and without an allocation.</summary>
     /// <param name="reply">At least <see cref="DnsQuery.DatagramBytesMax"/> bytes.</param>
@@ -50,14 +56,13 @@ internal sealed class SandboxResolver(
         }
 
         NameAnswer answer = _table.Find(query.Question);
-        if (answer.Kind == NameAnswerKind.Unknown)
+        if (answer.Kind == NameAnswerKind.Unknown || answer.IsEarly)
         {
             return QueryOutcome.Forward;
         }
 
         counters.Answered(since);
-        int bytesMax = transport == DnsTransport.Datagram ? query.DatagramReplyBytesMax : ushort.MaxValue;
-        replyBytes = WriteDrawn(message, query, answer, bytesMax, reply);
+        replyBytes = WriteDrawn(message, query, answer, BytesMax(query, transport), reply);
         return QueryOutcome.Reply;
     }
 
@@ -81,11 +86,46 @@ internal sealed class SandboxResolver(
         return bytes;
     }
 
-    /// <summary>Asks another resolver, and always gives a reply: its own, or that there was none.</summary>
+    private static int BytesMax(in DnsQuery query, DnsTransport transport) =>
+        transport == DnsTransport.Datagram ? query.DatagramReplyBytesMax : ushort.MaxValue;
+
+    /// <summary>Answers what <see cref="Answer"/> could not at once.</summary>
     /// <exception cref="OperationCanceledException">The server is being closed.</exception>
     public async Task<byte[]> ForwardAsync(byte[] message, DnsTransport transport)
     {
         long since = Stopwatch.GetTimestamp();
+        _ = DnsQuery.Read(message, out DnsQuery query);
+        NameAnswer answer = await FindStartedAsync(query.Question).ConfigureAwait(false);
+        if (answer.Kind == NameAnswerKind.Unknown)
+        {
+            return await AskElsewhereAsync(message, transport, since).ConfigureAwait(false);
+        }
+
+        counters.Answered(since);
+        byte[] reply = new byte[BytesMax(query, transport)];
+        return reply[..WriteDrawn(message, query, answer, reply.Length, reply)];
+    }
+
+    /// <summary>Who has an address before its container has the link loses a packet, and TCP sends the next a second later (docs/adr/0080).</summary>
+    private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)
+    {
+        if (_table.Find(question).IsEarly && _waits.TryEnter())
+        {
+            Task patience = Task.Delay(settings.StartWait, stopping);
+            for (Task next = _published.Task; _table.Find(question).IsEarly && !patience.IsCompleted; next = _published.Task)
+            {
+                await Task.WhenAny(next, patience).ConfigureAwait(false);
+            }
+
+            _waits.Leave();
+        }
+
+        return _table.Find(question);
+    }
+
+    /// <summary>Asks another resolver, and always gives a reply: its own, or that there was none.</summary>
+    private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since)
+    {
         if (!_forwards.TryEnter())
         {
             counters.Refused(since);

@@ -63,7 +63,7 @@ public static class ViewEvents
 
     private static EventKind? Change(EndpointRecord? former, EndpointRecord current) =>
         former is null ? EventKind.EndpointStarted
-        : (former.Name, former.Address, former.Mac, former.Health) != (current.Name, current.Address, current.Mac, current.Health)
+        : (former.Name, former.Address, former.Mac, HealthOf(former)) != (current.Name, current.Address, current.Mac, HealthOf(current))
             ? EventKind.EndpointChanged
         : null;
 
@@ -73,7 +73,10 @@ public static class ViewEvents
     private static string Place(EndpointView endpoint, NetworkView network) => $"{network.Record.TextOf(endpoint.Address)} in {network.Title}";
 
     private static string Health(EndpointView endpoint) =>
-        endpoint.Record.Health is var health and not EndpointHealth.None ? $", health {health.ToString().ToLowerInvariant()}" : "";
+        HealthOf(endpoint.Record) is var health and not EndpointHealth.None ? $", health {health.ToString().ToLowerInvariant()}" : "";
+
+    /// <summary>Every container is joining for a moment, which is no news.</summary>
+    private static EndpointHealth HealthOf(EndpointRecord record) => record.Health == EndpointHealth.Joining ? EndpointHealth.None : record.Health;
 
     private static string NameOf(MeshView view, NodeId node) => view.Nodes.GetValueOrDefault(node)?.Name ?? node.ToShortString();
 }

@@ -13,6 +13,9 @@ public readonly record struct NameAnswer(NameAnswerKind Kind, ImmutableArray<uin
 
     public ushort Port { get; private init; }
 
+    /// <summary>The addresses are those of containers that do not run yet.</summary>
+    public bool IsEarly { get; init; }
+
     public static readonly NameAnswer Unknown = new(NameAnswerKind.Unknown, [], null);
 
     public static readonly NameAnswer NoData = new(NameAnswerKind.NoData, [], null);

@@ -84,20 +84,15 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
     public ImmutableArray<EndpointView> Endpoints => endpoints;
 
     /// <summary>A single container is given whatever its health; of several those that are not well are left out (libnetwork#2137).</summary>
-    public ImmutableArray<uint> Addresses
-    {
-        get
-        {
-            // Found out when somebody asks, by any thread, and at worst twice.
-            if (field.IsDefault)
-            {
-                ImmutableArray<uint> well = Where(endpoint => endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy);
-                field = well.IsEmpty ? Where(_ => true) : well;
-            }
+    public ImmutableArray<uint> Addresses => Answer.Addresses;
 
-            return field;
-        }
-    }
+    /// <summary>None of them runs yet.</summary>
+    public bool AreJoining => Answer.AreJoining;
+
+    /// <summary>Found out when somebody asks, by any thread, and at worst twice.</summary>
+    private Found Answer => field ??= new(
+        Where(endpoint => endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy) is { IsEmpty: false } well ? well : Where(_ => true),
+        !endpoints.IsEmpty && endpoints.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining));
 
     public Namesakes With(EndpointView endpoint) => new(endpoints.Insert(PlaceOf(endpoint), endpoint));
 
@@ -121,4 +116,6 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
 
         return low;
     }
+
+    private sealed record Found(ImmutableArray<uint> Addresses, bool AreJoining);
 }

@@ -107,7 +107,8 @@ public sealed class NetworkNames
 
     private bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
 
-    private NameAnswer OfContainers(NameText name) => _answersOne && IsContainers(name) ? NameAnswer.OneOf(Find(name)) : NameAnswer.Of(Find(name));
+    private NameAnswer OfContainers(NameText name) =>
+        (_answersOne && IsContainers(name) ? NameAnswer.OneOf(Find(name)) : NameAnswer.Of(Find(name))) with { IsEarly = _index.Value[name].AreJoining };
 
     private Served FindServing(NameText name, string protocol, ushort port) => new(protocol, port,
     [

@@ -76,8 +76,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             EndpointRecord record = endpoint.Record with { Name = asked.Name, ContainerId = asked.ContainerId };
             if (record.Aliases.IsEmpty && asked.ContainerId.Length > 0)
             {
-                // What every container answers to. One that has no aliases of its own needs no second record when its start is described.
-                record = record with { Aliases = [EndpointRecord.ShortId(asked.ContainerId)] };
+                // What every container answers to. The rest follows when its start is described.
+                record = record with { Aliases = [EndpointRecord.ShortId(asked.ContainerId)], Health = EndpointHealth.Joining };
             }
 
             Publish(endpoint with { Record = record });

@@ -90,7 +90,7 @@ public sealed class GossipActorTests : ActorTestKit
     }
 
     [Fact]
-    public void A_container_s_life_syncs_the_disk_when_others_hear_of_it_and_when_they_hear_of_its_end()
+    public void A_container_s_life_syncs_the_disk_when_others_hear_of_its_join_its_start_and_its_end()
     {
         EndpointId endpoint = new(7);
         PoolGranted pool = Bind("");
@@ -100,12 +100,13 @@ public sealed class GossipActorTests : ActorTestKit
         Ask<EndpointBound>(new BindAddress("engine-demo", endpoint, address.Address, Mac: null));
         Assert.Equal((0, 2), (_store.Commits - commits, _store.Writes - writes));
         Ask<EndpointBound>(new JoinEndpoint(endpoint, "web", "container-web"));
-        Ask<Acknowledged>(new DescribeEndpoint(endpoint, "web", "container-web", ["container-we"], EndpointHealth.None));
         Assert.Equal(1, _store.Commits - commits);
+        Ask<Acknowledged>(new DescribeEndpoint(endpoint, "web", "container-web", ["container-we"], EndpointHealth.None));
+        Assert.Equal(2, _store.Commits - commits);
         Ask<Acknowledged>(new DeleteEndpoint(endpoint));
         Ask<Acknowledged>(new ReleaseAddress(pool.PoolId, address.Address));
 
-        Assert.Equal((2, 2), (_store.Commits - commits, _store.Writes - writes));
+        Assert.Equal((3, 2), (_store.Commits - commits, _store.Writes - writes));
     }
 
     [Fact]

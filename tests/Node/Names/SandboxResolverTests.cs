@@ -84,7 +84,7 @@ public sealed class SandboxResolverTests
     {
         NameCounters counters = new();
         NameTable table = TestTables.Demo(others: 5000, virtualAddress: "10.50.0.9", ipv6: new((UInt128)0xfd << 120, 64));
-        SandboxResolver resolver = new(new NameServerSettings(), counters, table, engine: null, new Nobody(), () => Task.FromResult(("", "")), default);
+        SandboxResolver resolver = Resolver(table, new(), counters);
         using Socket server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         using Socket asker = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
         server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -112,6 +112,34 @@ public sealed class SandboxResolverTests
             return weighed.Bytes - before;
         }
     }
+
+    [Fact]
+    public async Task The_address_of_a_container_is_told_when_it_has_started()
+    {
+        SandboxResolver resolver = Resolver(TestTables.Demo(health: EndpointHealth.Joining), new() { StartWait = TimeSpan.FromMinutes(1) }, new());
+        Assert.Equal(QueryOutcome.Forward, resolver.Answer(Query("web"), DnsTransport.Datagram, new byte[DnsQuery.DatagramBytesMax], out _));
+        Task<byte[]> reply = resolver.ForwardAsync(Query("web"), DnsTransport.Datagram);
+
+        resolver.Publish(TestTables.Demo(others: 1, health: EndpointHealth.Joining));
+        Assert.False(reply.IsCompleted);
+        resolver.Publish(TestTables.Demo("10.50.0.6"));
+
+        Assert.Equal([10, 50, 0, 6], (await reply.WaitAsync(TimeSpan.FromSeconds(30)))[^4..]);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(Timeout.Infinite, 0)]
+    public async Task It_is_told_before_when_the_start_takes_long_or_too_many_wait(int milliseconds, int places)
+    {
+        NameServerSettings settings = new() { StartWait = TimeSpan.FromMilliseconds(milliseconds), ForwardsPerSandboxMax = places };
+        SandboxResolver resolver = Resolver(TestTables.Demo(health: EndpointHealth.Joining), settings, new());
+
+        Assert.Equal([10, 50, 0, 5], (await resolver.ForwardAsync(Query("web"), DnsTransport.Datagram))[^4..]);
+    }
+
+    private static SandboxResolver Resolver(NameTable table, NameServerSettings settings, NameCounters counters) =>
+        new(settings, counters, table, engine: null, new Nobody(), () => Task.FromResult(("", "")), default);
 
     private static byte[] Ask(SandboxResolver resolver, byte[] message)
     {

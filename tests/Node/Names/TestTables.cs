@@ -11,7 +11,8 @@ internal static class TestTables
     /// <summary>A table with a container "web" (alias "www") at the address, and further ones on five hosts under the alias "all".</summary>
     /// <param name="virtualAddress">One for the name "web".</param>
     public static NameTable Demo(
-        string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualAddress = null, Ipv6Subnet? ipv6 = null)
+        string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualAddress = null, Ipv6Subnet? ipv6 = null,
+        EndpointHealth health = EndpointHealth.None)
     {
         Assert.True(Block.TryParse("10.50.0.0/16", out Block subnet));
         Assert.True(Ipv4.TryParse(address, out uint unit));
@@ -25,7 +26,7 @@ internal static class TestTables
                 : ImmutableSortedDictionary<string, string>.Empty.Add("web", virtualAddress),
         };
         NodeId owner = new(1);
-        List<EndpointView> endpoints = [new(new EndpointId(1), owner, Record("web", unit, ContainerId, "www") with { Ports = [new("tcp", 80, 80)] })];
+        List<EndpointView> endpoints = [new(new EndpointId(1), owner, Record("web", unit, ContainerId, "www") with { Ports = [new("tcp", 80, 80)], Health = health })];
         for (uint i = 0; i < others; i++)
         {
             endpoints.Add(new(new EndpointId(2 + i), new NodeId(1 + (i % 5)), Record($"other{i}", subnet.Start + 256 + i, "", "all")));

@@ -27,6 +27,21 @@ public sealed class Networks_replicate
     }
 
     [Fact]
+    public void A_container_is_joining_until_its_start_is_described()
+    {
+        BrainCluster cluster = new(2);
+        NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        EndpointId web = Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "web")).Endpoint;
+        Assert.Equal(EndpointHealth.Joining, Health());
+
+        cluster.Ask(0, new DescribeEndpoint(web, "web", "container-web", ["container-we"], EndpointHealth.None));
+        cluster.Ask(0, new JoinEndpoint(web, "web", "container-web"));
+        Assert.Equal(EndpointHealth.None, Health());
+
+        EndpointHealth Health() => cluster.Brain(1).View.Networks[id].Endpoints[web].Record.Health;
+    }
+
+    [Fact]
     public void Containers_on_all_hosts_get_different_addresses()
     {
         BrainCluster cluster = new(5);

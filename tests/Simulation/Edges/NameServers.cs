@@ -20,7 +20,7 @@ internal sealed class NameServers : INameServers
     /// <summary>What a container in the sandbox gets for a name: an address, or null where nobody answers or knows it.</summary>
     public uint? Resolve(string sandboxPath, string name) =>
         _servers.TryGetValue(sandboxPath, out Server? server)
-        && server.Table.Find(new DnsQuestion(name, DnsType.A, DnsClass.Internet)).Addresses is [uint first, ..]
+        && server.Table.Find(new DnsQuestion(name, DnsType.A, DnsClass.Internet)) is { IsEarly: false, Addresses: [uint first, ..] }
             ? first
             : null;
 

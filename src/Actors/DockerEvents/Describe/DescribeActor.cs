@@ -161,7 +161,8 @@ internal sealed partial class DescribeActor : TaskActor, IWithTimers
                     + $"restart it with 'docker restart {attachment.ContainerName}'"));
             }
         }
-        else if (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName)
+        else if (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName
+            || known.Record.Health == EndpointHealth.Joining)
         {
             _wanted.Add(attachment.ContainerId);
         }
