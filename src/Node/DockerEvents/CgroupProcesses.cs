@@ -42,14 +42,14 @@ public sealed class CgroupProcesses
             if (group is null && elapsed >= nextSearch)
             {
                 group = Search(containerId);
-                nextSearch = _clock.GetElapsedTime(begin) + _options.SearchInterval;
+                nextSearch = _clock.GetElapsedTime(begin) + (StartPause.After(elapsed) * _options.LooksPerSearch);
             }
             if (ProcessIn(group, containerId) is > 0 and var process)
             {
                 return process;
             }
 
-            await Task.Delay(_options.PollInterval, _clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(StartPause.After(elapsed), _clock, cancellationToken).ConfigureAwait(false);
         }
         return 0;
     }
@@ -169,7 +169,8 @@ public sealed class CgroupProcesses
     {
         try
         {
-            return File.ReadAllLines(path);
+            // Most looks come too early, and an exception costs far more than a look.
+            return File.Exists(path) ? File.ReadAllLines(path) : [];
         }
         catch (IOException)
         {

@@ -13,11 +13,8 @@ public sealed record CgroupProcessesOptions
     /// <summary>After that the engine's own word, which comes with the start, must do. Measured: 33 to 70 ms when idle, seconds when not.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(8);
 
-    /// <summary>Between two looks at a known place.</summary>
-    public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(1);
-
-    /// <summary>Between two walks through all groups, while the place is not known.</summary>
-    public TimeSpan SearchInterval { get; init; } = TimeSpan.FromMilliseconds(10);
+    /// <summary>Looks at the likely place between two walks through all groups.</summary>
+    public int LooksPerSearch { get; init; } = 10;
 
     /// <summary>How far below the root a container's group may lie: slices of slices, and a parent of the user's.</summary>
     public int DepthMax { get; init; } = 8;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MeshNet.Actors.Names;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Node.DockerEvents;
 using static Tmds.Linux.LibC;
 
 namespace MeshNet.Node.Names;
@@ -9,14 +10,6 @@ namespace MeshNet.Node.Names;
 /// <summary>Finding a sandbox's network namespace by its file.</summary>
 internal static class SandboxNamespace
 {
-    /// <summary>Between two looks, at first: Docker mounts the namespace a moment after it named the file, and a look costs microseconds.</summary>
-    private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(1);
-
-    /// <summary>Between two looks for a sandbox that takes its time, as a share of the time that it took already.</summary>
-    private const double LookShare = 0.01;
-
-    private static readonly TimeSpan LookMax = TimeSpan.FromMilliseconds(50);
-
     /// <summary>Waits until the file is there and a namespace is mounted on it.</summary>
     /// <exception cref="SandboxGoneException">That has not happened in time.</exception>
     public static async Task<NetworkNamespace> OpenAsync(string path, TimeSpan patience, CancellationToken cancellation)
@@ -33,8 +26,7 @@ internal static class SandboxNamespace
                     return found;
                 }
 
-                TimeSpan pause = Stopwatch.GetElapsedTime(began) * LookShare;
-                await Task.Delay(pause < LookMin ? LookMin : pause > LookMax ? LookMax : pause, limit.Token).ConfigureAwait(false);
+                await Task.Delay(StartPause.After(Stopwatch.GetElapsedTime(began)), limit.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
