@@ -30,6 +30,7 @@ public sealed partial class LabelOptionTests(DockerLab lab) : LabTest(lab)
             "the published port answers on another host",
             () => Node2.Exec("wget", "-qO-", "-T", "2", $"http://{Node1.Address}:8080/nsswitch.conf"),
             page => page.Contains("hosts:", StringComparison.Ordinal));
+        Assert.Contains("port:       web 80/tcp -> 0.0.0.0:8080", await Node1.Status());
         Figures.Print($"labels beside --network {mode}: two networks, names and a published port work {Figures.Milliseconds(clock.Elapsed)} after run");
         Assert.DoesNotContain("problem:", await Node1.Status());
     }

@@ -81,6 +81,11 @@ public static class StatusCommand
             Line("way", $"{way.Network} to {way.Host}: {(way.Reason.Length == 0 ? "direct" : $"through VXLAN, because {way.Reason}")}");
         }
 
+        foreach (PublishedRow port in status.Published)
+        {
+            Line("port", string.Create(CultureInfo.InvariantCulture, $"{port.Container} {port.Port}/{port.Protocol} -> {port.Host}"));
+        }
+
         if (status.Admin is { } admin)
         {
             Line("admin", admin);

@@ -48,8 +48,17 @@ public static class StatusReporter
                    select new WayRow(network.Name, peer.Name, peer.IsReached ? "direct" : "vxlan", peer.Obstacle),
             ],
             FastPath = FastPath(told.Driver),
+            Published = [.. Published(told)],
         };
     }
+
+    private static IEnumerable<PublishedRow> Published(ActorAnswers told) =>
+        from lease in told.Gateway?.Leases ?? []
+        from port in lease.Ports
+        let name = told.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Endpoint)?.Name).FirstOrDefault(name => name?.Length > 0)
+        orderby port.HostPort
+        select new PublishedRow(
+            name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");
 
     private static string FastPath(DriverStatus? driver)
     {

@@ -34,6 +34,9 @@ public sealed record StatusReport(
     /// <summary>Whether packets of containers go past the overlays' bridges, and where not and why; empty without containers on a network.</summary>
     public string FastPath { get; init => field = value ?? ""; } = "";
 
+    /// <summary>The ports that MeshNet's own gateway bridge publishes, of which Docker does not know.</summary>
+    public ImmutableArray<PublishedRow> Published { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>How far the admin systems of the hosts have found together; null where <c>meshnet.admin.enabled</c> is off.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Admin { get; init; }
@@ -47,6 +50,10 @@ public sealed record StatusReport(
 /// <param name="Way">"direct" or "vxlan".</param>
 /// <param name="Reason">Why not directly, as a sentence about the host; empty when they do.</param>
 public sealed record WayRow(string Network, string Host, string Way, string Reason);
+
+/// <summary>A port of this host that leads to a container.</summary>
+/// <param name="Host">Address and port.</param>
+public sealed record PublishedRow(string Container, int Port, string Protocol, string Host);
 
 /// <summary>Something that is wrong in the mesh.</summary>
 /// <param name="Text">What, and what to do about it.</param>
