@@ -21,13 +21,22 @@ public sealed class CostOfChangeTests
         Assert.InRange(large, 1, 2 * small);
     }
 
-    private static long BytesPerChange(int size)
+    [Fact]
+    public void It_costs_hardly_more_among_100000_endpoints_on_100_networks_with_1000_on_this_host()
+    {
+        long alone = BytesPerChange(1_000);
+        long among = BytesPerChange(1_000, networks: 100);
+
+        Assert.InRange(among, 1, 2 * alone);
+    }
+
+    private static long BytesPerChange(int size, int networks = 1)
     {
         const int Changes = 100;
-        Follower follower = new();
-        for (int number = 1; number <= size; number++)
+        Follower follower = new(networks);
+        for (int number = 0; number < size * networks; number++)
         {
-            follower.Apply(number);
+            follower.Apply(1 + (number % size), network: number / size, isOwn: number % size < 10);
         }
 
         follower.Follow();
@@ -49,23 +58,31 @@ public sealed class CostOfChangeTests
         private MeshView _view = Mesh.OfNodes(3).View();
         private NetworkNames? _names;
         private NetworkPlan? _plan;
+        private ImmutableSortedSet<EndpointId> _locals = [];
 
-        public Follower()
+        public Follower(int networks)
         {
-            NetworkRecord demo = Mesh.OfNodes(1).WithDemo().Networks[Mesh.Demo].Record with { Subnet = new(Mesh.Address(0), 8) };
-            _table.Apply(new(Mesh.Node(1), RecordKey.Network(Mesh.Demo), null, demo.Encode()));
+            NetworkRecord demo = Mesh.OfNodes(1).WithDemo().Networks[Mesh.Demo].Record;
+            for (int network = 0; network < networks; network++)
+            {
+                NetworkRecord record = demo with { Name = $"demo{network}", Vni = demo.Vni + (uint)network, Subnet = new(Mesh.Address(network << 16), 16) };
+                _table.Apply(new(Mesh.Node(1), RecordKey.Network(IdOf(network)), null, record.Encode()));
+            }
+
             foreach ((NodeId id, NodeRecord node) in _view.Nodes)
             {
                 _table.Apply(new(id, RecordKey.Node, null, node.Encode()));
             }
         }
 
-        public void Apply(int number)
+        public void Apply(int number, int network = 0, bool isOwn = false)
         {
             EndpointRecord record = new(
-                $"test{number}", (ulong)number, Mesh.Address(number + 1), Mesh.Mac(number), 1, (ulong)number, $"{number:x12}{new string('0', 52)}", [$"alias{number}"], default);
-            RecordKey key = RecordKey.Endpoint(Mesh.Demo, new(SplitMix64.Mix((ulong)number)));
-            _table.Apply(new RecordChange(Mesh.Node(2 + (number % 2)), key, null, record.Encode()));
+                $"test{number}", (ulong)number, Mesh.Address((network << 16) + number + 1), Mesh.Mac(number), 1, (ulong)number,
+                $"{number:x12}{new string('0', 52)}", [$"alias{number}"], default);
+            RecordKey key = RecordKey.Endpoint(IdOf(network), new(SplitMix64.Mix(record.Address)));
+            _locals = isOwn && network == 0 ? _locals.Add(key.EndpointId) : _locals;
+            _table.Apply(new RecordChange(Mesh.Node(isOwn ? 1 : 2 + (number % 2)), key, null, record.Encode()));
         }
 
         public void Follow()
@@ -73,13 +90,15 @@ public sealed class CostOfChangeTests
             MeshView last = _view;
             _view = new(last.Revision + 1, last.Self, _table.Located, _table.Snapshot(), last.Bindings, []);
             NetworkView network = _view.Networks[Mesh.Demo];
-            NetworkPlan plan = _planner.Plan(_view, network, [])!;
+            NetworkPlan plan = _planner.Plan(_view, network, _locals)!;
             Assert.False(_plan is not null && NetworkChange.Between(_plan, plan).IsEmpty);
             _plan = plan;
             _names = new(network, _names);
             Assert.NotEmpty(_names.Find("test7"));
             _services.Follow(_view);
-            Assert.Empty(ViewEvents.Between(last, _view).Where(happened => happened.Kind != EventKind.NetworkCreated));
+            Assert.True(last.Networks.IsEmpty || !ViewEvents.Between(last, _view).Any());
         }
+
+        private static NetworkId IdOf(int network) => network == 0 ? Mesh.Demo : new((UInt128)network << 64);
     }
 }

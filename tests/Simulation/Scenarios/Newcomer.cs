@@ -29,11 +29,13 @@ internal static class Newcomer
         Cost cost = new();
         Traffic traffic = new(stage.World);
         newcomer.JoinsThrough = members[0];
+        TimeSpan before = Environment.CpuUsage.TotalTime;
         newcomer.Start();
         TimeSpan even = stage.Until(Bound, stage.FindStranger, stepMilliseconds: 50);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"the newcomer has all {records} records after {even.TotalSeconds:F2} s, for which {traffic.Bytes / 1e6:F1} MB were sent; {cost.Describe()}"));
+            $"the newcomer has all {records} records after {even.TotalSeconds:F2} s, for which {traffic.Bytes / 1e6:F1} MB were sent "
+            + $"and all hosts together worked for {(Environment.CpuUsage.TotalTime - before).TotalSeconds:F1} s; {cost.Describe()}"));
         Stage.Require(traffic.Bytes <= BytesMax, "newcomer", $"{traffic.Bytes / 1e6:F1} MB were sent, and may be {BytesMax / 1e6} MB at most");
     }
 
