@@ -33,11 +33,14 @@ public sealed class NftablesTable(
     /// <param name="isKept">Elements that stay although nobody wants them: set and element.</param>
     /// <returns>What was done, in words, or null when nothing had to be.</returns>
     /// <exception cref="NftablesException">The packet filter refused, and nothing was changed.</exception>
-    public string? Ensure(IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept)
+    public string? Ensure(IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept) =>
+        Ensure(Read(), wanted, isKept);
+
+    /// <summary>The same for who has just read the table.</summary>
+    public string? Ensure(TableContents? present, IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept)
     {
         ArgumentNullException.ThrowIfNull(wanted);
         ArgumentNullException.ThrowIfNull(isKept);
-        TableContents? present = Read();
         ImmutableSortedDictionary<string, ImmutableSortedSet<string>> all = wanted.ToImmutableSortedDictionary(
             pair => pair.Key,
             pair => pair.Value.Union(present?.ElementsOf(pair.Key).Where(element => isKept(pair.Key, element)) ?? []),

@@ -252,6 +252,16 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
+    /// <summary>False also when the overlay is not on this host.</summary>
+    public bool HasLink(string name)
+    {
+        lock (_lock)
+        {
+            _hidden ??= OverlayNamespace.TryOpen(_path);
+            return _hidden?.Netlink.Links.Find(name) is not null;
+        }
+    }
+
     /// <summary>Whether a link of ours in the overlay's namespace is down, or not on its bridge.</summary>
     public bool IsAstray(int linkIndex)
     {
@@ -276,7 +286,7 @@ public sealed class OverlayNetwork : IDisposable
             }
 
             LinkOperations links = _hidden.Netlink.Links;
-            Link[] ended = [.. links.List().Where(link => linkNames.Contains(link.Name))];
+            Link[] ended = [.. linkNames.Select(links.Find).OfType<Link>()];
             _hidden.FastPath.Remove(ended);
             links.DeleteAll(ended.Select(link => link.Index));
             _hidden.Stations.Remove(linkNames);

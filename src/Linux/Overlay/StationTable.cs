@@ -39,7 +39,7 @@ internal sealed class StationTable(NetworkNamespace hidden, LinkOperations links
             return contents is null ? null : _table.Delete();
         }
 
-        return _table.Ensure(StationRules.Elements(plan.Stations), new ForgottenPorts(plan, links).Keep);
+        return _table.Ensure(contents, StationRules.Elements(plan.Stations), new ForgottenPorts(plan, links).Keep);
     }
 
     /// <summary>Called after their links are gone.</summary>

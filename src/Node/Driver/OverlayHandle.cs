@@ -61,8 +61,6 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         return [.. ends.Select(end => new OverlayPort(end.Name, waiting.Contains(end.Name)) { Carries = RouteLimit.Carried(end) })];
     }
 
-    public ImmutableArray<string> PortNames() => [.. PortLinks().Select(link => link.Name)];
-
     /// <summary>Begins to watch the namespace, anew if a watch has broken or it is another namespace than before.</summary>
     public void Watch()
     {

@@ -100,7 +100,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     public OverlayReport RemoveLink(NetworkId network, string name) => Try(KernelObject.Link, name, () =>
     {
         OverlayHandle handle = Handle(network);
-        if (!handle.PortNames().Contains(name))
+        if (!handle.Network.HasLink(name))
         {
             return OverlayReport.Nothing;
         }
@@ -172,7 +172,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
                 return OverlayReport.Failed(new(KernelObject.Link, name, "there is no overlay to put it on"));
             }
 
-            bool wasThere = handle.PortNames().Contains(name);
+            bool wasThere = handle.Network.HasLink(name);
             make(handle.Network);
             return wasThere ? OverlayReport.Nothing : OverlayReports.One($"created {name}");
         });
