@@ -12,6 +12,7 @@ curl curl
 jq jq
 dig dnsutils
 tcpdump tcpdump
+ethtool ethtool
 iperf3 iperf3
 docker-compose docker-compose
 redis-server redis-server

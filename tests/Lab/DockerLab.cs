@@ -31,6 +31,9 @@ public sealed class DockerLab : IAsyncLifetime
         Hosts = [.. Enumerable.Range(1, hosts).Select(number => new LabHost(this, number))];
     }
 
+    /// <summary>False where MESHNET_LAB_FAST_PATH has switched it off on all hosts.</summary>
+    public static bool HasFastPath => Environment.GetEnvironmentVariable("MESHNET_LAB_FAST_PATH") != "off";
+
     /// <summary>How many are to be dealt out: each is to have a host.</summary>
     private static int Engines => (Environment.GetEnvironmentVariable("MESHNET_LAB_ENGINE") ?? "").Split(',').Length;
 

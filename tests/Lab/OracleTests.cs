@@ -42,7 +42,7 @@ public sealed class OracleTests(DockerLab lab) : LabTest(lab)
         HostState state = (await HostReader.TryRead(Node1))!;
         MeshEndpoint second = state.Mesh.Endpoints.Single(endpoint => endpoint.Name == "second");
         // It reads what older kernels do not have, and must not overlook it where they do.
-        bool hasFastPath = Environment.OSVersion.Version >= new Version(6, 6);
+        bool hasFastPath = DockerLab.HasFastPath && Environment.OSVersion.Version >= new Version(6, 6);
         Assert.Equal(hasFastPath, state.Overlays.Values.Single().FastPath?.Targets.Contains($"{second.Mac} by mnvx0") == true);
         string Fill(string text) => text.Replace("{mac}", second.Mac).Replace("{address}", second.Address).Replace("{vtep}", Node2.Address);
         // The product looks from time to time, and may mend it before the oracle has looked: then it is broken again.

@@ -13,17 +13,26 @@ internal sealed class BpfAssembler
 
     public void Store(BpfSize size, BpfRegister to, short offset, BpfRegister from) => Add(0x63 | (byte)size, to, from, offset, 0);
 
-    public void StoreZero(BpfSize size, BpfRegister to, short offset) => Add(0x62 | (byte)size, to, default, offset, 0);
+    public void Store(BpfSize size, BpfRegister to, short offset, int value) => Add(0x62 | (byte)size, to, default, offset, value);
 
     public void Copy(BpfRegister to, BpfRegister from) => Add(0xbf, to, from, 0, 0);
 
     public void Set(BpfRegister to, int value) => Add(0xb7, to, default, 0, value);
 
-    public void Increase(BpfRegister register, int by) => Add(0x07, register, default, 0, by);
+    public void Compute(BpfRegister register, BpfOperation operation, int value) => Add(0x07 | (byte)operation, register, default, 0, value);
 
-    public void And(BpfRegister register, int mask) => Add(0x57, register, default, 0, mask);
+    public void Compute(BpfRegister register, BpfOperation operation, BpfRegister other) => Add(0x0f | (byte)operation, register, other, 0, 0);
 
-    public void ShiftLeft(BpfRegister register, int bits) => Add(0x67, register, default, 0, bits);
+    /// <summary>Clears the upper half.</summary>
+    public void Keep32(BpfRegister register) => Add(0xbc, register, register, 0, 0);
+
+    public void ToBigEndian16(BpfRegister register) => Add(0xdc, register, default, 0, 16);
+
+    public void PointAtStack(BpfRegister register, int offset)
+    {
+        Copy(register, BpfRegister.R10);
+        Compute(register, BpfOperation.Add, offset);
+    }
 
     /// <summary>A map takes two instructions.</summary>
     public void SetMap(BpfRegister to, int descriptor)
@@ -41,9 +50,10 @@ internal sealed class BpfAssembler
 
     public void JumpIf(BpfRegister register, BpfTest test, int value, string place) => Jump((byte)(0x05 | (byte)test), register, default, value, place);
 
-    public void JumpIfSame(BpfRegister one, BpfRegister other, string place) => Jump(0x1d, one, other, 0, place);
+    public void JumpIf(BpfRegister register, BpfTest test, BpfRegister other, string place) => Jump((byte)(0x0d | (byte)test), register, other, 0, place);
 
-    public void JumpIfDifferent(BpfRegister one, BpfRegister other, string place) => Jump(0x5d, one, other, 0, place);
+    /// <summary>Looks at the lower half only.</summary>
+    public void JumpIf32(BpfRegister register, BpfTest test, int value, string place) => Jump((byte)(0x06 | (byte)test), register, default, value, place);
 
     /// <summary>Names the place of the next instruction.</summary>
     public void Mark(string place)
@@ -96,6 +106,18 @@ internal enum BpfSize : byte
     Bits64 = 0x18,
 }
 
+/// <summary>On all 64 bits.</summary>
+internal enum BpfOperation : byte
+{
+    Add = 0x00,
+    Multiply = 0x20,
+    Or = 0x40,
+    And = 0x50,
+    ShiftLeft = 0x60,
+    ShiftRight = 0x70,
+    Xor = 0xa0,
+}
+
 /// <summary>Of numbers without sign.</summary>
 internal enum BpfTest : byte
 {
@@ -109,11 +131,18 @@ internal enum BpfTest : byte
 internal enum BpfFunction
 {
     LookUp = 1,
+    Update = 2,
+    Random = 7,
     StoreBytes = 9,
     Redirect = 23,
     LoadBytes = 26,
     ChangeType = 32,
+    Hash = 34,
+    SetHash = 48,
+    AdjustRoom = 50,
+    ChecksumLevel = 135,
 
     /// <summary>To the other end of a veth, in its namespace, without a wait in a queue.</summary>
     RedirectPeer = 155,
+    CoarseTime = 160,
 }

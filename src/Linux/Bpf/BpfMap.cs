@@ -30,16 +30,17 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
     }
 
     /// <param name="capacity">How many entries it takes at most.</param>
+    /// <param name="evicts">When it is full, a new entry takes the place of the least recently used one.</param>
     /// <exception cref="SystemCallException">The kernel refused.</exception>
-    public static BpfMap<TKey, TValue> Create(string name, int capacity)
+    public static BpfMap<TKey, TValue> Create(string name, int capacity, bool evicts = false)
     {
         MapAttributes attributes = new()
         {
-            Type = BPF_MAP_TYPE_HASH,
+            Type = evicts ? BPF_MAP_TYPE_LRU_HASH : BPF_MAP_TYPE_HASH,
             KeyBytes = (uint)sizeof(TKey),
             ValueBytes = (uint)sizeof(TValue),
             Capacity = (uint)capacity,
-            Flags = BPF_F_NO_PREALLOC,
+            Flags = evicts ? 0 : BPF_F_NO_PREALLOC,
         };
         BpfCall.WriteName(attributes.Name, name);
         return new(new(BpfCall.Run(BPF_MAP_CREATE, ref attributes, $"make the BPF map {name}")));

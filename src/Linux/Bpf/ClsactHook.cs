@@ -9,7 +9,7 @@ namespace MeshNet.Linux.Bpf;
 /// The hook of every Linux: a filter of a queueing discipline that does nothing else. To give that to a link in use stops the link for about a
 /// millisecond, and packets are lost; so a link should get its program before somebody uses it.
 /// </summary>
-internal sealed class ClsactHook(NetlinkSocket socket) : IIngressHook
+internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
 {
     /// <summary>Filters run in the order of this number. Ours has its own ("me" in ASCII), by which it is replaced.</summary>
     private const uint Priority = 0x6d65;

@@ -4,28 +4,30 @@ using static MeshNet.Linux.Interop.BpfConstants;
 namespace MeshNet.Linux.Bpf;
 
 /// <summary>The hook that Linux has since 6.6. Links are those of the calling thread's network namespace.</summary>
-internal sealed unsafe class TcxHook : IIngressHook
+internal sealed unsafe class TcxHook : ILinkHook
 {
     /// <summary>More than anybody attaches to one link: the kernel takes 64.</summary>
     private const int ProgramsMax = 64;
 
-    /// <summary>False for a kernel that does not have it.</summary>
-    /// <exception cref="SystemCallException">This process may not ask.</exception>
-    public static bool IsKnown(int linkIndex)
+    private readonly uint _type;
+
+    private TcxHook(uint type) => _type = type;
+
+    public static ILinkHook Ingress { get; } = new TcxHook(BPF_TCX_INGRESS);
+
+    public static ILinkHook Egress { get; } = new TcxHook(BPF_TCX_EGRESS);
+
+    /// <summary>False for a kernel that does not have it, and for a process that may not ask.</summary>
+    public static bool IsUsable(int linkIndex)
     {
         QueryAttributes attributes = new() { LinkIndex = linkIndex, Type = BPF_TCX_INGRESS };
-        if (BpfCall.Try(BPF_PROG_QUERY, ref attributes) == 0 || LibC.errno == LibC.ENOENT)
-        {
-            return true;
-        }
-
-        return LibC.errno == LibC.EINVAL ? false : throw new SystemCallException($"ask for the BPF programs of link {linkIndex}", LibC.errno);
+        return BpfCall.Try(BPF_PROG_QUERY, ref attributes) == 0 || LibC.errno == LibC.ENOENT || LibC.errno == LibC.ENODEV;
     }
 
     public ImmutableArray<BpfProgram> List(int linkIndex)
     {
         uint* ids = stackalloc uint[ProgramsMax];
-        QueryAttributes attributes = new() { LinkIndex = linkIndex, Type = BPF_TCX_INGRESS, Programs = (ulong)ids, Count = ProgramsMax };
+        QueryAttributes attributes = new() { LinkIndex = linkIndex, Type = _type, Programs = (ulong)ids, Count = ProgramsMax };
         if (BpfCall.Try(BPF_PROG_QUERY, ref attributes) < 0)
         {
             // A link that has ended meanwhile has none.
@@ -47,7 +49,7 @@ internal sealed unsafe class TcxHook : IIngressHook
         {
             LinkIndex = linkIndex,
             Program = program.DescriptorNumber,
-            Type = BPF_TCX_INGRESS,
+            Type = _type,
             Flags = replaced is null ? 0 : BPF_F_REPLACE,
             Replaced = replaced?.DescriptorNumber ?? 0,
         };
@@ -56,7 +58,7 @@ internal sealed unsafe class TcxHook : IIngressHook
 
     public void Detach(int linkIndex, BpfProgram program)
     {
-        AttachAttributes attributes = new() { LinkIndex = linkIndex, Program = program.DescriptorNumber, Type = BPF_TCX_INGRESS };
+        AttachAttributes attributes = new() { LinkIndex = linkIndex, Program = program.DescriptorNumber, Type = _type };
         BpfCall.Run(BPF_PROG_DETACH, ref attributes, $"take a BPF program from link {linkIndex}");
     }
 }

@@ -17,14 +17,30 @@ internal static class BpfConstants
     public const int BPF_PROG_QUERY = 16;
 
     public const uint BPF_MAP_TYPE_HASH = 1;
+    public const uint BPF_MAP_TYPE_LRU_HASH = 9;
     public const uint BPF_PROG_TYPE_SCHED_CLS = 3;
 
-    /// <summary>What arrives at a link, since Linux 6.6.</summary>
+    /// <summary>What arrives at a link and what leaves by it, since Linux 6.6.</summary>
     public const uint BPF_TCX_INGRESS = 46;
+    public const uint BPF_TCX_EGRESS = 47;
 
     /// <summary>A map's memory is taken as it fills.</summary>
     public const uint BPF_F_NO_PREALLOC = 1;
     public const uint BPF_F_REPLACE = 1 << 2;
 
     public const int BPF_OBJ_NAME_LEN = 16;
+
+    /// <summary>For functions that programs call.</summary>
+    public const int BPF_NOEXIST = 1;
+    public const int BPF_F_INGRESS = 1;
+    public const int BPF_CSUM_LEVEL_DEC = 2;
+    public const int BPF_ADJ_ROOM_MAC = 1;
+    public const int BPF_ADJ_ROOM_ENCAP_L2_SHIFT = 56;
+    public const int BPF_F_ADJ_ROOM_FIXED_GSO = 1 << 0;
+    public const int BPF_F_ADJ_ROOM_ENCAP_L3_IPV4 = 1 << 1;
+    public const int BPF_F_ADJ_ROOM_ENCAP_L4_UDP = 1 << 4;
+    public const int BPF_F_ADJ_ROOM_NO_CSUM_RESET = 1 << 5;
+    public const int BPF_F_ADJ_ROOM_ENCAP_L2_ETH = 1 << 6;
+    public const int BPF_F_ADJ_ROOM_DECAP_L3_IPV6 = 1 << 8;
+    public const int BPF_F_ADJ_ROOM_DECAP_L4_UDP = 1 << 10;
 }

@@ -11,7 +11,7 @@ namespace MeshNet.Linux.Overlay;
 /// <param name="name">Of the link to the overlay, and so of the program.</param>
 internal sealed class DirectFastPath(OverlayHost host, string name)
 {
-    private readonly IIngressHook _hook = new TcxHook();
+    private readonly ILinkHook _hook = TcxHook.Ingress;
 
     /// <summary>Has the program where the plan wants it, and nowhere else.</summary>
     /// <param name="isOn">The overlay has a fast path.</param>
@@ -20,7 +20,7 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
     {
         IReadOnlyList<Link> links = host.Netlink.Links.List();
         // Older kernels have another hook, which stops an interface for a moment when it gets its first program.
-        if (!TcxHook.IsKnown(links[0].Index))
+        if (!TcxHook.IsUsable(links[0].Index))
         {
             return OverlayOutcome.Nothing;
         }

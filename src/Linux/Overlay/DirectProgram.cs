@@ -44,15 +44,13 @@ internal static class DirectProgram
         Leave(code, segmentIndex, peers);
         code.Mark("arrive");
         Arrive(code, overlayIndex, own, peers);
-        code.Mark("rules");
-        code.Set(R0, Continue);
-        code.Exit();
+        End(code, "rules", Continue);
         return code.Finish();
     }
 
     private static void WriteMapped(BpfAssembler code, short to, BpfRegister address)
     {
-        code.StoreZero(Bits64, R10, to);
+        code.Store(Bits64, R10, to, 0);
         code.Set(R0, unchecked((int)0xffff_0000));
         code.Store(Bits32, R10, (short)(to + 8), R0);
         code.Store(Bits32, R10, (short)(to + 12), address);
@@ -63,11 +61,9 @@ internal static class DirectProgram
     {
         LookUp(code, peers, Destination, "rules");
         code.Copy(R3, R0);
-        WriteMacs(code);
+        StoreBytes(code, null, MacsBytes, "rules");
         code.Set(R1, segmentIndex);
-        code.Set(R2, 0);
-        code.Call(BpfFunction.Redirect);
-        code.Exit();
+        Redirect(code, BpfFunction.Redirect);
     }
 
     /// <summary>A container's address is believed only of the host that has the container.</summary>
@@ -80,35 +76,14 @@ internal static class DirectProgram
         LookUp(code, peers, Source, "rules");
         code.Load(Bits32, R1, R0, 0);
         code.Load(Bits32, R2, R10, SourceMac);
-        code.JumpIfDifferent(R1, R2, "rules");
+        code.JumpIf(R1, IsOther, R2, "rules");
         code.Load(Bits16, R1, R0, 4);
         code.Load(Bits16, R2, R10, SourceMac + 4);
-        code.JumpIfDifferent(R1, R2, "rules");
-        for (short part = 0; part < MacsBytes / 2; part += 2)
-        {
-            code.Load(Bits16, R1, R7, part);
-            code.Store(Bits16, R10, (short)(Frame + part), R1);
-            code.Load(Bits16, R1, R0, (short)(MacsBytes + part));
-            code.Store(Bits16, R10, (short)(SourceMac + part), R1);
-        }
-
-        code.Copy(R3, R10);
-        code.Increase(R3, Frame);
-        WriteMacs(code);
+        code.JumpIf(R1, IsOther, R2, "rules");
+        CopyBytes(code, Bits16, (R10, Frame), (R7, 0), MacsBytes / 2);
+        CopyBytes(code, Bits16, (R10, SourceMac), (R0, MacsBytes), MacsBytes / 2);
+        StoreBytes(code, Frame, MacsBytes, "rules");
         code.Set(R1, overlayIndex);
-        code.Set(R2, 0);
-        code.Call(BpfFunction.RedirectPeer);
-        code.Exit();
-    }
-
-    /// <summary>R3: where they are.</summary>
-    private static void WriteMacs(BpfAssembler code)
-    {
-        code.Copy(R1, R6);
-        code.Set(R2, 0);
-        code.Set(R4, MacsBytes);
-        code.Set(R5, 0);
-        code.Call(BpfFunction.StoreBytes);
-        code.JumpIf(R0, IsOther, 0, "rules");
+        Redirect(code, BpfFunction.RedirectPeer);
     }
 }

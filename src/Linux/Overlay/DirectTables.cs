@@ -19,7 +19,7 @@ internal sealed class DirectTables : IDisposable
     public BpfMap<MappedAddress, DirectStation> Peers { get; }
 
     /// <summary>What is attached to a link under this name; null where there is nothing, or not just what we would attach.</summary>
-    public static DirectTables? Adopt(IIngressHook hook, string name, int overlayIndex, int segmentIndex)
+    public static DirectTables? Adopt(ILinkHook hook, string name, int overlayIndex, int segmentIndex)
     {
         DirectTables? found = null;
         foreach (BpfProgram program in hook.List(overlayIndex))

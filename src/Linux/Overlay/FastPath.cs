@@ -9,9 +9,9 @@ namespace MeshNet.Linux.Overlay;
 /// Programs at the ports of an overlay's bridge that take what they know past it. The links hold them, so they outlive the daemon and end with
 /// the overlay. Without them, or without an entry, a packet takes the bridge: nothing that goes wrong here stops one.
 /// </summary>
-internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, IIngressHook? hook = null) : IDisposable
+internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, ILinkHook? hook = null) : IDisposable
 {
-    private IIngressHook? _hook = hook;
+    private ILinkHook? _hook = hook;
     private FastPathTables? _tables;
 
     /// <summary>Why all packets take the bridge although the plan wants otherwise; null when they need not.</summary>
@@ -19,7 +19,8 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
 
     /// <summary>Compares all with the plan and mends what differs.</summary>
     /// <param name="direct">Goes on in the host's namespace; null where all packets between hosts take VXLAN.</param>
-    public OverlayOutcome Ensure(OverlayPlan plan, DirectFastPath? direct = null)
+    /// <param name="shortcut">Null: the VXLAN device is the only way for those.</param>
+    public OverlayOutcome Ensure(OverlayPlan plan, DirectFastPath? direct = null, Shortcut? shortcut = null)
     {
         Obstacle = null;
         OverlayOutcome outcome = OverlayOutcome.Nothing;
@@ -29,7 +30,14 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
                 ? $"the table {other.Table} in the overlay's namespace may filter packets there"
                 : null;
             bool isOn = plan.HasFastPath && Obstacle is null;
-            outcome = hidden.Run(() => isOn ? Use(plan) : Leave());
+            using ShortcutTables? shared = isOn ? shortcut?.Open(plan) : null;
+            outcome = hidden.Run(() => isOn ? Use(plan, shared) : Leave());
+            if (shared is null)
+            {
+                shortcut?.Close(plan);
+            }
+
+            outcome = outcome.Then(shortcut?.Report ?? OverlayOutcome.Nothing);
             outcome = direct is null ? outcome : outcome.Then(direct.Ensure(plan, isOn));
         });
         if (!plan.HasFastPath)
@@ -91,7 +99,7 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
     /// <summary>Whether what a container of this host sends to a MAC goes past the bridge, whoever had it do so.</summary>
     public bool Takes(EndpointVeth station, MacAddress to)
     {
-        Link[] ends = Ends();
+        Link[] ends = Ends(hasShortcut: true);
         if (ends.FirstOrDefault(link => link.Name == station.LinkName) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
         {
             return false;
@@ -129,9 +137,9 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
         }
     }
 
-    private OverlayOutcome Use(OverlayPlan plan)
+    private OverlayOutcome Use(OverlayPlan plan, ShortcutTables? shortcut)
     {
-        Link[] ends = Ends();
+        Link[] ends = Ends(hasShortcut: shortcut is not null);
         FastPathUplinks uplinks = Uplinks(ends);
         Link[] ports = [.. ends.Where(link => !uplinks.Has(link.Index))];
         HashSet<MacAddress> direct = uplinks.Direct == 0 ? [] : [.. netlink.Fdb.ListPinned(uplinks.Direct).Select(station => station.Mac)];
@@ -142,13 +150,13 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
             _tables = FastPathTables.Adopt(Hook(ends[0]), uplinks);
         }
 
-        int? changed = _tables?.Fill(wanted);
+        int? changed = _tables?.GoesWith(shortcut) == true ? _tables.Fill(wanted) : null;
         if (changed is null)
         {
-            FastPathTables larger = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.Stations.Count));
-            larger.Fill(wanted);
+            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.Stations.Count), shortcut);
+            made.Fill(wanted);
             _tables?.Dispose();
-            _tables = larger;
+            _tables = made;
         }
 
         int attached = ends.Count(link => Hook(link).Put(link.Index, _tables!.Program, FastPathTables.IsOurs));
@@ -163,20 +171,34 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
     {
         _tables?.Dispose();
         _tables = null;
-        int left = Ends().Count(link => Hook(link).Clear(link.Index, FastPathTables.IsOurs));
+        int left = Ends(hasShortcut: false).Count(link => Hook(link).Clear(link.Index, FastPathTables.IsOurs));
         return left == 0 ? OverlayOutcome.Nothing : new OverlayOutcome { Repairs = [$"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path"] };
     }
 
     /// <summary>What this kernel has. Called on a thread in the overlay's namespace, as is what it gives.</summary>
-    private IIngressHook Hook(Link link) => _hook ??= IIngressHook.Of(netlink, link.Index);
+    private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink, link.Index);
 
-    private static FastPathUplinks Uplinks(Link[] ends) => new(
-        ends.First(link => link.Name == OverlayNames.Vxlan).Index, ends.FirstOrDefault(link => link.Name == OverlayNames.DirectPort)?.Index ?? 0);
+    private static FastPathUplinks Uplinks(Link[] ends)
+    {
+        Link vxlan = ends.First(link => link.Name == OverlayNames.Vxlan);
+        return new(
+            vxlan.Index,
+            ends.FirstOrDefault(link => link.Name == OverlayNames.DirectPort)?.Index ?? 0,
+            ends[0] is { Name: OverlayNames.ShortcutPort, PeerIndex: { } hostEnd } && vxlan.Vxlan is { } settings ? new(ends[0].Index, hostEnd, settings.Vni) : null);
+    }
 
     /// <summary>The ways to other hosts and the containers' links. What the host itself says, as a gateway, takes the bridge.</summary>
-    private Link[] Ends() =>
+    /// <param name="hasShortcut">No bridge is behind the shortcut's link. So it is the first to get a program, and keeps it to its end.</param>
+    private Link[] Ends(bool hasShortcut) =>
     [
-        .. netlink.Links.List().Where(link => link.Name == OverlayNames.Vxlan
-            || (link.Kind == "veth" && link.Name != OverlayNames.GatewayPort && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix))),
+        .. netlink.Links.List()
+            .Where(link => link.Name switch
+            {
+                OverlayNames.Vxlan => true,
+                OverlayNames.ShortcutPort => hasShortcut,
+                OverlayNames.GatewayPort => false,
+                _ => link.Kind == "veth" && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix),
+            })
+            .OrderBy(link => link.Name != OverlayNames.ShortcutPort),
     ];
 }

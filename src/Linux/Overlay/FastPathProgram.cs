@@ -1,4 +1,5 @@
 using MeshNet.Linux.Bpf;
+using static MeshNet.Linux.Bpf.BpfOperation;
 using static MeshNet.Linux.Bpf.BpfRegister;
 using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
@@ -20,8 +21,6 @@ internal static class FastPathProgram
     private const short StationMac = Station + 4;
     private const short StationAddress = StationMac + 8;
 
-    private const int Tcp = 6;
-    private const int Udp = 17;
     private const int Icmp6 = 58;
 
     /// <summary>Two numbers of ports, as a processor of our kind reads them from a packet: what DHCP servers send.</summary>
@@ -30,23 +29,26 @@ internal static class FastPathProgram
 
     /// <summary>Types of ICMPv6 by which neighbours and routers are found. The VXLAN answers for its neighbours, and some of them are refused.</summary>
     private const int RouterSolicitation = 133;
-    private const int Redirect = 137;
+    private const int RouterRedirect = 137;
 
     /// <summary>For its name: another program, or one for another device, has another.</summary>
     public static string NameOf(FastPathUplinks uplinks) =>
-        FrameCode.NameOf(Write(uplinks, 0, 0));
+        FrameCode.NameOf(Write(uplinks, 0, 0, 0));
 
     /// <param name="uplinks">The ways to other hosts.</param>
     /// <param name="targets">The descriptor of the map from MACs to the links that lead there.</param>
     /// <param name="stations">The descriptor of the map with a <see cref="FastStation"/> for each that may speak.</param>
-    public static ulong[] Write(FastPathUplinks uplinks, int targets, int stations)
+    /// <param name="leases">The descriptor of the shortcut's map, if there is one.</param>
+    public static ulong[] Write(FastPathUplinks uplinks, int targets, int stations, int leases)
     {
         BpfAssembler code = new();
+        Encapsulation? shortcut = uplinks.Shortcut is { } link ? new(code, link, leases) : null;
+        shortcut?.Admit();
         LoadHeaders(code, "bridge");
         LookUp(code, targets, Frame, "bridge");
         code.Load(Bits32, R7, R0, 0);
         code.Load(Bits32, R8, R6, LinkIndex);
-        code.JumpIfSame(R7, R8, "bridge");
+        code.JumpIf(R7, IsEqual, R8, "bridge");
         code.Store(Bits32, R10, Station, R8);
 
         TellIPv6(code, "bridge");
@@ -57,10 +59,16 @@ internal static class FastPathProgram
         RefuseDhcp(code);
         code.Mark("source");
         CheckSource(code, uplinks, stations);
-        Send(code, uplinks);
+        Send(code, uplinks, shortcut);
         code.Mark("bridge");
+        shortcut?.HandToBridge(uplinks.Vxlan);
         code.Set(R0, Continue);
         code.Exit();
+        if (shortcut is not null)
+        {
+            End(code, "drop", Drop);
+        }
+
         return code.Finish();
     }
 
@@ -78,7 +86,7 @@ internal static class FastPathProgram
         LoadBytes(code, EthernetBytes + IPv6Bytes, Transport, 1, "bridge");
         code.Load(Bits8, R0, R10, Transport);
         code.JumpIf(R0, IsBelow, RouterSolicitation, "source");
-        code.JumpIf(R0, IsAbove, Redirect, "source");
+        code.JumpIf(R0, IsAbove, RouterRedirect, "source");
         code.Jump("bridge");
     }
 
@@ -86,17 +94,17 @@ internal static class FastPathProgram
     {
         code.Load(Bits32, R0, R10, Header + 12);
         code.Store(Bits64, R10, StationAddress, R0);
-        code.StoreZero(Bits64, R10, StationAddress + 8);
+        code.Store(Bits64, R10, StationAddress + 8, 0);
         code.Load(Bits8, R9, R10, Header + 9);
         code.JumpIf(R9, IsOther, Udp, "source");
         // Only the first fragment has ports.
         code.Load(Bits16, R0, R10, Header + 6);
-        code.And(R0, 0xff1f);
+        code.Compute(R0, And, 0xff1f);
         code.JumpIf(R0, IsOther, 0, "source");
         code.Load(Bits8, R8, R10, Header);
-        code.And(R8, 0x0f);
-        code.ShiftLeft(R8, 2);
-        code.Increase(R8, EthernetBytes);
+        code.Compute(R8, And, 0x0f);
+        code.Compute(R8, ShiftLeft, 2);
+        code.Compute(R8, Add, EthernetBytes);
     }
 
     /// <summary>R8: where the datagram begins.</summary>
@@ -114,6 +122,7 @@ internal static class FastPathProgram
         code.Load(Bits32, R8, R10, Station);
         code.JumpIf(R8, IsEqual, uplinks.Vxlan, "arrived");
         code.JumpIf(R8, IsEqual, uplinks.Direct, "arrived");
+        code.JumpIf(R8, IsEqual, uplinks.Shortcut?.Port ?? 0, "arrived");
         code.Load(Bits64, R0, R10, SourceMac);
         code.Store(Bits64, R10, StationMac, R0);
         LookUp(code, stations, Station, "bridge");
@@ -123,25 +132,23 @@ internal static class FastPathProgram
     /// R7: where to. To the other end of a veth it goes without a wait in a queue, and as if it had been for the port itself, or a container
     /// would not take it.
     /// </summary>
-    private static void Send(BpfAssembler code, FastPathUplinks uplinks)
+    private static void Send(BpfAssembler code, FastPathUplinks uplinks, Encapsulation? shortcut)
     {
         code.JumpIf(R7, IsEqual, uplinks.Vxlan, "VXLAN");
         code.Jump("veth");
         code.Mark("arrived");
         code.JumpIf(R7, IsEqual, uplinks.Vxlan, "bridge");
         code.JumpIf(R7, IsEqual, uplinks.Direct, "bridge");
+        shortcut?.NoteArrival(uplinks.Vxlan);
         code.Mark("veth");
         code.Copy(R1, R6);
         code.Set(R2, 0);
         code.Call(BpfFunction.ChangeType);
         code.Copy(R1, R7);
-        code.Set(R2, 0);
-        code.Call(BpfFunction.RedirectPeer);
-        code.Exit();
+        Redirect(code, BpfFunction.RedirectPeer);
         code.Mark("VXLAN");
+        shortcut?.Send();
         code.Copy(R1, R7);
-        code.Set(R2, 0);
-        code.Call(BpfFunction.Redirect);
-        code.Exit();
+        Redirect(code, BpfFunction.Redirect);
     }
 }

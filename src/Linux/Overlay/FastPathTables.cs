@@ -23,34 +23,27 @@ internal sealed class FastPathTables : IDisposable
     public static bool IsOurs(BpfProgram program) => program.Name.StartsWith("mn_", StringComparison.Ordinal);
 
     /// <summary>What an earlier daemon has attached to the VXLAN device, if it is just what we would.</summary>
-    public static FastPathTables? Adopt(IIngressHook hook, FastPathUplinks uplinks)
+    public static FastPathTables? Adopt(ILinkHook hook, FastPathUplinks uplinks)
     {
         string name = FastPathProgram.NameOf(uplinks);
-        FastPathTables? found = null;
-        foreach (BpfProgram program in hook.List(uplinks.Vxlan))
-        {
-            if (found is null && program.Name == name && program.MapIds is [var targets, var stations])
-            {
-                found = new(uplinks, program, BpfMap<FrameMac, int>.Open(targets), BpfMap<FastStation, int>.Open(stations));
-            }
-            else
-            {
-                program.Dispose();
-            }
-        }
-
-        return found;
+        return hook.Find(uplinks.Vxlan, program => program.Name == name) is { MapIds: [var targets, var stations, ..] } found
+            ? new(uplinks, found, BpfMap<FrameMac, int>.Open(targets), BpfMap<FastStation, int>.Open(stations))
+            : null;
     }
 
     /// <param name="entries">How many there are. There is room for as many again.</param>
-    public static FastPathTables Make(FastPathUplinks uplinks, int entries)
+    /// <param name="shortcut">Null where the uplinks have none.</param>
+    public static FastPathTables Make(FastPathUplinks uplinks, int entries, ShortcutTables? shortcut = null)
     {
         int capacity = Math.Max(CapacityMin, entries * 2);
         BpfMap<FrameMac, int> targets = BpfMap<FrameMac, int>.Create("mn_targets", capacity);
         BpfMap<FastStation, int> stations = BpfMap<FastStation, int>.Create("mn_stations", capacity);
-        ulong[] code = FastPathProgram.Write(uplinks, targets.DescriptorNumber, stations.DescriptorNumber);
+        ulong[] code = FastPathProgram.Write(uplinks, targets.DescriptorNumber, stations.DescriptorNumber, shortcut?.Leases.DescriptorNumber ?? 0);
         return new(uplinks, BpfProgram.Load(FastPathProgram.NameOf(uplinks), code), targets, stations);
     }
+
+    /// <summary>False where the host's programs have another map by now.</summary>
+    public bool GoesWith(ShortcutTables? shortcut) => shortcut is null || Program.MapIds.Contains(shortcut.Learning.MapIds[0]);
 
     /// <summary>Makes the maps as wanted. What is right is not touched.</summary>
     /// <returns>How many entries were changed, without those of links that have ended; null when there is no room for all.</returns>

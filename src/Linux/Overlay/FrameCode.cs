@@ -22,13 +22,22 @@ internal static class FrameCode
     public const int IPv4 = 0x0008;
     public const int IPv6 = 0xdd86;
 
+    public const int Tcp = 6;
+    public const int Udp = 17;
+
     /// <summary>Fields of the structure.</summary>
+    public const short Length = 0;
     public const short PacketType = 4;
+    public const short PacketMark = 8;
     public const short VlanPresent = 20;
+    public const short ArrivalLinkIndex = 36;
     public const short LinkIndex = 40;
+    public const short PacketHash = 68;
+    public const short SegmentBytes = 176;
 
     /// <summary>TC_ACT_UNSPEC of linux/pkt_cls.h: the next program decides, and after the last one whatever comes behind them.</summary>
     public const int Continue = -1;
+    public const int Drop = 2;
 
     /// <summary>For the kernel, which keeps 15 letters: other instructions have another name.</summary>
     public static string NameOf(ulong[] program) => $"mn_{Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(program.AsSpan())))[..12]}";
@@ -37,8 +46,7 @@ internal static class FrameCode
     public static void LoadHeaders(BpfAssembler code, string otherwise)
     {
         code.Copy(R6, R1);
-        code.Load(BpfSize.Bits32, R0, R6, VlanPresent);
-        code.JumpIf(R0, IsOther, 0, otherwise);
+        Expect(code, BpfSize.Bits32, R6, VlanPresent, 0, otherwise);
         LoadBytes(code, 0, Frame, EthernetBytes + IPv4Bytes, otherwise);
     }
 
@@ -62,11 +70,60 @@ internal static class FrameCode
         }
 
         code.Copy(R1, R6);
-        code.Copy(R3, R10);
-        code.Increase(R3, to);
+        code.PointAtStack(R3, to);
         code.Set(R4, count);
         code.Call(BpfFunction.LoadBytes);
         code.JumpIf(R0, IsOther, 0, otherwise);
+    }
+
+    /// <summary>Writes the beginning of the frame.</summary>
+    /// <param name="from">Where on the stack; null: where R3 points.</param>
+    public static void StoreBytes(BpfAssembler code, int? from, int count, string otherwise)
+    {
+        if (from is { } offset)
+        {
+            code.PointAtStack(R3, offset);
+        }
+
+        code.Copy(R1, R6);
+        code.Set(R2, 0);
+        code.Set(R4, count);
+        code.Set(R5, 0);
+        code.Call(BpfFunction.StoreBytes);
+        code.JumpIf(R0, IsOther, 0, otherwise);
+    }
+
+    /// <summary>Through R1, in steps of a size that both places are aligned to.</summary>
+    public static void CopyBytes(BpfAssembler code, BpfSize step, (BpfRegister Base, int Offset) to, (BpfRegister Base, int Offset) from, int count)
+    {
+        for (int done = 0; done < count; done += step switch { BpfSize.Bits64 => 8, BpfSize.Bits32 => 4, BpfSize.Bits16 => 2, _ => 1 })
+        {
+            code.Load(step, R1, from.Base, (short)(from.Offset + done));
+            code.Store(step, to.Base, (short)(to.Offset + done), R1);
+        }
+    }
+
+    /// <summary>Goes on where a field has this value. R0 is lost.</summary>
+    public static void Expect(BpfAssembler code, BpfSize size, BpfRegister from, short offset, int value, string otherwise)
+    {
+        code.Load(size, R0, from, offset);
+        code.JumpIf(R0, IsOther, value, otherwise);
+    }
+
+    /// <summary>Ends the program: the frame goes to the link in R1.</summary>
+    public static void Redirect(BpfAssembler code, BpfFunction way, int flags = 0)
+    {
+        code.Set(R2, flags);
+        code.Call(way);
+        code.Exit();
+    }
+
+    /// <summary>A place where the program ends.</summary>
+    public static void End(BpfAssembler code, string place, int verdict)
+    {
+        code.Mark(place);
+        code.Set(R0, verdict);
+        code.Exit();
     }
 
     /// <summary>Leaves in R0 where the value is.</summary>
@@ -76,8 +133,7 @@ internal static class FrameCode
     public static void LookUp(BpfAssembler code, int map, int key, string otherwise)
     {
         code.SetMap(R1, map);
-        code.Copy(R2, R10);
-        code.Increase(R2, key);
+        code.PointAtStack(R2, key);
         code.Call(BpfFunction.LookUp);
         code.JumpIf(R0, IsEqual, 0, otherwise);
     }

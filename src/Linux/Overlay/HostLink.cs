@@ -2,10 +2,11 @@ using MeshNet.Linux.Links;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>A veth from an overlay's bridge to the host's namespace.</summary>
-/// <param name="portName">The bridge's port.</param>
+/// <summary>A veth from an overlay's namespace to the host's.</summary>
+/// <param name="portName">The end in the overlay's.</param>
 /// <param name="endName">The other end.</param>
-internal sealed class HostLink(OverlayHost host, OverlayNamespace hidden, string portName, string endName)
+/// <param name="isOnBridge">The first is a port of the overlay's bridge.</param>
+internal sealed class HostLink(OverlayHost host, OverlayNamespace hidden, string portName, string endName, bool isOnBridge = true)
 {
     /// <summary>Makes or mends it.</summary>
     /// <param name="mac">Of the end in the host's namespace; null: any.</param>
@@ -14,7 +15,7 @@ internal sealed class HostLink(OverlayHost host, OverlayNamespace hidden, string
     {
         LinkOperations inside = hidden.Netlink.Links;
         LinkOperations outside = host.Netlink.Links;
-        int bridge = inside.Get(OverlayNames.Bridge).Index;
+        int? bridge = isOnBridge ? inside.Get(OverlayNames.Bridge).Index : null;
         Link? port = inside.Find(portName);
         Link? end = outside.Find(endName);
         if (port is null || end is null || port.PeerIndex != end.Index || end.PeerIndex != port.Index)

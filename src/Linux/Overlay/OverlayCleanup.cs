@@ -32,6 +32,9 @@ public static class OverlayCleanup
             report = report.Then(Try($"removed link {link.Name}", () => host.Netlink.Links.Delete(link.Index)));
         }
 
+        // Its links may have ended with their namespaces.
+        report = report.Then(Try("removed the programs at the host's interface", () => Shortcut.Release(host)) with { Repairs = [] });
+
         if (Directory.Exists(host.NamespaceDirectory) && !Directory.EnumerateFileSystemEntries(host.NamespaceDirectory).Any())
         {
             report = report.Then(Try($"removed directory {host.NamespaceDirectory}", () => Directory.Delete(host.NamespaceDirectory)));

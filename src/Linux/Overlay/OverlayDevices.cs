@@ -74,7 +74,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         HashSet<string> known = plan.Veths.Select(endpoint => endpoint.LinkName).ToHashSet();
         List<Link> unknown = Links.List()
             .Where(link => link.Kind == "veth" && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix) && !known.Contains(link.Name)
-                && link.Name is not (OverlayNames.DirectPort or OverlayNames.GatewayPort))
+                && link.Name is not (OverlayNames.DirectPort or OverlayNames.GatewayPort or OverlayNames.ShortcutPort))
             .OrderBy(link => link.Name, StringComparer.Ordinal)
             .ToList();
         if (unknown.Count == 0)

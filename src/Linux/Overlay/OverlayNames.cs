@@ -33,7 +33,13 @@ public static class OverlayNames
     /// <summary>What its other end, in the host's namespace, is called: this, and digits of the network's id.</summary>
     public const string GatewayLinkPrefix = "mnr";
 
-    /// <summary>The tables that send packets that way.</summary>
+    /// <summary>The link in an overlay's namespace by which packets go past its VXLAN device.</summary>
+    public const string ShortcutPort = "mnx0";
+
+    /// <summary>What its other end, in the host's namespace, is called: this, and digits of the network's id.</summary>
+    public const string ShortcutLinkPrefix = "mnx";
+
+    /// <summary>The tables that send packets to the segment without VXLAN.</summary>
     public const string DirectTable = "meshnet_direct";
 
     /// <summary>The table of the packet filter, in the overlay's namespace, that lets containers speak only for themselves.</summary>
@@ -66,7 +72,8 @@ public static class OverlayNames
 
     /// <summary>What an overlay may have in the host's namespace.</summary>
     /// <param name="network">The name of its namespace's file.</param>
-    public static ImmutableArray<string> HostLinksOf(string network) => [DirectLinkPrefix + DigitsOf(network), GatewayLinkPrefix + DigitsOf(network)];
+    public static ImmutableArray<string> HostLinksOf(string network) =>
+        [DirectLinkPrefix + DigitsOf(network), GatewayLinkPrefix + DigitsOf(network), ShortcutLinkPrefix + DigitsOf(network)];
 
     /// <summary>What tells a network's objects in the host's namespace from those of others: as much of its id as fits into a link's name.</summary>
     internal static string DigitsOf(string network) => network.Length > DigitsMax ? network[^DigitsMax..] : network;

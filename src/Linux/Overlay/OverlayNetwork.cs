@@ -269,7 +269,9 @@ public sealed class OverlayNetwork : IDisposable
         {
             return _hidden?.Netlink.Links.Find(linkIndex) is { } link
                 && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix)
-                && (!link.IsUp || (link.Name != OverlayNames.Bridge && link.MasterIndex != _bridgeIndex));
+                && (link.Name == OverlayNames.ShortcutPort
+                    ? !link.HasCarrier
+                    : !link.IsUp || (link.Name != OverlayNames.Bridge && link.MasterIndex != _bridgeIndex));
         }
     }
 
@@ -307,6 +309,7 @@ public sealed class OverlayNetwork : IDisposable
                 LinkOperations links = _hidden.Netlink.Links;
                 IEnumerable<Link> ours = links.List().Where(link => OverlayNames.IsOurs(link, OverlayNames.LinkPrefix));
                 links.DeleteAll(ours.Select(link => link.Index));
+                Shortcut.Release(_host);
             }
             Close();
             NamespaceFile.Delete(_path);
@@ -351,7 +354,7 @@ public sealed class OverlayNetwork : IDisposable
         plan.Direct is null ? OverlayOutcome.Nothing : new DirectPath(_host, _hidden!, Name).Ensure(plan);
 
     private OverlayOutcome Hasten(OverlayPlan plan) =>
-        _hidden!.FastPath.Ensure(plan, plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast);
+        _hidden!.FastPath.Ensure(plan, plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new Shortcut(_host, _hidden, Name));
 
     private OverlayTables ReadTables(OverlayNamespace hidden) =>
         new(hidden.Netlink.Neighbours.List(_vxlanIndex), hidden.Netlink.Fdb.List(_vxlanIndex));

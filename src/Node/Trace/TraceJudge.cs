@@ -50,9 +50,10 @@ public static class TraceJudge
     {
         string way = half.Overlay.IsDirect ? "without VXLAN" : $"VNI {half.Network.Vni}";
         string bridge = half.Overlay.IsFast ? "past the bridge" : "over the bridge";
+        string shortcut = half.Overlay is { IsFast: true, HasShortcut: true } ? ", with the shortcut" : "";
         return half.Underlay is null
             ? $"{half.Peer.Address} is on this host, {bridge}"
-            : $"{way}, {bridge}; {half.Peer.Address} has {half.Overlay.Neighbour}, which is behind {half.Overlay.Vtep}";
+            : $"{way}, {bridge}{shortcut}; {half.Peer.Address} has {half.Overlay.Neighbour}, which is behind {half.Overlay.Vtep}";
     }
 
     private static string Describe(TraceContainer container) => string.Create(

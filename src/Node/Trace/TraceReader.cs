@@ -86,7 +86,8 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn)?.Table ?? "",
             links.FirstOrDefault(link => link.Name == OverlayNames.DirectPort) is { } direct
                 && netlink.Fdb.ListPinned(direct.Index).Any(station => station.Mac == way.Peer.Mac),
-            network.TakesFastPath(OverlayPlans.Veth(way.Plan, way.Own), way.Peer.Mac));
+            network.TakesFastPath(OverlayPlans.Veth(way.Plan, way.Own), way.Peer.Mac),
+            links.Any(link => link.Name == OverlayNames.ShortcutPort));
         return (overlay, port);
     }
 

@@ -78,8 +78,8 @@ internal static unsafe partial class FastPathReader
         List<string> found = [];
         byte* key = stackalloc byte[AddressBytes];
         byte* value = stackalloc byte[ValueBytesMax];
-        // The map of who may speak has longer keys.
-        for (ulong last = 0; keyBytes <= AddressBytes && Call(NextKey, [(uint)descriptor, last, (ulong)key, 0]) == 0; last = (ulong)key)
+        // The map of who may speak, and the shortcut's leases, have other keys.
+        for (ulong last = 0; keyBytes is MacBytes or AddressBytes && Call(NextKey, [(uint)descriptor, last, (ulong)key, 0]) == 0; last = (ulong)key)
         {
             Call(LookUp, [(uint)descriptor, (ulong)key, (ulong)value, 0]);
             found.Add(keyBytes == MacBytes

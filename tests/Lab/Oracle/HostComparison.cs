@@ -7,6 +7,8 @@ public static class HostComparison
     private const string Vxlan = "mnvx0";
     private const string Direct = "mnd0";
     private const string Routed = "mnr0";
+    private const string Shortcut = "mnx0";
+    private const string ShortcutProgram = "mnx7948";
 
     /// <summary>The VXLAN itself carries what the underlay does, so that the kernel and not the bridge answers for what is too big.</summary>
     private const int VxlanOverhead = 50;
@@ -29,7 +31,7 @@ public static class HostComparison
             .. used.Where(network => state.Overlays.ContainsKey(network.Id))
                 .SelectMany(network => Overlay(state, network, mtu).Select(text => $"{state.Host}, network {network.Name}: {text}")),
             .. Containers(state).Select(text => $"{state.Host}: {text}"),
-            .. state.FastPath is null ? [] : DirectFastPath(state, used).Select(text => $"{state.Host}: {text}"),
+            .. state.FastPath is null ? [] : HostFastPath(state, used).Select(text => $"{state.Host}: {text}"),
             .. OwnObjects(state, used).Select(text => $"{state.Host}: {text}"),
             .. state.Mesh.Networks.Where(network => state.Routes.Contains(network.Subnet) && !state.RoutedNetworks.Contains(network.Name))
                 .Select(network => $"{state.Host}: the host itself has a route to {network.Subnet}, which is network {network.Name}'s"),
@@ -45,6 +47,7 @@ public static class HostComparison
         bool isDirect = state.DirectNetworks.Contains(network.Name);
         bool isRouted = state.RoutedNetworks.Contains(network.Name);
         string[] devices = ["lo", Bridge, Vxlan, .. isDirect ? [Direct] : Array.Empty<string>(), .. isRouted ? [Routed] : Array.Empty<string>()];
+        devices = HasShortcut(state, network) ? [.. devices, Shortcut] : devices;
         mtu += isDirect ? VxlanOverhead : state.EncryptedNetworks.Contains(network.Name) ? -WireGuardOverhead : 0;
         Dictionary<string, string> vteps = mesh.Nodes.Where(other => other.Vtep.Length > 0).GroupBy(other => other.Name).ToDictionary(group => group.Key, group => group.Last().Vtep);
         return
@@ -75,7 +78,7 @@ public static class HostComparison
         [
             .. Sets(
                 "program",
-                locals is null ? [] : overlay.Links.Select(link => link.Name).Where(name => name is Vxlan or Direct).Concat(locals.Select(local => local.Link)).Select(name => $"bridge at {name}"),
+                locals is null ? [] : overlay.Links.Select(link => link.Name).Where(name => name is Vxlan or Direct or Shortcut).Concat(locals.Select(local => local.Link)).Select(name => $"bridge at {name}"),
                 overlay.FastPath!.Programs),
             .. Sets(
                 "way past the bridge to",
@@ -84,13 +87,15 @@ public static class HostComparison
         ];
     }
 
-    /// <summary>What takes packets of networks in direct mode past the host's own rules.</summary>
-    private static IEnumerable<string> DirectFastPath(HostState state, List<MeshNetwork> used)
+    /// <summary>What takes packets past the host's own rules.</summary>
+    private static IEnumerable<string> HostFastPath(HostState state, List<MeshNetwork> used)
     {
         List<MeshNetwork> direct = [.. used.Where(network => state.HasFastPath && state.DirectNetworks.Contains(network.Name))];
+        IEnumerable<string> programs = direct.Select(network => $"mnd{network.Id[^12..]}").SelectMany(name => new[] { $"{name} at {name}", $"{name} at eth0" })
+            .Concat(Shortcuts(state, used).SelectMany(name => new[] { $"{ShortcutProgram} at {name}", $"{ShortcutProgram} at eth0" }));
         return
         [
-            .. Sets("program", direct.Select(network => $"mnd{network.Id[^12..]}").SelectMany(name => new[] { $"{name} at {name}", $"{name} at eth0" }), state.FastPath!.Programs),
+            .. Sets("program", programs, state.FastPath!.Programs),
             .. Sets(
                 "way past the rules to",
                 from network in direct
@@ -101,6 +106,14 @@ public static class HostComparison
                 state.FastPath.Targets),
         ];
     }
+
+    private static bool HasShortcut(HostState state, MeshNetwork network) =>
+        state is { HasFastPath: true, FastPath: not null } && !state.Mesh.Self.Vtep.Contains(':', StringComparison.Ordinal)
+        && !state.DirectNetworks.Concat(state.FreeNetworks).Concat(state.EncryptedNetworks).Contains(network.Name);
+
+    /// <summary>Their links in the host's namespace.</summary>
+    private static IEnumerable<string> Shortcuts(HostState state, List<MeshNetwork> used) =>
+        used.Where(network => HasShortcut(state, network)).Select(network => $"mnx{network.Id[^12..]}");
 
     /// <summary>Where a network's broadcast leaves the host at all, it goes to every host with containers of the network, and to no other.</summary>
     private static IEnumerable<string> Flood(List<MeshEndpoint> remotes, Dictionary<string, string> vteps, string[] found)
@@ -123,7 +136,7 @@ public static class HostComparison
             yield return $"{link.Name} has MTU {link.Mtu}, not {mtu}";
         }
 
-        if (link.Name != Bridge && link.Master != Bridge)
+        if (link.Name is not (Bridge or Shortcut) && link.Master != Bridge)
         {
             yield return $"{link.Name} is no port of {Bridge} but of '{link.Master}'";
         }
@@ -162,7 +175,7 @@ public static class HostComparison
         tables = [.. tables, .. state.RoutedNetworks.Count > 0 ? [BridgesTable] : Array.Empty<string>(), .. ways.SelectMany(way => new[] { $"netdev meshnet_direct_{way}", $"inet meshnet_direct_{way}" })];
         return
         [
-            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. ways.Select(way => $"mnd{way}"), .. routed], ours),
+            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. ways.Select(way => $"mnd{way}"), .. routed, .. Shortcuts(state, used)], ours),
             .. Sets("nftables table", tables, state.Tables.Where(name => name.Contains("meshnet", StringComparison.Ordinal))),
         ];
     }

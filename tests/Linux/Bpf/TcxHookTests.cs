@@ -12,6 +12,6 @@ public sealed class TcxHookTests
         host.Execute("ip", "link", "add", "brief", "type", "veth", "peer", "name", "other");
         int index = host.Netlink.Links.Get("brief").Index;
         host.Netlink.Links.Delete(index);
-        host.Namespace.Run(() => Assert.Empty(new TcxHook().List(index)));
+        host.Namespace.Run(() => Assert.Empty(TcxHook.Ingress.List(index)));
     }
 }

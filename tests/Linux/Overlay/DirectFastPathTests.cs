@@ -63,10 +63,10 @@ public sealed class DirectFastPathTests : DirectTests
         Attach(lab, isReached: true);
         AtHost(lab, links =>
         {
-            using DirectTables tables = DirectTables.Adopt(new TcxHook(), OverlayLink, links(OverlayLink), links("under"))!;
+            using DirectTables tables = DirectTables.Adopt(TcxHook.Ingress, OverlayLink, links(OverlayLink), links("under"))!;
             Assert.True(tables.Own.Remove(MappedAddress.Of(IPAddress.Parse("10.0.0.2"))));
             Assert.True(tables.Own.TrySet(MappedAddress.Of(IPAddress.Parse("10.0.0.9")), default));
-            new TcxHook().Detach(links("under"), tables.Program);
+            TcxHook.Ingress.Detach(links("under"), tables.Program);
         });
         OverlayOutcome outcome = lab.Networks[1].Apply(Plan(lab, 1, isReached: true));
         Assert.Equal<string>(["put under on the fast path"], outcome.Repairs);
@@ -115,7 +115,7 @@ public sealed class DirectFastPathTests : DirectTests
         int count = 0;
         AtHost(lab, links =>
         {
-            ImmutableArray<BpfProgram> programs = new TcxHook().List(links(link));
+            ImmutableArray<BpfProgram> programs = TcxHook.Ingress.List(links(link));
             count = programs.Length;
             Array.ForEach([.. programs], program => program.Dispose());
         });

@@ -103,7 +103,7 @@ public sealed class FastPathTests : IDisposable
     {
         Attach();
         _lab.ExecuteHidden(0, "nft", "add table bridge shut; add chain bridge shut seen { type filter hook forward priority 0; policy drop; }");
-        Assert.Equal<string>(["took 2 links off the fast path"], _lab.Networks[0].Apply(Plan(0)).Repairs);
+        Assert.Equal("took 2 links off the fast path", _lab.Networks[0].Apply(Plan(0)).Repairs[0]);
         Assert.Equal("the table bridge shut in the overlay's namespace may filter packets there", _lab.Networks[0].FastPathObstacle);
         Assert.False(_lab.CanPing("10.0.0.2"));
     }
@@ -170,17 +170,18 @@ public sealed class FastPathTests : IDisposable
     private FastPathTables Tables(int side)
     {
         int vxlan = Port(side, OverlayNames.Vxlan);
+        ShortcutLink? shortcut = _lab.Hosts[side].Netlink.Links.Find("mnx00000000000d") is { } end ? new(end.PeerIndex!.Value, end.Index, Plan(side).Vni) : null;
         FastPathTables? tables = null;
-        AtHook(side, hook => tables = FastPathTables.Adopt(hook, new(vxlan, Direct: 0)));
+        AtHook(side, hook => tables = FastPathTables.Adopt(hook, new(vxlan, Direct: 0, shortcut)));
         return tables!;
     }
 
     /// <summary>What the kernel that runs this has, as the daemon would find it.</summary>
-    private void AtHook(int side, Action<IIngressHook> look)
+    private void AtHook(int side, Action<ILinkHook> look)
     {
         using NetworkNamespace hidden = Hidden(side);
         using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
-        hidden.Run(() => look(IIngressHook.Of(netlink, netlink.Links.Get(OverlayNames.Vxlan).Index)));
+        hidden.Run(() => look(ILinkHook.Of(netlink, netlink.Links.Get(OverlayNames.Vxlan).Index)));
     }
 
     private int? Target(int side, EndpointVeth station)

@@ -89,6 +89,7 @@ public sealed record TraceRules(string Input, string Output);
 /// <param name="OtherTable">A table of rules that is not ours, as nft names it; empty for none.</param>
 /// <param name="IsDirect">What is for the other container's MAC goes to its host without VXLAN.</param>
 /// <param name="IsFast">What is for the other container's MAC goes past the bridge.</param>
+/// <param name="HasShortcut">Of those packets, the ones that follow each other quickly may also go past the VXLAN device.</param>
 public sealed record TraceOverlay(
     string Namespace,
     TraceLink? Bridge,
@@ -99,7 +100,8 @@ public sealed record TraceOverlay(
     string Vtep,
     string OtherTable = "",
     bool IsDirect = false,
-    bool IsFast = false);
+    bool IsFast = false,
+    bool HasShortcut = false);
 
 /// <param name="IsOnBridge">True for the bridge itself.</param>
 public sealed record TraceLink(string Name, bool IsUp, bool IsOnBridge, int Mtu);

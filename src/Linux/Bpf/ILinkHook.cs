@@ -1,16 +1,16 @@
 namespace MeshNet.Linux.Bpf;
 
 /// <summary>
-/// Where a link's programs see what arrives. The link keeps them: they need no file, outlive whoever attached them, and end with the link. One
+/// Where a link's programs see its packets. The link keeps them: they need no file, outlive whoever attached them, and end with the link. One
 /// replaces another in one step, so that no packet passes in between.
 /// </summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
-internal interface IIngressHook
+internal interface ILinkHook
 {
-    /// <summary>What this kernel has, for the links of the calling thread's network namespace.</summary>
+    /// <summary>What this kernel has for what arrives at the links of the calling thread's network namespace.</summary>
     /// <param name="netlink">Of that namespace.</param>
     /// <param name="linkIndex">Any link there.</param>
-    static IIngressHook Of(RoutingNetlink netlink, int linkIndex) => TcxHook.IsKnown(linkIndex) ? new TcxHook() : netlink.Clsact;
+    static ILinkHook Of(RoutingNetlink netlink, int linkIndex) => TcxHook.IsUsable(linkIndex) ? TcxHook.Ingress : netlink.Clsact;
 
     /// <summary>Those that are attached to a link, whoever did it, in the order in which they run.</summary>
     ImmutableArray<BpfProgram> List(int linkIndex);
@@ -24,25 +24,27 @@ internal interface IIngressHook
     /// <returns>False when it did already.</returns>
     bool Put(int linkIndex, BpfProgram program, Func<BpfProgram, bool> isOurs)
     {
-        ImmutableArray<BpfProgram> present = List(linkIndex);
-        try
+        using BpfProgram? former = Find(linkIndex, isOurs);
+        if (former?.Id == program.Id)
         {
-            BpfProgram? former = present.FirstOrDefault(isOurs);
-            if (former?.Id == program.Id)
-            {
-                return false;
-            }
+            return false;
+        }
 
-            Attach(linkIndex, program, former);
-            return true;
-        }
-        finally
+        Attach(linkIndex, program, former);
+        return true;
+    }
+
+    /// <summary>The first of a link's programs that is wanted; null for none.</summary>
+    BpfProgram? Find(int linkIndex, Func<BpfProgram, bool> isWanted)
+    {
+        ImmutableArray<BpfProgram> present = List(linkIndex);
+        BpfProgram? found = present.FirstOrDefault(isWanted);
+        foreach (BpfProgram other in present.Where(program => program != found))
         {
-            foreach (BpfProgram one in present)
-            {
-                one.Dispose();
-            }
+            other.Dispose();
         }
+
+        return found;
     }
 
     /// <summary>Takes those of ours off a link.</summary>

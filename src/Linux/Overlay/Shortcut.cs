@@ -1,0 +1,136 @@
+using MeshNet.Linux.Bpf;
+using MeshNet.Linux.Links;
+
+namespace MeshNet.Linux.Overlay;
+
+/// <summary>
+/// The part of an overlay's fast path that leads past its VXLAN device: a veth to the host's namespace, and the programs there. They write and
+/// read VXLAN's headers themselves, for as long as a <see cref="ShortcutLease"/> lasts. The daemon tells them nothing of other hosts.
+/// </summary>
+internal sealed class Shortcut(OverlayHost host, OverlayNamespace hidden, string network)
+{
+    /// <summary>Overlays share what is at the host's interface.</summary>
+    private static readonly Lock s_gate = new();
+
+    private readonly string _hostLink = OverlayNames.ShortcutLinkPrefix + OverlayNames.DigitsOf(network);
+    private readonly ImmutableArray<string>.Builder _repairs = ImmutableArray.CreateBuilder<string>();
+    private ImmutableArray<string> _errors = [];
+
+    public OverlayOutcome Report => new() { Repairs = _repairs.ToImmutable(), Errors = _errors };
+
+    /// <summary>Takes the programs off the host's links, unless an overlay still has a shortcut.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public static void Release(OverlayHost host)
+    {
+        lock (s_gate)
+        {
+            IReadOnlyList<Link> links = host.Netlink.Links.List();
+            if (!links.Any(IsHostEnd))
+            {
+                host.Namespace.Run(() => Clear(links.Where(link => TcxHook.IsUsable(link.Index)), IsOurs));
+            }
+        }
+    }
+
+    /// <summary>Makes the link and puts the host's programs in place. Nothing comes this way before the overlay's own program has the map.</summary>
+    /// <returns>Null where there can be no shortcut.</returns>
+    public ShortcutTables? Open(OverlayPlan plan)
+    {
+        // Over IPv6, UDP needs its checksum.
+        if (plan is not { IsEncrypted: false, Direct: null, LocalVtep.AddressFamily: AddressFamily.InterNetwork })
+        {
+            return null;
+        }
+
+        try
+        {
+            lock (s_gate)
+            {
+                return host.Namespace.Run(() => Underlay(plan) is { } underlay ? Open(plan, underlay) : null);
+            }
+        }
+        catch (IOException refusal)
+        {
+            _errors = [$"packets cannot go past the VXLAN device, so all go through it (meshnet.driver.fast-path = off ends the tries): {refusal.Message}"];
+            return null;
+        }
+    }
+
+    /// <summary>Called when no program of the overlay sends this way any more.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public void Close(OverlayPlan plan)
+    {
+        if (host.Netlink.Links.Find(_hostLink) is not { } end)
+        {
+            return;
+        }
+
+        host.Namespace.Run(() =>
+        {
+            using BpfProgram? program = TcxHook.Ingress.Find(end.Index, IsOurs);
+            if (program?.MapIds is [var id])
+            {
+                using BpfMap<ShortcutPeer, ShortcutLease> leases = BpfMap<ShortcutPeer, ShortcutLease>.Open(id);
+                foreach (ShortcutPeer peer in leases.Read().Keys.Where(peer => peer.Vni == ShortcutPeer.VniOf(plan.Vni)))
+                {
+                    leases.Remove(peer);
+                }
+
+                // It returns when the packets that are under way have arrived.
+                TcxHook.Ingress.Detach(end.Index, program);
+            }
+        });
+        host.Netlink.Links.Delete(end.Index);
+        _repairs.Add($"removed {_hostLink}");
+        Release(host);
+    }
+
+    private static bool IsHostEnd(Link link) => OverlayNames.IsOurs(link, OverlayNames.ShortcutLinkPrefix);
+
+    private static bool IsOurs(BpfProgram program) => program.Name.StartsWith(OverlayNames.ShortcutLinkPrefix, StringComparison.Ordinal);
+
+    private static void Clear(IEnumerable<Link> links, Func<BpfProgram, bool> isOurs)
+    {
+        foreach (Link link in links)
+        {
+            TcxHook.Egress.Clear(link.Index, isOurs);
+            TcxHook.Ingress.Clear(link.Index, isOurs);
+        }
+    }
+
+    /// <summary>
+    /// The Ethernet interface with the host's address. Not one where somebody polices or mirrors what arrives: our program would come first.
+    /// Nor with clsact, which would stop it for a moment.
+    /// </summary>
+    private Link? Underlay(OverlayPlan plan) =>
+        host.Netlink.Addresses.List().FirstOrDefault(own => own.Address.Equals(plan.LocalVtep)) is { } address
+        && host.Netlink.Links.Find(address.LinkIndex) is { Mac: not null, IsLoopback: false } link
+        && TcxHook.IsUsable(link.Index) && !host.Netlink.Clsact.HasFilters(link.Index)
+            ? link
+            : null;
+
+    private ShortcutTables Open(OverlayPlan plan, Link underlay)
+    {
+        ShortcutTables? tables = ShortcutTables.Adopt(plan.UdpPort, underlay.Index);
+        if (tables is null)
+        {
+            tables = ShortcutTables.Make(plan.UdpPort, underlay.Index);
+            TcxHook.Ingress.Put(underlay.Index, tables.Decapsulation, IsOfThisMesh);
+            TcxHook.Egress.Put(underlay.Index, tables.Learning, IsOfThisMesh);
+            _repairs.Add($"put {underlay.Name} on the fast path");
+            // The address may have been another interface's.
+            Clear(host.Netlink.Links.List().Where(link => link.Index != underlay.Index && !IsHostEnd(link)), IsOfThisMesh);
+        }
+
+        (_, Link end) = new HostLink(host, hidden, OverlayNames.ShortcutPort, _hostLink, isOnBridge: false).Ensure(plan, mac: null, _repairs);
+        InterfaceIpv6.Disable(_hostLink);
+        if (TcxHook.Ingress.Put(end.Index, tables.Decapsulation, IsOurs))
+        {
+            _repairs.Add($"put {_hostLink} on the fast path");
+        }
+
+        return tables;
+
+        bool IsOfThisMesh(BpfProgram program) => program.Name == ShortcutTables.NameOf(plan.UdpPort);
+    }
+}
