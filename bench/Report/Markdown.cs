@@ -45,7 +45,7 @@ internal static class Markdown
         string[] rows =
         [
             .. Target.All.Select(target => target.Reached(samples) is { } spread
-                ? $"| {target} | {Figure.Of(spread.Median)} | {(target.IsMissedBy(spread.Median) ? "**missed**" : "reached")} |"
+                ? $"| {target} | {Figure.Of(spread.Median)} | {target.Verdict(spread.Median)} |"
                 : null).OfType<string>(),
         ];
         return rows.Length == 0 ? [] : [string.Join('\n', ["## Targets", "", "| target | measured | |", "|---|---|---|", .. rows])];

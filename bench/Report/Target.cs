@@ -40,5 +40,8 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
     /// <returns>Null if one of the two rows was not measured.</returns>
     public Spread? Reached(Samples samples) => samples.Of(Row, Column, Relation, Other);
 
+    /// <summary>In Markdown.</summary>
+    public string Verdict(double value) => IsMissedBy(value) ? "**missed**" : (IsLeast ? value >= Bound : value <= Bound) ? "reached" : "within 5 %";
+
     public bool IsMissedBy(double value) => IsLeast ? value < Bound * (1 - Tolerance) : value > Bound * (1 + Tolerance);
 }

@@ -1,16 +1,16 @@
 # What a network costs those who start containers: docker run, the names, and how soon the other host knows.
 
 measure_containers() {
-  local row=$1 host=1 count
-  # Only the second host has this setting.
-  if [ "$row" = gateway ]; then host=2; fi
-  for count in 1 1 1 8; do timed "$row" run$count run_at_once "$row" $host $count; done
-  if [ "$round" -le "$crowd_rounds" ]; then timed "$row" run32 run_at_once "$row" $host 32; fi
-  if [ "$row" = none ]; then return; fi
-  measure_names "$row" $host
-  if [ "$row" = bridge ]; then return; fi
-  timed "$row" answer start_answering "$row" $host
-  docker_on $host rm -f answering >/dev/null
+  local row=$1
+  choose_hosts "$row"
+  for _ in 1 2 3 4 5; do timed "$row" run1 run_at_once "$row" 1; done
+  if [ "$row" != none ]; then measure_names "$row"; fi
+  if ((round > whole_rounds)); then return; fi
+  timed "$row" run8 run_at_once "$row" 8
+  timed "$row" run32 run_at_once "$row" 32
+  if [[ $row = @(none|bridge) ]]; then return; fi
+  timed "$row" answer start_answering "$row"
+  docker_on $near rm -f answering >/dev/null
   if [ "$row" = gateway ]; then return; fi
   timed "$row" appear appear_elsewhere "$row"
   timed "$row" vanish vanish_elsewhere
@@ -23,23 +23,23 @@ timed() {
   sample "$1" "$2" "$took"
 }
 
-# run_at_once ROW HOST COUNT: so many containers that end at once.
+# run_at_once ROW COUNT: so many containers that end at once, dealt out to the row's hosts.
 run_at_once() {
   local network=bench-$1 job jobs=()
   if [ "$1" = none ]; then network=none; fi
-  for ((job = 0; job < $3; job++)); do
-    docker_on "$2" run --rm --network "$network" lab true &
+  for ((job = 0; job < $2; job++)); do
+    docker_on "${row_hosts[job % ${#row_hosts[@]}]}" run --rm --network "$network" lab true &
     jobs+=($!)
   done
   for job in "${jobs[@]}"; do wait "$job" || return 1; done
 }
 
-# start_answering ROW HOST: until a container of the other host has an answer from a new one, which it knows by name only.
+# start_answering ROW: until a container of the other host has an answer from a new one, which it knows by name only.
 start_answering() {
-  local other=$((3 - $2)) question
-  enter $other timeout 30 nsenter --target "${process[$1$other]}" --net --mount sh -c 'until curl -s -m 1 -o /dev/null http://answering; do sleep 0.01; done' &
+  local question
+  enter $far timeout 30 nsenter --target "${process[$1$far]}" --net --mount sh -c 'until curl -s -m 1 -o /dev/null http://answering; do sleep 0.01; done' &
   question=$!
-  docker_on "$2" run -d --name answering --network "bench-$1" lab httpd -f -p 80 -h /var/www >/dev/null
+  docker_on $near run -d --name answering --network "bench-$1" lab httpd -f -p 80 -h /var/www >/dev/null
   wait $question
 }
 
@@ -50,20 +50,20 @@ measure_names() {
     awk '{ took[NR] = $1 } END { print took[int(NR * 0.99)] }')"
 }
 
-# ask_names ROW HOST OPTIONS...: one container asks for those of both hosts; on a bridge, for itself.
+# ask_names ROW OPTIONS...: one container asks for those of both hosts; on a bridge, for itself.
 ask_names() {
-  echo "$1$2 A" >"$lab/questions"
-  if [ "$1" != bridge ]; then echo "$1$((3 - $2)) A" >>"$lab/questions"; fi
-  in_place "$1" "$2" dnsperf -s 127.0.0.11 -d "$lab/questions" -l "$seconds" "${@:3}"
+  echo "$1$near A" >"$lab/questions"
+  if [ "$1" != bridge ]; then echo "$1$far A" >>"$lab/questions"; fi
+  in_place "$1" $near dnsperf -s 127.0.0.11 -d "$lab/questions" -l "$seconds" "${@:2}"
 }
 
 appear_elsewhere() {
   # shellcheck disable=SC2086 # the options' words
-  docker_on 1 network create ${creation[$1]} bench-passing >/dev/null
-  until has_network 2 bench-passing; do :; done
+  docker_on $near network create ${creation[$1]} bench-passing >/dev/null
+  until has_network $far bench-passing; do :; done
 }
 
 vanish_elsewhere() {
-  docker_on 1 network rm bench-passing >/dev/null
-  while has_network 2 bench-passing; do :; done
+  docker_on $near network rm bench-passing >/dev/null
+  while has_network $far bench-passing; do :; done
 }

@@ -1,26 +1,39 @@
-# What packets between two hosts cost: iperf3 and sockperf from the first host's place of a row to the second's.
+# What packets between two hosts cost: iperf3 and sockperf from the near host's place of a row to the far one's.
 
 # The hosts' own programs listen beside the ports that the bridge publishes.
 port_of() { if [ "$1" = underlay ]; then echo 5200; else echo 5201; fi; }
 
+# Each end has a processor of its own, as on real hosts. Left to the scheduler they share one now and then, and a row has two speeds.
+at_near() { choose_hosts "$1" && in_place "$1" "$near" taskset --cpu-list 0 "${@:2}"; }
+at_far() { choose_hosts "$1" && in_place "$1" "$far" taskset --cpu-list $(($(nproc) - 1)) "${@:2}"; }
+
 start_servers() {
   local port
   port=$(port_of "$1")
-  in_place "$1" 2 iperf3 --server --port "$port" >/dev/null 2>&1 </dev/null &
-  in_place "$1" 2 sockperf server --port $((port + 100)) >/dev/null 2>&1 </dev/null &
+  at_far "$1" iperf3 --server --port "$port" >/dev/null 2>&1 </dev/null &
+  at_far "$1" sockperf server --port $((port + 100)) >/dev/null 2>&1 </dev/null &
 }
 
 # flow ROW OPTIONS...: iperf3's report.
-flow() { in_place "$1" 1 iperf3 --client "${address[$1]}" --port "$(port_of "$1")" --time "$seconds" --json "${@:2}"; }
+flow() { at_near "$1" iperf3 --client "${address[$1]}" --port "$(port_of "$1")" --time "$seconds" --json "${@:2}"; }
 
+# Column by column, so that what is compared is seconds apart.
 measure_packets() {
-  local row=$1 answers
-  measure_flow "$row"
-  sample "$row" flows "$(flow "$row" --parallel 8 | jq '.end.sum_received.bits_per_second * 1e-9')"
-  sample "$row" small "$(flow "$row" --udp --bitrate 0 --length 64 | jq '.end.sum | (.packets - .lost_packets) / .seconds / 1000')"
-  answers=$(in_place "$row" 1 sockperf ping-pong --ip "${address[$row]}" --port $(($(port_of "$row") + 100)) --time "$seconds" --full-rtt) || true
-  sample "$row" typical "$(percentile 50 <<<"$answers")"
-  sample "$row" slow "$(percentile 99 <<<"$answers")"
+  local row
+  for row in "${packet_rows[@]}"; do measure_flow "$row"; done
+  for row in "${packet_rows[@]}"; do measure_answers "$row"; done
+  if ((round > whole_rounds)); then return; fi
+  for row in "${packet_rows[@]}"; do sample "$row" flows "$(flow "$row" --parallel 8 | jq '.end.sum_received.bits_per_second * 1e-9')"; done
+  for row in "${packet_rows[@]}"; do
+    sample "$row" small "$(flow "$row" --udp --bitrate 0 --length 64 | jq '.end.sum | (.packets - .lost_packets) / .seconds / 1000')"
+  done
+}
+
+measure_answers() {
+  local answers
+  answers=$(at_near "$1" sockperf ping-pong --ip "${address[$1]}" --port $(($(port_of "$1") + 100)) --time "$seconds" --full-rtt) || true
+  sample "$1" typical "$(percentile 50 <<<"$answers")"
+  sample "$1" slow "$(percentile 99 <<<"$answers")"
 }
 
 # One flow, and the processor time that the kernel spends for each gigabit. Programs' own time is left out: others may be busy.

@@ -1,12 +1,12 @@
 # What is compared. A row is a way of packets between two hosts, a way to give containers a network, or both. Its network is bench-ROW, and it
-# has a container on each host, ROW1 and ROW2, in whose namespaces everything is measured.
+# has a container on each of its hosts, ROW1, ROW2 and so on, in whose namespaces everything is measured.
 
 describe_rows() {
   cat <<'TXT'
                   bridge      a bridge of Docker's on each host, and published ports
                   routes      a bridge on each host, and routes between them, as flannel's host-gw makes them
                   swarm       Swarm's attachable overlay
-                  etcd        Docker's overlay with etcd; engines with a store have no swarm, so this one must be asked for
+                  etcd        Docker's overlay with etcd, on two hosts of its own: engines with a store have no swarm
                   bridged     MeshNet with all packets on the bridge, as with driver.fast-path = off
                   meshnet     MeshNet as it is
                   direct      MeshNet with -o mode=direct
@@ -21,18 +21,23 @@ choose_rows() {
   local row known
   known=$(describe_rows | sed -n 's/^ \{18\}\([a-z]*\) .*/\1/p')
   for row in ${1//,/ }; do grep -qx "$row" <<<"$known" || die "'$row' is not a row: use some of" $known; done
-  if [[ ",$1," = *,etcd,* && ",$1," = *,swarm,* ]]; then die "an engine shares networks by a store or by a swarm: leave out etcd or swarm"; fi
   packet_rows=(underlay) container_rows=()
   for row in bridge routes swarm etcd bridged meshnet direct encrypted; do if is_wanted "$row" "$1"; then packet_rows+=("$row"); fi; done
   for row in bridge swarm etcd meshnet gateway; do if is_wanted "$row" "$1"; then container_rows+=("$row"); fi; done
   if [ ${#container_rows[@]} != 0 ]; then container_rows=(none "${container_rows[@]}"); fi
 }
 
-is_wanted() { [[ ",$2," = *",$1,"* ]] || { [ -z "$2" ] && [ "$1" != etcd ]; }; }
+is_wanted() { [[ -z $2 || ",$2," = *",$1,"* ]]; }
 
-# By row and host: the process in whose namespaces the row is. By row: the address at which the second host's is reached.
+# choose_hosts ROW: leaves its hosts in $row_hosts. Packets go from $near to $far.
+choose_hosts() {
+  if [ "$1" = etcd ]; then row_hosts=(4 5); else row_hosts=(1 2 3); fi
+  near=${row_hosts[0]} far=${row_hosts[1]}
+}
+
+# By row and host: the process in whose namespaces the row is. By row: the address at which the far host's is reached.
 declare -A process address
-# How a network is made that both hosts share.
+# How a network is made that the hosts share.
 declare -A creation=(
   [swarm]='-d overlay --attachable'
   [etcd]='-d overlay'
@@ -44,35 +49,35 @@ creation[encrypted]="${creation[meshnet]} -o encrypted=true"
 
 make_rows() {
   local row from=$EPOCHREALTIME
-  # It starts the engines again, which ends their containers.
-  if [[ " ${packet_rows[*]} " = *" etcd "* ]]; then share_store; fi
   for row in $(printf '%s\n' "${packet_rows[@]}" "${container_rows[@]}" | sort -u); do make_row "$row"; done
   report "made the networks" "$from"
 }
 
 make_row() {
   local host
+  choose_hosts "$1"
   case $1 in
     none) ;;
     underlay) process[underlay1]=1 process[underlay2]=1 address[underlay]=$(host_address 2) ;;
     bridge)
-      for host in 1 2; do docker_on $host network create bench-bridge >/dev/null; done
+      for host in 1 2 3; do docker_on $host network create bench-bridge >/dev/null; done
       populate bridge -p 5201:5201 -p 5201:5201/udp -p 5301:5301/udp
       address[bridge]=$(host_address 2)
       ;;
     routes)
+      row_hosts=(1 2)
       make_routes
       populate routes
       ;;
     *)
       if [ "$1" = swarm ]; then make_swarm; fi
-      if [ "$1" = gateway ]; then use_own_gateway 2; fi
+      if [ "$1" = etcd ]; then share_store; fi
       if ! share_network "$1"; then
         mapfile -t packet_rows < <(printf '%s\n' "${packet_rows[@]}" | grep -vx "$1")
         mapfile -t container_rows < <(printf '%s\n' "${container_rows[@]}" | grep -vx "$1")
         return
       fi
-      populate "$1"
+      if [ "$1" = gateway ]; then with_own_gateway populate "$1"; else populate "$1"; fi
       if [ "$1" = bridged ]; then keep_on_bridge; fi
       ;;
   esac
@@ -82,10 +87,10 @@ make_row() {
 populate() {
   local row=$1 host
   shift
-  for host in 1 2; do docker_on $host run -d --name "$row$host" --network "bench-$row" "$@" lab sleep 1000000 >/dev/null & done
+  for host in "${row_hosts[@]}"; do docker_on "$host" run -d --name "$row$host" --network "bench-$row" "$@" lab sleep 1000000 >/dev/null & done
   wait
-  for host in 1 2; do process[$row$host]=$(docker_on $host inspect -f '{{.State.Pid}}' "$row$host"); done
-  address[$row]=$(docker_on 2 inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "${row}2")
+  for host in $near $far; do process[$row$host]=$(docker_on $host inspect -f '{{.State.Pid}}' "$row$host"); done
+  address[$row]=$(docker_on $far inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$row$far")
 }
 
 # in_place ROW HOST COMMAND...: runs a program of the host's in the network namespace of its container.
@@ -104,40 +109,55 @@ make_routes() {
 
 share_store() {
   local host store
-  store=$(host_address 1):2379
+  store=$(host_address $near):2379
   type -P etcd >/dev/null || install_without_services etcd-server
-  enter 1 setsid --fork etcd --enable-v2 --data-dir /tmp/etcd --listen-client-urls "http://$store" --advertise-client-urls "http://$store" \
-    >"$(daemon_log 1 etcd)" 2>&1 </dev/null
-  wait_until 20 enter 1 curl -sf -o /dev/null "http://$store/health" || die "etcd does not answer: see $(daemon_log 1 etcd)"
-  for host in 1 2; do
+  enter $near setsid --fork etcd --enable-v2 --data-dir /tmp/etcd --listen-client-urls "http://$store" --advertise-client-urls "http://$store" \
+    >"$(daemon_log $near etcd)" 2>&1 </dev/null
+  wait_until 20 enter $near curl -sf -o /dev/null "http://$store/health" || die "etcd does not answer: see $(daemon_log $near etcd)"
+  for host in $near $far; do
+    meshnet_on $host leave >/dev/null
+    stop_daemon $host meshnet TERM
     enter $host tee /etc/docker/daemon.json >/dev/null <<<"{\"cluster-store\": \"etcd://$store\", \"cluster-advertise\": \"$(host_address $host):2376\"}"
     stop_daemon $host dockerd TERM
     start_daemon dockerd $host >/dev/null
   done
 }
 
-# Both are managers: a worker knows a network only once it has a container on it.
+# All are managers: a worker knows a network only once it has a container on it.
 make_swarm() {
+  local host
   docker_on 1 swarm init --advertise-addr "$(host_address 1)" >/dev/null
-  docker_on 2 swarm join --token "$(docker_on 1 swarm join-token -q manager)" "$(host_address 1)" >/dev/null
+  for host in 2 3; do docker_on $host swarm join --token "$(docker_on 1 swarm join-token -q manager)" "$(host_address 1)" >/dev/null; done
 }
 
-# share_network ROW: makes it on the first host and waits until the second has it. False if it is refused; the report says why.
+# share_network ROW: makes it on the first host and waits until all have it. False if it is refused; the report says why.
 share_network() {
-  local refusal
+  local refusal host
   # shellcheck disable=SC2086 # the options' words
-  if ! refusal=$(docker_on 1 network create ${creation[$1]} "bench-$1" 2>&1 >/dev/null); then
+  if ! refusal=$(docker_on $near network create ${creation[$1]} "bench-$1" 2>&1 >/dev/null); then
     printf '0\t%s\trefusal\t%s\n' "$1" "${refusal#*remote: }" >>"$results/samples"
     return 1
   fi
-  wait_until 20 has_network 2 "bench-$1" || die "docker-node2 does not have the network of $1"
+  for host in "${row_hosts[@]}"; do wait_until 20 has_network "$host" "bench-$1" || die "docker-node$host does not have the network of $1"; done
 }
 
 has_network() { curl -sf -o /dev/null --unix-socket "$(host_root "$1")/run/docker.sock" "http://docker/networks/$2"; }
 
-use_own_gateway() {
-  enter "$1" sh -c 'echo "meshnet.egress.gateway = meshnet" >>/etc/meshnet/meshnet.conf'
-  restart_meshnet "$1"
+# with_own_gateway COMMAND...: the setting is a whole host's, and its row is to have the same hosts as the others.
+with_own_gateway() {
+  use_gateway meshnet
+  "$@"
+  use_gateway docker
+}
+
+use_gateway() {
+  local host
+  for host in 1 2 3; do
+    enter $host sh -c "echo meshnet.egress.gateway = $1 >>/etc/meshnet/meshnet.conf"
+    restart_meshnet $host
+  done
+  for host in 1 2 3; do wait_until 30 meshnet_on $host status >/dev/null 2>&1 || die "docker-node$host has a problem: $(meshnet_on $host status)"; done
+  favour_lab
 }
 
 # The setting driver.fast-path is for a whole host. MeshNet does the same for one network in whose namespace somebody else filters, and this

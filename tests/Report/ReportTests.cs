@@ -31,6 +31,9 @@ public sealed class ReportTests
         Assert.Equal(isMissed, new Target(isLeast, 100, "meshnet", "flow").IsMissedBy(value));
 
     [Fact]
+    public void A_near_miss_is_not_called_reached() => Assert.Equal("within 5 %", new Target(IsLeast: true, 100, "meshnet", "flow").Verdict(96));
+
+    [Fact]
     public void The_report_names_a_missed_target()
     {
         string[] report = Markdown.Of(Measured("1 underlay flow 20", "1 direct flow 10")).Split('\n');
