@@ -1,4 +1,4 @@
-# The two daemons of a host: dockerd and meshnet.
+# The two daemons of a host: dockerd and meshnet. On a slow machine containerd is a third.
 
 daemon_log() { echo "$(host_home "$1")/log/$2.log"; }
 
@@ -14,8 +14,17 @@ launch() {
   local log command
   log=$(daemon_log "$1" "$2")
   case $2 in
+    containerd)
+      printf '%s\n' 'version = 2' 'disabled_plugins = ["io.containerd.grpc.v1.cri"]' >"$(host_root "$1")/run/lab/containerd.toml"
+      command=(containerd --config /run/lab/containerd.toml --root /var/lib/docker/containerd/daemon)
+      ;;
     dockerd)
       command=(dockerd --cgroup-parent="/$(host_namespace "$1")")
+      # dockerd gives a containerd that it starts itself some seconds, however slow the machine is.
+      if [ "$patience" -gt 1 ]; then
+        daemon_pid "$1" containerd >/dev/null || start_daemon containerd "$1"
+        command+=(--containerd /run/containerd/containerd.sock)
+      fi
       case $(host_engine "$1") in
         *+containerd) command+=(--feature containerd-snapshotter=true) ;;
         *+nftables)
@@ -38,6 +47,7 @@ serves() {
   local run
   run=$(host_root "$1")/run
   case $2 in
+    containerd) [ -S "$run/containerd/containerd.sock" ] ;;
     dockerd) curl -sf -o /dev/null --max-time $((2 * patience)) --unix-socket "$run/docker.sock" http://docker/_ping ;;
     # Docker's questions are answered first, those of the command line a moment later.
     meshnet)
