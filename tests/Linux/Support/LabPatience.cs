@@ -1,4 +1,4 @@
-namespace MeshNet.Lab.Tests;
+namespace MeshNet.Linux.Tests.Support;
 
 /// <summary>How many times as long as usual everything may take, by MESHNET_LAB_PATIENCE. The lab's scripts heed it too.</summary>
 internal static class LabPatience
