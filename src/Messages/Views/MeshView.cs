@@ -36,7 +36,7 @@ public sealed record MeshView(
 
 /// <summary>One network as this replica has it. Kernel, DNS and engine follow the whole of it, never deltas (R10).</summary>
 /// <param name="Closing">It is being deleted: no new endpoints; the ones that live stay until they end (R13).</param>
-/// <param name="NameLoses">Another network of this name has the smaller stamp: this one takes no new endpoints (R16).</param>
+/// <param name="NameLoses">Another network of this name has the better claim: this one takes no new endpoints (R16).</param>
 public sealed record NetworkView(
     NetworkId Id,
     NetworkRecord Record,

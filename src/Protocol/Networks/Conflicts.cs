@@ -31,7 +31,7 @@ public static class Conflicts
             {
                 sentences.Add(
                     $"{network.Title}, made on {table.NameOf(network.Creator)}, overlaps {winner.Title}"
-                    + ", which was first, and takes no new containers: remove one of the two");
+                    + ", which stays, and takes no new containers: remove one of the two");
             }
         }
 

@@ -42,7 +42,15 @@ internal sealed class NetworkState(NetworkId id)
 
     public bool IsEmpty => _records.Count == 0 && Closings.Count == 0 && Endpoints.All.IsEmpty && Uses.IsEmpty && Listening.IsEmpty;
 
-    public Stamp Stamp => new(Record!.Lamport, Id.Value);
+    /// <summary>
+    /// It has the better claim to a name or a subnet (R16). Containers go on to the network that keeps the name, so an encrypted one never gives way
+    /// to one in clear.
+    /// </summary>
+    public bool Precedes(NetworkState other) => IsEncrypted == other.IsEncrypted ? Stamp < other.Stamp : IsEncrypted;
+
+    private bool IsEncrypted => Record!.Traits.HasFlag(NetworkTraits.Encrypted);
+
+    private Stamp Stamp => new(Record!.Lamport, Id.Value);
 
     private void Elect()
     {

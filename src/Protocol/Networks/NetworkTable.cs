@@ -102,7 +102,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         return _views.GetValueOrDefault(id);
     }
 
-    /// <summary>The open network of this name, however it is spelt: of several the one with the smallest stamp.</summary>
+    /// <summary>The open network of this name, however it is spelt: of several the one with the best claim.</summary>
     public NetworkView? OpenByName(string name) => Networks.OpenByName(name);
 
     /// <summary>The open network whose subnet overlaps, if there is one.</summary>
@@ -133,7 +133,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 
         foreach (NetworkState other in _states.Values)
         {
-            if (other.Record?.Overlaps(record) == true && other.Id != id && !other.Closing && other.Stamp < state.Stamp)
+            if (other.Record?.Overlaps(record) == true && other.Id != id && !other.Closing && other.Precedes(state))
             {
                 return _views[other.Id];
             }
@@ -346,5 +346,5 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             && NameComparer.AreOne(record.Name, state.Record!.Name)
             && other.Id != state.Id
             && !other.Closing
-            && (sabotage == Sabotage.FirstHeardWins ? other.Heard < state.Heard : other.Stamp < state.Stamp));
+            && (sabotage == Sabotage.FirstHeardWins ? other.Heard < state.Heard : other.Precedes(state)));
 }

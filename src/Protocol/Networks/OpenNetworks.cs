@@ -12,7 +12,7 @@ public static class OpenNetworks
     public static IEnumerable<NetworkView> WhereOpen(this IEnumerable<NetworkView> networks) =>
         networks.Where(network => !network.Closing && !network.NameLoses && !network.IsGuest);
 
-    /// <summary>The open network of this name, however it is spelt: of several the one with the smallest stamp.</summary>
+    /// <summary>The open network of this name, however it is spelt: of several the one with the best claim.</summary>
     public static NetworkView? OpenByName(this IEnumerable<NetworkView> networks, string name) =>
         networks.WhereOpen().FirstOrDefault(network => NameComparer.AreOne(network.Record.Name, name));
 }

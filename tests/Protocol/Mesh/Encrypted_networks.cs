@@ -53,6 +53,31 @@ public sealed class Encrypted_networks
         Assert.Equal(NetworkTraits.Attachable | NetworkTraits.Encrypted, _cluster.Brain(1).View.Networks[made].Record.Traits);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void None_loses_its_name_or_its_subnet_to_one_in_clear(int encrypting)
+    {
+        Describe(0);
+        Describe(1);
+        _cluster.Ask<NetworkBound>(1, Create() with { Name = "earlier" });
+        _cluster.Pass(TimeSpan.FromSeconds(2));
+        _cluster.CutBetween([0], [1]);
+        NetworkId[] made =
+        [
+            .. Enumerable.Range(0, 2).Select(host =>
+                _cluster.Ask<NetworkBound>(host, Create(value: host == encrypting ? "true" : "false") with { Subnet = "172.30.0.0/24" }).Network),
+        ];
+        _cluster.Heal();
+        _cluster.Pass(TimeSpan.FromSeconds(10));
+
+        foreach (MeshView view in new[] { _cluster.Brain(0).View, _cluster.Brain(1).View })
+        {
+            Assert.All(made, id => Assert.Equal(id != made[encrypting], view.Networks[id].NameLoses));
+            Assert.Equal(2, view.Conflicts.Count(conflict => conflict.Contains($"made on host{2 - encrypting}", StringComparison.Ordinal)));
+        }
+    }
+
     [Fact]
     public void A_host_may_make_no_others()
     {
