@@ -12,12 +12,18 @@ public sealed record WireGuardDevice(WireGuardSecret? Private, ushort Port, Immu
     {
         ArgumentNullException.ThrowIfNull(wanted);
         Dictionary<WireGuardKey, WireGuardPeer> known = Peers.ToDictionary(peer => peer.Key);
-        HashSet<WireGuardKey> kept = [.. wanted.Peers.Select(peer => peer.Key)];
+        // An address leads to one peer. While two hosts claim it, as when one was handed the other's, it stays with the one that has it.
+        WireGuardPeer[] peers =
+        [
+            .. wanted.Peers.OrderByDescending(peer => known.GetValueOrDefault(peer.Key)?.Allowed.SequenceEqual(peer.Allowed) == true)
+                .DistinctBy(peer => peer.Allowed.FirstOrDefault()),
+        ];
+        HashSet<WireGuardKey> kept = [.. peers.Select(peer => peer.Key)];
         return new(
             wanted.Private is null || wanted.Private.Equals(Private) ? null : wanted.Private,
             wanted.Port == Port ? null : wanted.Port,
             [
-                .. from peer in wanted.Peers
+                .. from peer in peers
                    let actual = known.GetValueOrDefault(peer.Key)
                    let due = actual?.Following(peer, now) ?? peer
                    where actual?.Serves(due) != true

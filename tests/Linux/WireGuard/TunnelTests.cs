@@ -25,7 +25,7 @@ public sealed class TunnelTests
         using PacketSocket cable = Listen(lab);
         Assert.True(Ping(lab, size: 1370 - 28).IsSuccess);
         Assert.Equal((0, 0), Seen(cable));
-        Assert.Contains("handshake", $"{lab.Overlays[0].Tunnel.Read()!.Peers.Single().LastHandshake is not null} handshake", StringComparison.Ordinal);
+        Assert.NotNull(lab.Overlays[0].Tunnel.Read()!.Peers.Single().LastHandshake);
 
         // The same pings of an overlay in clear, so that it is known what the reader would have seen.
         for (int side = 0; side < 2; side++)
@@ -116,6 +116,17 @@ public sealed class TunnelTests
         WireGuardPeer peer = Assert.Single(lab.Overlays[1].Tunnel.Read()!.Peers);
         Assert.Equal((outside, TimeSpan.FromSeconds(25)), (peer.Endpoint, peer.Keepalive));
         Assert.True(lab.Containers[1].TryExecute("ping", "-c", "1", "-W", "1", "10.0.0.1").IsSuccess);
+    }
+
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
+    public void A_second_host_that_claims_an_address_disturbs_no_tunnel(string backend)
+    {
+        using TwoHosts lab = new(wireGuard: Backends.Open(backend));
+        WireGuardKey holder = Join(lab)[1];
+        TunnelPeers plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, WireGuardSecret.Make().ToPublic()), Peer(lab, 1, holder)] };
+        Assert.Empty(lab.Overlays[0].Tunnel.Ensure(plan).Edits);
+        Assert.Equal(holder, Assert.Single(lab.Overlays[0].Tunnel.Read()!.Peers).Key);
     }
 
     [WireGuardTheory]
