@@ -36,6 +36,7 @@ public sealed class TranslatorTests : IAsyncLifetime
             await Reaches(second, $"{network[0]}2", $"{network[0]}1");
         }
 
+        Assert.EndsWith("\t25", (await second.Exec("wg", "show", "mnwg0", "persistent-keepalive")).Output, StringComparison.Ordinal);
         Assert.DoesNotContain("WRONG", (await first.MeshNet("doctor")).Stdout, StringComparison.Ordinal);
         Assert.DoesNotContain("problem:", await second.Status(), StringComparison.Ordinal);
     }

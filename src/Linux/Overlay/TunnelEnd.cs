@@ -176,7 +176,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             }
 
             wireGuard.Apply(inside.Namespace, deviceName, change);
-            if (!change.OnlyFollows)
+            if (!change.OnlyFollows(actual))
             {
                 edits.Add($"gave {deviceName} {change}");
             }

@@ -40,7 +40,7 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     private static readonly TimeSpan SessionLife = TimeSpan.FromMinutes(3);
 
     /// <summary>Translators remember a way for 30 s at least.</summary>
-    private static readonly TimeSpan TranslatorPatience = TimeSpan.FromSeconds(25);
+    public static readonly TimeSpan TranslatorPatience = TimeSpan.FromSeconds(25);
 
     /// <summary>Null for none.</summary>
     public WireGuardSecret? Shared { get; init; }
@@ -84,8 +84,9 @@ public sealed record WireGuardChange(WireGuardSecret? Private, ushort? Port, Imm
 
     public bool IsEmpty => Private is null && Port is null && Set.IsEmpty && Removed.IsEmpty;
 
-    /// <summary>It only follows peers to where they are heard from: the device is as it was left.</summary>
-    public bool OnlyFollows => Private is null && Port is null && Removed.IsEmpty && Set.All(peer => peer.Keepalive > TimeSpan.Zero);
+    /// <summary>It only keeps open the ways by which peers are heard: the device is as it was left.</summary>
+    internal bool OnlyFollows(WireGuardDevice device) => Private is null && Port is null && Removed.IsEmpty
+        && Set.Join(device.Peers, due => due.Key, peer => peer.Key, (due, peer) => peer.Serves(due with { Keepalive = peer.Keepalive })).Count(same => same) == Set.Length;
 
     /// <summary>In words, without any secret.</summary>
     public override string ToString()

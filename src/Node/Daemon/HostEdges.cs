@@ -95,7 +95,7 @@ public sealed class HostEdges(MeshNetSettings settings, EngineEdge engine) : IMe
             new HostRoutes(),
             opened.Add(new IngressKernel(gatewayHost, Path.Combine(_current.RunDirectory, "ingress"))),
             new BridgeKernel(gatewayHost),
-            new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port));
+            new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null));
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);

@@ -9,7 +9,8 @@ namespace MeshNet.Node.Tunnel;
 /// <summary>The tunnels to other hosts on this host's kernel, or by a program in its place.</summary>
 /// <param name="tunnel">Its owner disposes of it.</param>
 /// <param name="port">The device's UDP port.</param>
-public sealed class TunnelKernel(TunnelEnd tunnel, ushort port) : ITunnelKernel
+/// <param name="isTranslated">The others know this host by an address that is not its own. Only packets from within open a way through a translator.</param>
+public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslated) : ITunnelKernel
 {
     private static readonly byte[] s_purpose = "meshnet tunnel 1"u8.ToArray();
 
@@ -44,11 +45,12 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port) : ITunnelKernel
 
     public TunnelReport Remove() => Try(() => tunnel.Delete() ? TunnelReport.Nothing with { Edits = ["removed the tunnel"] } : TunnelReport.Nothing);
 
-    private static WireGuardPeer Peer(TunnelPeer peer, WireGuardSecret shared) => new(peer.Key)
+    private WireGuardPeer Peer(TunnelPeer peer, WireGuardSecret shared) => new(peer.Key)
     {
         Shared = shared,
         Endpoint = new IPEndPoint(peer.Vtep, peer.Port),
         Allowed = [TunnelEnd.Whole(peer.Vtep)],
+        Keepalive = isTranslated ? WireGuardPeer.TranslatorPatience : TimeSpan.Zero,
     };
 
     /// <summary>Whoever lacks the mesh's secret, such as a host that was removed before it changed, opens no tunnel even with a key that is known.</summary>
