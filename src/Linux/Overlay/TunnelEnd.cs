@@ -67,9 +67,16 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 edits.Add($"created {deviceName}");
             }
 
-            WireGuardSecret own = Configure(inside, plan, edits);
-            Address(inside, plan, edits);
-            return new(own.ToPublic(), [.. edits]);
+            try
+            {
+                WireGuardSecret own = Configure(inside, plan, edits);
+                Address(inside, plan, edits);
+                return new(own.ToPublic(), [.. edits]);
+            }
+            catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
+            {
+                throw new IOException($"UDP port {plan.Port} is taken: see by what with 'ss -lunp', or set another meshnet.overlay.wireguard-port", refusal);
+            }
         }
     }
 

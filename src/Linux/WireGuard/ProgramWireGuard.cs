@@ -76,9 +76,12 @@ public sealed class ProgramWireGuard : IWireGuard
 
             string text = answer.ToString();
             int verdict = text.LastIndexOf(Verdict, StringComparison.Ordinal);
-            return verdict >= 0 && text[verdict..].Trim() == $"{Verdict}0"
-                ? text[..verdict]
-                : throw new IOException($"{Program} refused a change of {name}: {(verdict < 0 ? "it ended" : text[verdict..].Trim())}");
+            if (verdict < 0 || !short.TryParse(text.AsSpan(verdict + Verdict.Length), CultureInfo.InvariantCulture, out short errno))
+            {
+                throw new IOException($"{Program} ended before it had answered for {name}");
+            }
+
+            return errno == 0 ? text[..verdict] : throw new SystemCallException($"have {Program} change {name}", int.Abs(errno));
         }
         catch (SocketException exception)
         {

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Processes;
@@ -127,6 +128,21 @@ public sealed class TunnelTests
         TunnelPeers plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, WireGuardSecret.Make().ToPublic()), Peer(lab, 1, holder)] };
         Assert.Empty(lab.Overlays[0].Tunnel.Ensure(plan).Edits);
         Assert.Equal(holder, Assert.Single(lab.Overlays[0].Tunnel.Read()!.Peers).Key);
+    }
+
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
+    public void A_port_that_is_taken_is_told_and_used_once_it_is_free(string backend)
+    {
+        using TwoHosts lab = new(wireGuard: Backends.Open(backend));
+        using (lab.Hosts[0].Namespace.Run(() => new UdpClient(Port)))
+        {
+            Assert.StartsWith("UDP port 7949 is taken", Assert.Throws<IOException>(() => Join(lab)).Message, StringComparison.Ordinal);
+        }
+
+        Join(lab);
+        lab.Attach();
+        Assert.True(Ping(lab).IsSuccess);
     }
 
     [WireGuardTheory]
