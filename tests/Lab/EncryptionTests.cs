@@ -105,9 +105,12 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
-    public async Task A_closed_port_is_told_by_the_doctor()
+    public async Task A_closed_port_is_told_by_the_doctor_and_by_a_trace()
     {
         await CreateNetworkEverywhere("secret", "-o", "encrypted");
+        await Node1.RunIdle("c1", "--network", "secret");
+        await Node2.RunIdle("c2", "--network", "secret");
+        await Hears();
         await Eventually.Prints("there is a tunnel to each host", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Patience);
         Assert.DoesNotContain("WireGuard, which", (await Node1.MeshNet("doctor")).Output, StringComparison.Ordinal);
         _ = (await Node2.Exec("sh", "-ec", "iptables -I INPUT -p udp --dport 7949 -j DROP; iptables -I OUTPUT -p udp --dport 7949 -j DROP")).Output;
@@ -116,6 +119,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
             CommandResult said = await Node1.MeshNet("doctor");
             Assert.Contains($"{Node2.Name} does not answer through WireGuard", said.Stdout, StringComparison.Ordinal);
             Assert.DoesNotContain($"{Node3.Name} does not answer", said.Stdout, StringComparison.Ordinal);
+            (await Node1.MeshNet("trace", "c1", "c2")).Complains("--dport 7949 -j ACCEPT");
         }
         finally
         {

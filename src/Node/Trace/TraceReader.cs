@@ -24,6 +24,8 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
     private const string PingSwitch = "/proc/sys/net/ipv4/icmp_echo_ignore_all";
     private const string PingSwitchIPv6 = "/proc/sys/net/ipv6/icmp/echo_ignore_all";
 
+    private static readonly TimeSpan TunnelPatience = TimeSpan.FromSeconds(1);
+
     /// <param name="way">As it should be.</param>
     /// <param name="processId">Of the container here; 0 when it does not run.</param>
     /// <param name="cancellation">Gives up.</param>
@@ -137,6 +139,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         }
 
         WireGuardPeer? tunnel = way.Plan.IsEncrypted ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
+        Task<bool?> answers = Task.Run(() => tunnel is null ? null : host.Tunnel.Reaches(vtep, TunnelPatience), cancellation);
         int port = tunnel?.Endpoint?.Port ?? vxlanPort;
         Outlook outlook = Outlook.Take(host.Netlink, vtep);
         int wanted = way.Plan.UnderlayBytesMax;
@@ -161,7 +164,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             Rules: Opening.Read(host.Namespace),
             DownInterface: DownInterface(way.Plan.Vtep),
             Heard: watch.Heard,
-            Tunnel: way.Plan.IsEncrypted ? new(tunnel?.LastHandshake) : null);
+            Tunnel: way.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null);
     }
 
     private string DownInterface(IPAddress own)

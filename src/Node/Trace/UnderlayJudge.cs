@@ -32,6 +32,9 @@ internal static class UnderlayJudge
                 $"{underlay.DownInterface} of {half.Node}, which has its address {underlay.Vtep}, is down", $"ip link set {underlay.DownInterface} up"),
             { Interface: "", Detour.Length: > 0 } => new($"{half.Node} has a route that refuses what is for {host}", $"ip route del {underlay.Detour}"),
             { Interface: "" } => new($"{half.Node} has no route to {host}", "see 'ip route', and add the route to that host"),
+            { Tunnel.Answers: null } => new(
+                $"{half.Node} has no tunnel to {host}: WireGuard is missing on one of the two, or could not be set up",
+                $"see 'meshnet status', and the same on {half.Peer.Node}"),
             { LetsOut: false } => new(
                 $"rules of {half.Node} itself drop UDP {underlay.VxlanPort} to {host}, which carries the containers' packets: 'nft list ruleset' shows them",
                 Opening.ForLeaving(underlay.Rules, "", half.Peer.Vtep, underlay.VxlanPort)),
@@ -70,11 +73,20 @@ internal static class UnderlayJudge
                 Opening.ForArriving(to.Underlay!.Rules, "", address));
         }
 
-        // Keys are agreed in both directions at once, so one that never came to be tells of both.
-        bool isLost = (from ?? to)!.Underlay!.Tunnel is { } tunnel
-            ? tunnel.Agreed is null && (from ?? to)!.Probe is { Small.Milliseconds: null }
-            : from?.Underlay?.Ways is { VxlanOut: false } || to?.Underlay?.Ways is { Stream: true, VxlanIn: false };
-        int port = (from ?? to)!.Underlay!.VxlanPort;
+        TraceHalf told = from ?? to!;
+        int port = told.Underlay!.VxlanPort;
+        if (told.Underlay.Tunnel is { } tunnel)
+        {
+            // A ping needs both directions, so which of them is closed is not known.
+            return tunnel.Answers == false && told.Probe is { Small.Milliseconds: null }
+                ? new(
+                    $"UDP {port} from {sender}, by which WireGuard carries the containers' packets, is lost on the way to {to?.Node ?? told.Peer.Node}, or its answers "
+                    + "are: 'nft list ruleset' on both hosts shows what filters, if it is not the network between them",
+                    Opening.ForArriving(to?.Underlay?.Rules, "", address, port))
+                : null;
+        }
+
+        bool isLost = from?.Underlay?.Ways is { VxlanOut: false } || to?.Underlay?.Ways is { Stream: true, VxlanIn: false };
         return isLost
             ? new(
                 $"UDP {port} from {sender}, which carries the containers' packets, does not arrive at {to?.Node ?? from!.Peer.Node}: "

@@ -39,7 +39,17 @@ public sealed class TraceJudgeTests
         Assert.Equal("WireGuard packets are let in", way.Seen);
         Assert.Contains("UDP 7949 from host1", First(Sealed(Web, null) with { Probe = Silent }, Sealed(Redis, null))!.Fault!.What, StringComparison.Ordinal);
 
-        static TraceHalf Sealed(TraceHalf half, DateTimeOffset? agreed) => half with { Underlay = half.Underlay! with { VxlanPort = 7949, Tunnel = new(agreed) } };
+        static TraceHalf Sealed(TraceHalf half, DateTimeOffset? agreed) =>
+            half with { Underlay = half.Underlay! with { VxlanPort = 7949, Tunnel = new(agreed, agreed is not null) } };
+    }
+
+    [Theory]
+    [InlineData(false, "UDP 7949 from host1, by which WireGuard")]
+    [InlineData(null, "host1 has no tunnel to host2")]
+    public void A_tunnel_that_fell_silent_or_is_missing_is_told(bool? answers, string told)
+    {
+        TraceUnderlay underlay = Web.Underlay! with { VxlanPort = 7949, Tunnel = new(DateTimeOffset.UnixEpoch, answers) };
+        Assert.StartsWith(told, First(Web with { Probe = Silent, Underlay = underlay }, null)!.Fault!.What, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -143,7 +143,8 @@ public sealed record TraceUnderlay(
 
 /// <summary>The WireGuard tunnel between two hosts, seen from one of them.</summary>
 /// <param name="Agreed">When the two last agreed on keys; null: never.</param>
-public sealed record TraceTunnel(DateTimeOffset? Agreed);
+/// <param name="Answers">The other host answers a ping through it; null where this one has no tunnel to it.</param>
+public sealed record TraceTunnel(DateTimeOffset? Agreed, bool? Answers);
 
 /// <summary>Pings from within a container to the other: a small one, and one of the largest size, neither to be cut into pieces.</summary>
 /// <param name="Heard">Null when its host did not say.</param>
