@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using MeshNet.Actors.Driver;
 using MeshNet.Linux.Overlay;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Node.Driver;
 
@@ -173,6 +174,16 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
             }
 
             bool wasThere = handle.Network.HasLink(name);
+            if (!wasThere && plan is { Ipv6: not null, Mtu: < Ipv6Subnets.MtuMin })
+            {
+                // Docker would only say "invalid argument" when it sets the address.
+                return OverlayReport.Failed(new(
+                    KernelObject.Link,
+                    name,
+                    $"IPv6 needs an MTU of {Ipv6Subnets.MtuMin}, and the way between the hosts leaves network {plan.Name} only {plan.Mtu}: raise the hosts' MTU by "
+                    + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or make the network without --ipv6"));
+            }
+
             make(handle.Network);
             return wasThere ? OverlayReport.Nothing : OverlayReports.One($"created {name}");
         });

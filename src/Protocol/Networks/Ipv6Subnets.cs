@@ -15,7 +15,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     private const int DrawsMax = 16;
 
     /// <summary>The smallest packet that every IPv6 link carries (RFC 8200, 5). A kernel switches IPv6 off on a link that carries less.</summary>
-    private const int MtuMin = 1280;
+    public const int MtuMin = 1280;
 
     /// <summary>Unique local addresses (RFC 4193): 56 random bits are as good as unique, so no host has to be asked.</summary>
     private static readonly Ipv6Subnet s_uniqueLocal = new((UInt128)0xfd << 120, 8);

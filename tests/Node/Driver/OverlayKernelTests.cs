@@ -54,6 +54,14 @@ public sealed class OverlayKernelTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_link_that_is_too_narrow_for_IPv6_is_refused_in_words()
+    {
+        NetworkPlan narrow = Plan with { Mtu = 1270, Ipv6 = new((UInt128)0xfd << 120, 64) };
+        _kernel.Reconcile(narrow);
+        Assert.Contains("raise the hosts' MTU by 10", Assert.Single(_kernel.PrepareLink(narrow, Link).Faults).Words, StringComparison.Ordinal);
+    }
+
+    [PrivilegedFact]
     public void An_overlay_is_made_once_and_adopted_without_an_edit_by_the_next_life_of_the_daemon()
     {
         OverlayReport made = _kernel.Reconcile(Plan);
