@@ -56,6 +56,32 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
+    public async Task A_host_that_always_encrypts_names_the_networks_that_others_made_in_clear()
+    {
+        await Reconfigure("$a meshnet.overlay.encrypted = always");
+        try
+        {
+            await CreateNetworkEverywhere("open");
+            _ = (await Node3.CreateNetwork("secret")).Output;
+            await Eventually.Becomes("secret is there", Node1.Networks, networks => networks.Contains("secret"), Patience);
+            string status = await Node3.Status();
+            Assert.Contains("network open is not encrypted", status, StringComparison.Ordinal);
+            Assert.DoesNotContain("network secret is not", status, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await Reconfigure("$d");
+        }
+
+        async Task Reconfigure(string edit)
+        {
+            _ = (await Node3.Exec("sed", "-i", edit, "/etc/meshnet/meshnet.conf")).Output;
+            _ = (await Lab.Script("stop", ["3", LabHost.MeshNetDaemon])).Output;
+            _ = (await Lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+        }
+    }
+
+    [Fact]
     public async Task Both_sides_of_a_cut_make_encrypted_networks_and_all_hosts_have_them_afterwards()
     {
         _ = (await Lab.Script("cut", ["3"])).Output;

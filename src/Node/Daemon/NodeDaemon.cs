@@ -58,7 +58,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         if (_place.Inside is { } mesh)
         {
             told = await ActorAnswers.GatherAsync(mesh.Parts, _ground.Times.Status, cancellation).ConfigureAwait(false);
-            report = Entered(StatusReporter.Report(mesh, told));
+            report = Entered(StatusReporter.Report(mesh, _ground.Settings, told));
         }
         else
         {

@@ -4,6 +4,7 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Names;
 using MeshNet.Actors.Transport;
+using MeshNet.Node.Configuration;
 using MeshNet.Node.Management;
 using MeshNet.Node.Management.Model;
 
@@ -15,7 +16,7 @@ namespace MeshNet.Node.Daemon;
 /// </summary>
 public static class StatusReporter
 {
-    public static StatusReport Report(RunningMesh mesh, ActorAnswers told)
+    public static StatusReport Report(RunningMesh mesh, MeshNetSettings settings, ActorAnswers told)
     {
         KeyStatus? key = told.Key is { } report ? Rows.Key(report) : null;
         ImmutableArray<string> problems =
@@ -34,7 +35,13 @@ public static class StatusReporter
             told.View?.Networks.Values.Sum(network => network.Endpoints.Count) ?? 0,
             Docker(told.Docker),
             problems,
-            [.. (told.Gossip?.Notices ?? []).Concat(told.Docker?.Notices ?? []).Except(problems), .. key?.Notices() ?? [], .. Encryption(told), .. Repairs(told)],
+            [
+                .. (told.Gossip?.Notices ?? []).Concat(told.Docker?.Notices ?? []).Except(problems),
+                .. key?.Notices() ?? [],
+                .. Encryption(told),
+                .. settings.Mesh.EncryptsAll ? InClear(told) : [],
+                .. Repairs(told),
+            ],
             Counters(told))
         {
             Underlay = Underlay(mesh.Underlay),
@@ -145,6 +152,13 @@ public static class StatusReporter
     private static IEnumerable<string> Encryption(ActorAnswers told) => told.Tunnel is { IsWanted: true, Obstacle: { Length: > 0 } obstacle }
         ? [$"containers of this host cannot be in encrypted networks: {obstacle}"]
         : [];
+
+    /// <summary>Who has set <c>encrypted = always</c> expects that there are none.</summary>
+    private static IEnumerable<string> InClear(ActorAnswers told) =>
+        from network in told.View?.Networks.Values ?? []
+        where !network.IsEncrypted && !network.Closing
+        select $"network {network.Record.Name} is not encrypted: meshnet.overlay.encrypted = always was not set where it was made. Set that on every host, and "
+            + "make the network anew";
 
     /// <summary>What somebody had changed in the kernel and was put right, in this life of the daemon.</summary>
     private static IEnumerable<string> Repairs(ActorAnswers told)
