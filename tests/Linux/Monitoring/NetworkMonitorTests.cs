@@ -46,6 +46,7 @@ public sealed class NetworkMonitorTests
             new NetworkEvent.FdbEntryRemoved(vxlan, MacAddress.LocallyAdministered(1)), await NextAsync(monitor, happened => happened is not NetworkEvent.LinkChanged));
         host.Execute("ip", "neigh", "add", "10.0.0.7", "lladdr", "02:00:00:00:00:01", "dev", "mnvx0", "nud", "permanent");
         host.Execute("ip", "neigh", "del", "10.0.0.7", "dev", "mnvx0");
+        // Linux 6.1 tells of the FDB entry a second time.
         Assert.Equal(
             new NetworkEvent.NeighbourRemoved(vxlan, IPAddress.Parse("10.0.0.7")),
             await NextAsync(monitor, happened => happened is not (NetworkEvent.LinkChanged or NetworkEvent.FdbEntryRemoved)));
