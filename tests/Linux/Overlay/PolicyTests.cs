@@ -24,8 +24,10 @@ public sealed class PolicyTests : IDisposable
     {
         _lab.Attach();
         Admit(new Admission(Client, "tcp", Open));
-        Assert.Equal((true, false), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
-        Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1)], Refusals());
+        Assert.True(CanConnect(Open, isIpv6));
+        long repeated = Repeated();
+        Assert.False(CanConnect(Shut, isIpv6));
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1 + Repeated() - repeated)], Refusals());
 
         Admit(new Admission(MacAddress.Zero, "tcp", Shut), new Admission(MacAddress.Parse("02:42:0a:00:00:77"), "tcp", Open));
         Assert.Equal((false, true), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
@@ -125,6 +127,10 @@ public sealed class PolicyTests : IDisposable
     private void Admit(params ImmutableArray<Admission> admissions) => Assert.Empty(_lab.Networks[1].Apply(Plan(admissions)).Errors);
 
     private ImmutableArray<Refusal> Refusals() => _lab.Networks[1].Refusals();
+
+    /// <summary>How often the client has sent a first packet again. On a slow machine it does so before the refusal is read.</summary>
+    private long Repeated() => long.Parse(
+        _lab.Containers[0].Execute("nstat", "-asz", "TcpExtTCPSynRetrans").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
 
     private bool CanConnect(ushort port, bool isIpv6)
     {
