@@ -86,7 +86,8 @@ public sealed class MulticastTests : IDisposable
         long limited = 0;
         Assert.True(Eventually.Holds(() =>
         {
-            for (int packet = 0; packet < 2 * Burst; packet += DatagramFrames, sent += DatagramFrames)
+            // The allowance grows back while the counter is read, so each flood is twice as long as the last.
+            for (long end = 2 * (sent + Burst); sent < end; sent += DatagramFrames)
             {
                 sender.SendTo(datagram, everybody);
             }
