@@ -134,6 +134,7 @@ internal enum BpfFunction
     Update = 2,
     Random = 7,
     StoreBytes = 9,
+    SendCopy = 13,
     Redirect = 23,
     LoadBytes = 26,
     ChangeType = 32,

@@ -23,8 +23,7 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
     {
         get
         {
-            MapInformation map = default;
-            BpfCall.Describe(_descriptor, ref map, "ask what a BPF map is");
+            MapInformation map = Describe();
             return Encoding.ASCII.GetString(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(map.Name));
         }
     }
@@ -48,6 +47,15 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
 
     /// <exception cref="SystemCallException">There is none, or the kernel refused.</exception>
     public static BpfMap<TKey, TValue> Open(uint id) => new(BpfCall.Open(BPF_MAP_GET_FD_BY_ID, id, $"open the BPF map {id}"));
+
+    /// <summary>Null where its keys or values have another size: the kernel would write past ours.</summary>
+    /// <exception cref="SystemCallException">There is none, or the kernel refused.</exception>
+    public static BpfMap<TKey, TValue>? OpenIfFitting(uint id)
+    {
+        using BpfMap<TKey, TValue> map = Open(id);
+        MapInformation found = map.Describe();
+        return found.KeyBytes == sizeof(TKey) && found.ValueBytes == sizeof(TValue) ? Open(id) : null;
+    }
 
     public bool TryGet(TKey key, out TValue value)
     {
@@ -100,6 +108,13 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
     }
 
     public void Dispose() => _descriptor.Dispose();
+
+    private MapInformation Describe()
+    {
+        MapInformation map = default;
+        BpfCall.Describe(_descriptor, ref map, "ask what a BPF map is");
+        return map;
+    }
 
     private bool Try(int command, TKey* key, void* value)
     {

@@ -11,7 +11,7 @@ namespace MeshNet.Linux.Overlay;
 
 /// <summary>
 /// At the host's interface, it unpacks VXLAN packets that a <see cref="ShortcutLease"/> speaks for and hands them to their overlay. At the links
-/// from the overlays, it hands to that interface what <see cref="Encapsulation"/> has packed. All else is left to the kernel.
+/// from the overlays, it hands to that interface what <see cref="Encapsulation"/> has packed, and drops the rest.
 /// </summary>
 internal static class DecapsulationProgram
 {
@@ -23,8 +23,8 @@ internal static class DecapsulationProgram
     public static ulong[] Write(ushort port, int underlay, int leases)
     {
         BpfAssembler code = new();
+        Expect(code, Bits32, R1, LinkIndex, underlay, "leave");
         LoadVxlan(code, port, "kernel");
-        Expect(code, Bits32, R6, LinkIndex, underlay, "leave");
         Expect(code, Bits32, R6, PacketType, 0, "kernel");
         FindLease(code, leases, Inner + 6, "kernel");
         CheckLease(code, "kernel", ShortcutLease.SendsUntil, ShortcutLease.ReceivesUntil);
@@ -32,6 +32,9 @@ internal static class DecapsulationProgram
         CheckHeaders(code);
         Unwrap(code);
         code.Mark("leave");
+        Expect(code, Bits32, R1, PacketMark, PackedMark, "drop");
+        code.Set(R0, 0);
+        code.Store(Bits32, R1, PacketMark, R0);
         code.Set(R1, underlay);
         Redirect(code, BpfFunction.Redirect);
         // The packets after this one must not overtake it.
@@ -92,7 +95,7 @@ internal static class DecapsulationProgram
         code.Load(Bits32, R0, R6, SegmentBytes);
         code.JumpIf(R0, IsEqual, 0, "shrink");
         code.JumpIf(R1, IsOther, Tcp, "device");
-        // Segments that travel as one packet would stay marked as a tunnel's, and a container that forwards them could not cut them up.
+        // Segments that travel as one packet would stay marked as a tunnel's, and mislead the card that a container forwards them to.
         // A kernel that does not know this flag refuses it, and so leaves them to the device.
         code.Compute(R7, Or, BPF_F_ADJ_ROOM_DECAP_L4_UDP);
         code.Mark("shrink");

@@ -70,7 +70,7 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
 
     private int EnsureLink(OverlayPlan plan, ImmutableArray<string>.Builder repairs)
     {
-        (Link port, _) = new HostLink(host, hidden, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, repairs);
+        (Link port, _) = new HostLink(host, hidden.Netlink.Links, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, repairs);
         // The host itself has nothing to say here.
         host.Namespace.Run(() => InterfaceIpv6.Disable(_hostLink));
         return port.Index;

@@ -67,6 +67,7 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
         code.Mark("unknown");
         AddLease();
         code.Mark("scout");
+        TryLink();
         Scout();
         code.Mark("device");
     }
@@ -98,7 +99,7 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
 
     private void Wrap()
     {
-        CopyBytes(code, Bits64, (R10, Outer - 2), (R8, ShortcutLease.Ethernet - 2), ShortcutLease.Bytes - ShortcutLease.Ethernet + 2);
+        CopyBytes(code, Bits64, (R10, Outer - 2), (R8, ShortcutLease.Ethernet - 2), ShortcutLease.HeadersBytes);
         LoadInnerEcn(code);
         code.JumpIf(R0, IsEqual, EcnBits, "device");
         code.Load(Bits8, R1, R10, OuterIP + 1);
@@ -126,6 +127,8 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
         SumOuterIP(code);
         code.Store(Bits16, R10, OuterIP + 10, R0);
         StoreBytes(code, Outer, OuterBytes + EthernetBytes, "drop");
+        code.Set(R0, PackedMark);
+        code.Store(Bits32, R6, PacketMark, R0);
         code.Set(R1, link.Port);
         Redirect(code, BpfFunction.RedirectPeer);
     }
@@ -159,6 +162,22 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
         code.Set(R4, BPF_NOEXIST);
         code.Call(BpfFunction.Update);
         FindLease(code, leases, Inner, "device");
+    }
+
+    /// <summary>A redirection to a link that is down or gone fails in silence, but a copy does not. Without the link there are no more leases.</summary>
+    private void TryLink()
+    {
+        CheckLease(code, "try", ShortcutLease.LinkWorksUntil);
+        code.Jump("tried");
+        code.Mark("try");
+        code.Store(Bits64, R8, ShortcutLease.Scout, 0);
+        code.Copy(R1, R6);
+        code.Set(R2, link.Port);
+        code.Set(R3, 0);
+        code.Call(BpfFunction.SendCopy);
+        code.JumpIf32(R0, IsOther, 0, "device");
+        RenewLease(code, ShortcutLease.LinkWorksUntil);
+        code.Mark("tried");
     }
 
     /// <summary>Tells <see cref="LearningProgram"/> which packet to look for. The device keeps a hash that a program has set.</summary>

@@ -30,7 +30,7 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
                 ? $"the table {other.Table} in the overlay's namespace may filter packets there"
                 : null;
             bool isOn = plan.HasFastPath && Obstacle is null;
-            using ShortcutTables? shared = isOn ? shortcut?.Open(plan) : null;
+            using ShortcutTables? shared = isOn ? shortcut?.Open(plan, netlink.Links) : null;
             outcome = hidden.Run(() => isOn ? Use(plan, shared) : Leave());
             if (shared is null)
             {

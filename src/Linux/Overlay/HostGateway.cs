@@ -25,7 +25,7 @@ internal sealed class HostGateway(OverlayHost host, OverlayNamespace hidden, str
                 repairs.Add($"set {vxlan.Name} isolated");
             }
 
-            (_, Link end) = new HostLink(host, hidden, OverlayNames.GatewayPort, _name).Ensure(plan, plan.Gateway!.Mac, repairs);
+            (_, Link end) = new HostLink(host, hidden.Netlink.Links, OverlayNames.GatewayPort, _name).Ensure(plan, plan.Gateway!.Mac, repairs);
             repairs.AddRange(plan.Gateway.Ensure(host.Netlink, host.Namespace, end));
             return new OverlayOutcome { Repairs = repairs.ToImmutable() };
         }

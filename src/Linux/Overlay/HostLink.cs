@@ -6,14 +6,13 @@ namespace MeshNet.Linux.Overlay;
 /// <param name="portName">The end in the overlay's.</param>
 /// <param name="endName">The other end.</param>
 /// <param name="isOnBridge">The first is a port of the overlay's bridge.</param>
-internal sealed class HostLink(OverlayHost host, OverlayNamespace hidden, string portName, string endName, bool isOnBridge = true)
+internal sealed class HostLink(OverlayHost host, LinkOperations inside, string portName, string endName, bool isOnBridge = true)
 {
     /// <summary>Makes or mends it.</summary>
     /// <param name="mac">Of the end in the host's namespace; null: any.</param>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public (Link Port, Link End) Ensure(OverlayPlan plan, MacAddress? mac, ImmutableArray<string>.Builder repairs)
     {
-        LinkOperations inside = hidden.Netlink.Links;
         LinkOperations outside = host.Netlink.Links;
         int? bridge = isOnBridge ? inside.Get(OverlayNames.Bridge).Index : null;
         Link? port = inside.Find(portName);

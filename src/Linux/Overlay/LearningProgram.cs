@@ -31,7 +31,7 @@ internal static class LearningProgram
         code.Compute(R0, Add, -OuterBytes);
         code.Compute(R0, Xor, R9);
         code.JumpIf32(R0, IsOther, 0, "done");
-        CopyBytes(code, Bits64, (R8, ShortcutLease.Ethernet - 2), (R10, Outer - 2), ShortcutLease.Bytes - ShortcutLease.Ethernet + 2);
+        CopyBytes(code, Bits64, (R8, ShortcutLease.Ethernet - 2), (R10, Outer - 2), ShortcutLease.HeadersBytes);
         code.Compute(R9, ShiftRight, 32);
         code.Store(Bits32, R8, ShortcutLease.FrameBytesMax, R9);
         RenewLease(code, ShortcutLease.SendsUntil);

@@ -167,6 +167,9 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
+    /// <summary>Whether streams to a MAC also go past the VXLAN device.</summary>
+    public bool TakesShortcut(uint vni, MacAddress to) => new Shortcut(_host, Name).Leads(vni, to);
+
     /// <summary>Makes an endpoint's veth, if missing; the other end waits in the host's namespace for Docker to move it.</summary>
     public void CreateHostLink(EndpointVeth endpoint)
     {
@@ -309,10 +312,10 @@ public sealed class OverlayNetwork : IDisposable
                 LinkOperations links = _hidden.Netlink.Links;
                 IEnumerable<Link> ours = links.List().Where(link => OverlayNames.IsOurs(link, OverlayNames.LinkPrefix));
                 links.DeleteAll(ours.Select(link => link.Index));
-                Shortcut.Release(_host);
             }
             Close();
             NamespaceFile.Delete(_path);
+            Shortcut.Release(_host);
         }
     }
 
@@ -354,7 +357,7 @@ public sealed class OverlayNetwork : IDisposable
         plan.Direct is null ? OverlayOutcome.Nothing : new DirectPath(_host, _hidden!, Name).Ensure(plan);
 
     private OverlayOutcome Hasten(OverlayPlan plan) =>
-        _hidden!.FastPath.Ensure(plan, plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new Shortcut(_host, _hidden, Name));
+        _hidden!.FastPath.Ensure(plan, plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new Shortcut(_host, Name));
 
     private OverlayTables ReadTables(OverlayNamespace hidden) =>
         new(hidden.Netlink.Neighbours.List(_vxlanIndex), hidden.Netlink.Fdb.List(_vxlanIndex));

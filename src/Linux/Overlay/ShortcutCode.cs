@@ -29,6 +29,9 @@ internal static class ShortcutCode
     /// <summary>The first half of VXLAN's header: there is a VNI, and nothing else.</summary>
     public const int VxlanFlags = 0x08;
 
+    /// <summary>On what has been packed, as far as the host's namespace. A veth takes the mark off all that is sent into it in the usual way.</summary>
+    public const int PackedMark = 1;
+
     /// <summary>The two bits of ECN (RFC 3168). With both set, a router has met congestion.</summary>
     public const int EcnBits = 3;
 

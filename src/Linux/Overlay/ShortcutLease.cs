@@ -9,7 +9,7 @@ internal readonly record struct ShortcutPeer(int Vni, FrameMac Mac)
 }
 
 /// <summary>
-/// What the kernel has just done with packets to and from a <see cref="ShortcutPeer"/>. Only the programs write and read it, at these offsets.
+/// What the kernel has just done with packets to and from a <see cref="ShortcutPeer"/>. Only the programs write it, at these offsets.
 /// </summary>
 [StructLayout(LayoutKind.Sequential, Size = Bytes)]
 internal readonly struct ShortcutLease
@@ -36,6 +36,15 @@ internal readonly struct ShortcutLease
     /// <summary>The outer Ethernet and IP headers and the UDP ports, as the kernel wrote them. The two bytes before them align IP's.</summary>
     public const short Ethernet = 34;
     public const short IP = Ethernet + FrameCode.EthernetBytes;
+    public const int HeadersBytes = 40;
 
-    public const int Bytes = 72;
+    /// <summary>A time again: until then the link to the host's namespace is taken to work.</summary>
+    public const short LinkWorksUntil = 72;
+
+    public const int Bytes = 80;
+
+    /// <summary>Scouts were sent when the link was last tried, and none has left the host as plain VXLAN since.</summary>
+    public bool IsRefused => TimeAt(SendsUntil) < TimeAt(LinkWorksUntil);
+
+    private long TimeAt(short offset) => MemoryMarshal.Read<long>(MemoryMarshal.AsBytes(new ReadOnlySpan<ShortcutLease>(in this))[offset..]);
 }

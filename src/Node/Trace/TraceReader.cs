@@ -89,7 +89,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             links.FirstOrDefault(link => link.Name == OverlayNames.DirectPort) is { } direct
                 && netlink.Fdb.ListPinned(direct.Index).Any(station => station.Mac == way.Peer.Mac),
             network.TakesFastPath(OverlayPlans.Veth(way.Plan, way.Own), way.Peer.Mac),
-            links.Any(link => link.Name == OverlayNames.ShortcutPort));
+            network.TakesShortcut(way.Plan.Vni, way.Peer.Mac));
         return (overlay, port);
     }
 

@@ -139,7 +139,8 @@ public sealed class ShortcutProgramTests : IDisposable
 
     private byte[] Lease(long sendsUntil, long receivesUntil, int bytesMax, long scout = 0)
     {
-        byte[] lease = [.. MemoryMarshal.AsBytes<long>([sendsUntil, receivesUntil, scout, bytesMax]), 0, 0, .. Pack(new byte[60], s_thisHost, s_otherHost)[..38]];
+        byte[] lease =
+            [.. MemoryMarshal.AsBytes<long>([sendsUntil, receivesUntil, scout, bytesMax]), 0, 0, .. Pack(new byte[60], s_thisHost, s_otherHost)[..38], .. new byte[8]];
         Assert.True(_tables.Leases.TrySet(s_peer, MemoryMarshal.Read<ShortcutLease>(lease)));
         return lease;
     }

@@ -50,18 +50,40 @@ public sealed class ShortcutTests : IDisposable
         Assert.Matches(@"TcpInCsumErrors +0 ", _lab.Containers[1].Execute("nstat", "-asz", "TcpInCsumErrors"));
     }
 
+    /// <summary>Those of a tunnel the kernel would cut up for this link.</summary>
     [TcxFact]
-    public async Task A_container_can_forward_a_stream_that_was_unpacked_for_it()
+    public async Task Unpacked_segments_that_a_container_forwards_are_no_tunnels_any_more()
     {
         using TestNamespace nested = new("nested");
         _lab.Containers[1].Execute("sh", "-ec", $$"""
             ip link add down0 up type veth peer name eth0 netns {{nested.Path}}; ip address add 10.9.0.1/24 dev down0
-            ethtool -K down0 tx off; sysctl -w net.ipv4.ip_forward=1
+            ethtool -K down0 tx-udp_tnl-segmentation off; sysctl -w net.ipv4.ip_forward=1
             nft 'table ip t { chain c { type nat hook prerouting priority 0; iif eth0 dnat to 10.9.0.2; }; }'
             """);
         nested.Execute("sh", "-ec", "ip link set eth0 up; ip address add 10.9.0.2/24 dev eth0; ip route add default via 10.9.0.1");
         await StreamAsync("10.0.0.2", nested);
-        Assert.Equal(0, Count(_lab.Containers[1].ExecuteJson("ip", "-j", "-s", "link", "show", "down0")[0], "tx", "dropped"));
+        JsonElement link = _lab.Containers[1].ExecuteJson("ip", "-j", "-s", "link", "show", "down0")[0];
+        Assert.InRange(Count(link, "tx", "bytes") / Count(link, "tx", "packets"), 3000, ushort.MaxValue);
+    }
+
+    [TcxFact]
+    public void A_stream_goes_back_to_the_device_when_the_link_fails_and_no_daemon_mends_it()
+    {
+        foreach (string command in new[] { $"ip link set {HostEnd} down", $"ip link delete {HostEnd}" })
+        {
+            Apply(0);
+            Assert.Contains(" 0% packet loss", PingAfter(0, command), StringComparison.Ordinal);
+            Assert.False(TakesShortcut());
+        }
+    }
+
+    [TcxFact]
+    public void Packets_that_the_host_marks_all_take_the_device()
+    {
+        Assert.True(TakesShortcut());
+        Assert.Contains(" 0% packet loss", PingAfter(0, "nft 'table ip t { chain c { type filter hook output priority 0; mark set 1; }; }'"), StringComparison.Ordinal);
+        Assert.InRange(ThroughDevice("10.0.0.2"), 2 * Pings, 3 * Pings);
+        Assert.False(TakesShortcut());
     }
 
     [TcxFact]
@@ -195,15 +217,17 @@ public sealed class ShortcutTests : IDisposable
         {script}
         """);
 
-    /// <summary>The first ten pings last longer than a lease.</summary>
-    private void EndsStream(int side, string command) => Assert.Contains(
-        " 100% packet loss",
+    private bool TakesShortcut() => _lab.Networks[0].TakesShortcut(Plan(0).Vni, TwoHosts.Local(1).Mac);
+
+    private void EndsStream(int side, string command) => Assert.Contains(" 100% packet loss", PingAfter(side, command), StringComparison.Ordinal);
+
+    /// <summary>Runs a command on a host during a stream. The first ten pings last longer than its leases.</summary>
+    private string PingAfter(int side, string command) =>
         InStream($"""
             nsenter --net={_lab.Hosts[side].Path} {command}
             ping -q -i 0.01 -c 10 -W 0.1 10.0.0.2 >/dev/null || true
             ping -q -i 0.002 -c 20 -W 0.1 10.0.0.2 || true
-            """),
-        StringComparison.Ordinal);
+            """);
 
     private async Task StreamAsync(string address, TestNamespace receiver)
     {
