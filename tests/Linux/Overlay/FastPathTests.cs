@@ -102,7 +102,7 @@ public sealed class FastPathTests : IDisposable
     public void Rules_of_somebody_else_see_all_packets()
     {
         Attach();
-        _lab.ExecuteHidden(0, "nft", "add table bridge shut; add chain bridge shut seen { type filter hook forward priority 0; policy drop; }");
+        _lab.ExecuteHidden(0, "nft", "add table bridge shut; add chain bridge shut seen { type filter hook forward priority filter; policy drop; }");
         Assert.Equal("took 2 links off the fast path", _lab.Networks[0].Apply(Plan(0)).Repairs[0]);
         Assert.Equal("the table bridge shut in the overlay's namespace may filter packets there", _lab.Networks[0].FastPathObstacle);
         Assert.False(_lab.CanPing("10.0.0.2"));
@@ -150,7 +150,8 @@ public sealed class FastPathTests : IDisposable
     /// <summary>How many of the packets from one container to the other the receiving bridge has passed on.</summary>
     private int PacketsOverBridge()
     {
-        _lab.ExecuteHidden(1, "nft", "add table bridge meshnet_count; add chain bridge meshnet_count seen { type filter hook forward priority 0; }");
+        // Not priority 0: Linux 6.1 passes over such a chain once Docker has loaded br_netfilter.
+        _lab.ExecuteHidden(1, "nft", "add table bridge meshnet_count; add chain bridge meshnet_count seen { type filter hook forward priority filter; }");
         _lab.ExecuteHidden(1, "nft", "add rule bridge meshnet_count seen ip daddr 10.0.0.2 ip protocol icmp counter");
         _lab.Containers[0].Execute("ping", "-q", "-i", "0.002", "-c", $"{Pings}", "10.0.0.2");
         string rules = _lab.ExecuteHidden(1, "nft", "list", "table", "bridge", "meshnet_count");
