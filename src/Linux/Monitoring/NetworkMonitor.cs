@@ -16,7 +16,6 @@ namespace MeshNet.Linux.Monitoring;
 public sealed class NetworkMonitor : IDisposable
 {
     private const int ChannelCapacity = 256;
-    private const int DatagramBytes = 64 * 1024;
 
     private readonly Socket _socket;
     private readonly CancellationTokenSource _stop = new();
@@ -89,10 +88,9 @@ public sealed class NetworkMonitor : IDisposable
         Exception? failure = null;
         try
         {
-            byte[] datagram = new byte[DatagramBytes];
             while (true)
             {
-                foreach (NetworkEvent happened in await ReceiveAsync(datagram, stop).ConfigureAwait(false))
+                foreach (NetworkEvent happened in await ReceiveAsync(stop).ConfigureAwait(false))
                 {
                     await _events.Writer.WriteAsync(happened, stop).ConfigureAwait(false);
                 }
@@ -109,26 +107,26 @@ public sealed class NetworkMonitor : IDisposable
         _events.Writer.Complete(failure);
     }
 
-    private async Task<List<NetworkEvent>> ReceiveAsync(byte[] datagram, CancellationToken stop)
+    private async Task<List<NetworkEvent>> ReceiveAsync(CancellationToken stop)
     {
         try
         {
-            int length = await _socket.ReceiveAsync(datagram, stop).ConfigureAwait(false);
-            return Parse(datagram.AsSpan(0, length));
+            await NetlinkBuffer.WaitAsync(_socket, stop).ConfigureAwait(false);
+            return Parse(NetlinkBuffer.Read(_socket));
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.NoBufferSpaceAvailable)
         {
-            Drain(datagram);
+            Drain();
             return [new NetworkEvent.EventsLost()];
         }
     }
 
     /// <summary>Empties the socket: after an overflow the kernel silently drops everything until then, which a look would miss.</summary>
-    private void Drain(byte[] datagram)
+    private void Drain()
     {
         while (_socket.Poll(TimeSpan.Zero, SelectMode.SelectRead))
         {
-            _socket.Receive(datagram);
+            _ = NetlinkBuffer.Read(_socket);
         }
     }
 

@@ -11,8 +11,6 @@ namespace MeshNet.Linux.Monitoring;
 /// </summary>
 public sealed class NftablesMonitor : IDisposable
 {
-    private const int DatagramBytes = 64 * 1024;
-
     private readonly Socket _socket;
     private readonly Func<string, bool> _isWatched;
     private readonly Action _removed;
@@ -53,13 +51,12 @@ public sealed class NftablesMonitor : IDisposable
 
     private async Task ListenAsync(CancellationToken stop)
     {
-        byte[] datagram = new byte[DatagramBytes];
         while (true)
         {
             try
             {
-                int length = await _socket.ReceiveAsync(datagram, stop).ConfigureAwait(false);
-                if (HasRemoval(datagram.AsSpan(0, length)))
+                await NetlinkBuffer.WaitAsync(_socket, stop).ConfigureAwait(false);
+                if (HasRemoval(NetlinkBuffer.Read(_socket)))
                 {
                     _removed();
                 }

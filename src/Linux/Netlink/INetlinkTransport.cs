@@ -5,6 +5,6 @@ internal interface INetlinkTransport : IDisposable
 {
     void Send(ReadOnlySpan<byte> messages, string operation);
 
-    /// <summary>The next datagram; valid until the next call.</summary>
+    /// <summary>The next datagram; valid until this thread reads another, from any socket.</summary>
     ReadOnlySpan<byte> Receive(string operation);
 }

@@ -14,7 +14,7 @@ public sealed class NetlinkSocket : IDisposable
     private const int DumpAttempts = 10;
 
     private readonly INetlinkTransport _transport;
-    private readonly NetlinkWriter _batch = new(16 * 1024);
+    private readonly NetlinkWriter _batch = new();
     private readonly Lock _lock = new();
     private uint _sequence;
 

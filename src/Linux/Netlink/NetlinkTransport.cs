@@ -13,11 +13,7 @@ internal sealed class NetlinkTransport : INetlinkTransport
     /// <summary>Holds the refusals of a whole batch. The limit net.core.rmem_max does not bind root.</summary>
     private const int ReceiveBufferBytes = 4 * 1024 * 1024;
 
-    /// <summary>The largest datagram read. The kernel fills dumps up to 32 kB; details of virtual functions are not asked for.</summary>
-    private const int DatagramBytes = 64 * 1024;
-
     private readonly SafeDescriptor _descriptor;
-    private readonly byte[] _datagram = new byte[DatagramBytes];
 
     private NetlinkTransport(SafeDescriptor descriptor) => _descriptor = descriptor;
 
@@ -103,12 +99,13 @@ internal sealed class NetlinkTransport : INetlinkTransport
     public unsafe ReadOnlySpan<byte> Receive(string operation)
     {
         long length;
+        Span<byte> datagram = NetlinkBuffer.OfThread;
         using BorrowedDescriptor used = new(_descriptor);
-        fixed (byte* start = _datagram)
+        fixed (byte* start = datagram)
         {
             do
             {
-                length = recv(used, start, DatagramBytes, MSG_TRUNC);
+                length = recv(used, start, datagram.Length, MSG_TRUNC);
             }
             while (length < 0 && errno == EINTR);
         }
@@ -118,12 +115,12 @@ internal sealed class NetlinkTransport : INetlinkTransport
             string? reason = error == EAGAIN ? $"the kernel gave no answer for {AnswerTimeoutSeconds} s" : null;
             throw new NetlinkException(operation, error, reason);
         }
-        if (length > DatagramBytes)
+        if (length > datagram.Length)
         {
-            throw new InvalidDataException($"{operation}: a netlink datagram of {length} bytes is larger than {DatagramBytes}.");
+            throw new InvalidDataException($"{operation}: a netlink datagram of {length} bytes is larger than {datagram.Length}.");
         }
 
-        return _datagram.AsSpan(0, (int)length);
+        return datagram[..(int)length];
     }
 
     private static unsafe void SetReceiveBuffer(SafeDescriptor descriptor)
