@@ -2,7 +2,7 @@
 <linker>
   <assembly fullname="meshnet">
     <type fullname="MeshNet.Node.Daemon.BlockingDispatcherConfigurator" />
-    <type fullname="MeshNet.Node.Cluster.AdminScheduler" />
+    <type fullname="MeshNet.Node.Daemon.SleepingScheduler" />
     <type fullname="MeshNet.Node.Daemon.RefusingSerializer" />
   </assembly>
   <assembly fullname="MeshNet.Actors">

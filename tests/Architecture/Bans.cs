@@ -39,7 +39,7 @@ public sealed class Bans
     /// time of day when it last heard a peer; where that is misjudged, the peer's next packet puts it right.
     /// </summary>
     private static readonly string[] ReadersOfTheTimeOfDay =
-        ["AdminScheduler.cs", "EngineEdge.cs", "EventJournal.cs", "PathActor.cs", "PathRun.cs", "TunnelEnd.cs", "VitalSigns.cs"];
+        ["EngineEdge.cs", "EventJournal.cs", "PathActor.cs", "PathRun.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs"];
 
     [Fact]
     public void Protocol_is_pure() =>

@@ -58,7 +58,7 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
     /// <summary>As admin.conf sets it.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Between two ticks of a cluster that has nothing to do, as AdminScheduler makes it.</summary>
+    /// <summary>Between two ticks of a cluster that has nothing to do, as SleepingScheduler makes it.</summary>
     private static readonly TimeSpan CalmTick = TimeSpan.FromSeconds(30);
 
     private readonly SortedSet<Incarnate> _quarantined = [];
