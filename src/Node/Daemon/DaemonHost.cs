@@ -58,7 +58,7 @@ public static class DaemonHost
             }
 
             EventJournal events = OpenJournal(settings, system);
-            system.Scheduler.Advanced.ScheduleRepeatedly(TrimDelay, TrimInterval, NativeHeap.Trim);
+            system.Scheduler.Advanced.ScheduleRepeatedly(TrimDelay, TrimInterval, SpareMemory.GiveBack);
             HostEdges edges = new(settings, engine);
             SettingsReload reload = new(started, again, changed => Apply(changed, edges, lines), () => edges.Listening, system.Log);
             signals.OnHangUp(reload.Run);
