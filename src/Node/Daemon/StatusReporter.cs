@@ -210,6 +210,7 @@ public static class StatusReporter
             ("datagrams-received", told.Transport?.DatagramsReceived),
             ("streams-sent", told.Transport?.StreamsSent),
             ("streams-received", told.Transport?.StreamsReceived),
+            ("networks-programmed", told.Driver?.Networks.Count(network => network.Objects.All(item => item.State == ObjectState.Done))),
             ("kernel-repairs", told.Driver?.Counters.Repairs),
             ("gateway-repairs", told.Gateway?.Repairs),
             ("vxlan-refused-strangers", told.Driver?.Guard.Refused.Strangers),
