@@ -18,8 +18,22 @@ dotnet_root() {
 
 # A line that changes when a source file does.
 source_stamp() {
-  cd "$repository" && find src lab/lib/publish.sh Directory.Build.props Directory.Packages.props global.json -type f \
+  cd "$repository" && find src lab/lib/{product,publish}.sh Directory.Build.props Directory.Packages.props global.json -type f \
     -not -path '*/bin/*' -not -path '*/obj/*' -printf '%P %s %T@\n' | sort | sha256sum
+}
+
+# publish DIRECTORY [OPTIONS...]
+publish() {
+  # Without the analyzers, which take longer than the compiler, and in a place of its own: a build that skipped them must not pass
+  # for the one that did not. No build server stays behind: the lab promises to leave no process.
+  "$(dotnet_root)/dotnet" publish "$repository/src/Node" -c Release -o "$1" --artifacts-path "$artifacts/build" -v q --nologo \
+    -nodeReuse:false -p:UseSharedCompilation=false -p:RunAnalyzers=false "${@:2}" </dev/null
+}
+
+# publish_for_runtime DIRECTORY: a program for the .NET runtime of this machine, which it looks for in the directory `dotnet` beside it.
+publish_for_runtime() {
+  publish "$1" -p:DebugType=portable -p:AppHostDotNetSearch=AppRelative -p:AppHostRelativeDotNet=dotnet >&2
+  ln -s "$(dotnet_root)" "$1/dotnet"
 }
 
 # Leaves the program of these sources in $artifacts/meshnet.

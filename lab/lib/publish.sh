@@ -8,30 +8,19 @@ stamp="$(source_stamp) $native"
 if [ -x "$artifacts/meshnet/meshnet" ] && [ "$stamp" = "$(cat "$artifacts/meshnet.stamp" 2>/dev/null)" ]; then exit 0; fi
 
 rm -rf "$artifacts/meshnet" "$artifacts/meshnet.stamp"
-publish() {
-  # Without the analyzers, which take longer than the compiler, and in a place of its own: a build that skipped them must not pass
-  # for the one that did not. No build server stays behind: the lab promises to leave no process.
-  "$(dotnet_root)/dotnet" publish "$repository/src/Node" -c Release -o "$artifacts/meshnet" --artifacts-path "$artifacts/build" -v q --nologo \
-    -nodeReuse:false -p:UseSharedCompilation=false -p:RunAnalyzers=false "$@" </dev/null
-}
 
 publish_native() {
   local log=$artifacts/publish.log news
   { type -P clang || type -P gcc; } >/dev/null && [ -e /usr/include/zlib.h ] || die "a native program needs a linker: apt-get install gcc zlib1g-dev"
   say "compiling meshnet to a native program, which takes some minutes; for development, MESHNET_NATIVE=no spares them" >&2
-  publish --use-current-runtime -p:PublishAot=true -p:DebugType=none -p:StripSymbols=true >"$log" 2>&1 || { cat "$log" >&2; return 1; }
+  publish "$artifacts/meshnet" --use-current-runtime -p:PublishAot=true -p:DebugType=none -p:StripSymbols=true >"$log" 2>&1 ||
+    { cat "$log" >&2; return 1; }
   # What these libraries find by name the compiler cannot follow; the lab's tests have seen that it is all there.
   news=$({ grep -o "Assembly '[^']*' produced [a-zA-Z ]* warnings" "$log" || true; } | LC_ALL=C sort -u | LC_ALL=C comm -13 "$repository/src/Node/native.warnings" -)
   [ -z "$news" ] || die "the native program may lack parts of a library that src/Node/native.warnings does not name: $news"
 }
 
-if [ "$native" = yes ]; then
-  publish_native
-else
-  # The program looks for .NET in the directory `dotnet` beside it.
-  publish -p:DebugType=portable -p:AppHostDotNetSearch=AppRelative -p:AppHostRelativeDotNet=dotnet >&2
-  ln -s "$(dotnet_root)" "$artifacts/meshnet/dotnet"
-fi
+if [ "$native" = yes ]; then publish_native; else publish_for_runtime "$artifacts/meshnet"; fi
 echo "$stamp" >"$artifacts/meshnet.stamp"
 # Run with sudo in a user's clone, the build must not lock that user out of his own tree.
 find "$artifacts" -user root -exec chown -h --reference="$repository" {} +
