@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
@@ -26,8 +27,10 @@ internal static class ActorSystems
     /// <param name="section">The name of what is compiled in.</param>
     public static ActorSystem CreateRemote(string name, string section, Setup setup)
     {
-        BootstrapSetup settings = BootstrapSetup.Create().WithConfig(ReadSection(section).WithFallback(ReadSection(Section)));
-        return ActorSystem.Create(name, ActorSystemSetup.Create(settings, setup));
+        // ActorSystem.Create does the same, but with a setup it first looks for an App.config, which takes System.Configuration and all of XML.
+        ActorSystemImpl system = new(name, ReadSection(section).WithFallback(ReadSection(Section)), ActorSystemSetup.Create(setup));
+        system.Start();
+        return system;
     }
 
     private static Config ReadSection(string name)
