@@ -68,7 +68,7 @@ hides_what_containers_say() {
   wait_until 20 docker_on 1 exec client curl -sf -m 1 -o /dev/null http://bank || true
   enter 1 timeout 3 tcpdump -n -i eth0 -U -w - host "$(host_ipv4 2)" >"$capture" 2>"$capture.err" </dev/null &
   job=$!
-  wait_until 5 grep -q listening "$capture.err" || true
+  wait_until 5 grep -qs listening "$capture.err" || true
   on 1 docker exec client curl -s -m 5 http://bank
   expect "client gets an answer from bank on the other host" equals "$output" my-secret-number
   wait $job || true

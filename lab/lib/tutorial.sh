@@ -98,7 +98,7 @@ packets_on_the_underlay() {
   step "Between the hosts, packets are VXLAN"
   enter 1 timeout 10 tcpdump -l -n -i eth0 -c 4 -T vxlan udp port $vxlan_port >"$capture" 2>"$capture.err" </dev/null &
   job=$!
-  wait_until 5 grep -q listening "$capture.err" || true
+  wait_until 5 grep -qs listening "$capture.err" || true
   on 1 docker exec test1 ping -c 2 -i 0.2 -W 2 test2
   wait $job || true
   output=$(<"$capture")
