@@ -34,6 +34,21 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
+    public async Task A_host_gets_a_new_key_pair_and_the_others_forget_its_old_one()
+    {
+        await CreateNetworkEverywhere("secret", "-o", "encrypted=true");
+        await Node1.RunIdle("c1", "--network", "secret");
+        await Node2.RunIdle("c2", "--network", "secret");
+        await Hears();
+        string former = (await Show(Node1, "public-key")).Output.Trim();
+        _ = (await Node1.MeshNet("key", "rotate", "--tunnel")).Output;
+        await Eventually.Prints("the old key is gone", () => Show(Node2, "peers"), text => !text.Contains(former, StringComparison.Ordinal), Patience);
+        await Hears();
+
+        static Task<CommandResult> Show(LabHost host, string what) => host.Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "wg", "show", "mnwg0", what);
+    }
+
+    [Fact]
     public async Task A_host_without_wireguard_is_refused_in_words()
     {
         await CreateNetworkEverywhere("secret", "-o", "encrypted");

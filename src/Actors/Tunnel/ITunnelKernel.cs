@@ -12,7 +12,8 @@ public interface ITunnelKernel : IBlockingEdge
     string? FindObstacle();
 
     /// <summary>Makes it as planned. It is idempotent, and reports rather than throws what the kernel refuses.</summary>
-    TunnelReport Reconcile(TunnelPlan plan);
+    /// <param name="rotatesKey">Besides, it gets a new key pair.</param>
+    TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey);
 
     /// <summary>Removes it, if there is one.</summary>
     TunnelReport Remove();

@@ -34,6 +34,7 @@ public sealed class TunnelActor : KeeperActor
         });
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _told = null);
+        Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
         Receive<GetTunnel>(_ => Sender.Tell(new TunnelStatus(_applied is not null, _obstacle, _report.Faults, _repairs.Count, _repairs.Last)));
     }
 
@@ -53,8 +54,19 @@ public sealed class TunnelActor : KeeperActor
         Follow(again: true);
     }
 
+    private object Rotate()
+    {
+        if (_report.Key is not { } former)
+        {
+            return new Refused($"this host has no tunnel: {(_obstacle.Length > 0 ? _obstacle : "it gets one with the mesh's first encrypted network")}");
+        }
+
+        Follow(again: true, rotatesKey: true);
+        return _report.Key is { } key && !key.Equals(former) ? key : new Refused("the tunnel could not be given a new key: 'meshnet status' says why");
+    }
+
     /// <param name="again">Look at the kernel although the plan is what it was.</param>
-    private void Follow(bool again)
+    private void Follow(bool again, bool rotatesKey = false)
     {
         if (View is not { } view)
         {
@@ -64,7 +76,7 @@ public sealed class TunnelActor : KeeperActor
         TunnelPlan? plan = TunnelPlan.Of(view);
         if (again || !Equals(plan, _applied))
         {
-            Apply(plan, view);
+            Apply(plan, view, rotatesKey);
         }
 
         // Before the others were heard, this host does not know whether there are such networks: what it said before stands.
@@ -74,13 +86,13 @@ public sealed class TunnelActor : KeeperActor
         }
     }
 
-    private void Apply(TunnelPlan? plan, MeshView view)
+    private void Apply(TunnelPlan? plan, MeshView view, bool rotatesKey)
     {
-        bool stood = plan is not null && plan.Equals(_applied) && _report.Faults.IsEmpty && _obstacle.Length == 0;
+        bool stood = !rotatesKey && plan is not null && plan.Equals(_applied) && _report.Faults.IsEmpty && _obstacle.Length == 0;
         _obstacle = _kernel.FindObstacle() ?? "";
         TunnelReport report = plan is null ? view.IsSynced ? _kernel.Remove() : TunnelReport.Nothing
             : _obstacle.Length > 0 ? TunnelReport.Nothing
-            : _kernel.Reconcile(plan);
+            : _kernel.Reconcile(plan, rotatesKey);
         if (!report.Faults.IsEmpty && plan is not null)
         {
             // Most likely the device is as it was. Without its key all others would close their tunnels to it.

@@ -5,6 +5,9 @@ namespace MeshNet.Actors.Tunnel;
 /// <summary>To the tunnel's actor. Answer: <see cref="TunnelStatus"/>, at once.</summary>
 public sealed record GetTunnel;
 
+/// <summary>To the same: this host is to have a new key pair. Answer: its <see cref="WireGuardKey"/>, or <see cref="Refused"/>.</summary>
+public sealed record RotateTunnelKey;
+
 /// <summary>How this host takes part in encrypted networks.</summary>
 /// <param name="IsWanted">The mesh has such networks.</param>
 /// <param name="Obstacle">Why this host can have none; empty where it can.</param>

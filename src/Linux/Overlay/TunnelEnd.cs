@@ -173,7 +173,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     private WireGuardSecret Configure(OverlayNamespace inside, TunnelPeers plan, List<string> edits)
     {
         WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
-        WireGuardDevice wanted = new(actual.Private ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
+        WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
         for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, TimeProvider.System.GetUtcNow()) is { IsEmpty: false } change; attempt++)
         {
             // A change is not carried out in one piece, and half a peer would be a silent hole. A peer may also move in between.
@@ -246,6 +246,9 @@ public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableA
 {
     /// <summary>Peers that are not in the plan stay: a daemon that has just started has not heard from other hosts yet.</summary>
     public bool KeepsUnknown { get; init; }
+
+    /// <summary>The device gets a new key pair.</summary>
+    public bool RotatesKey { get; init; }
 }
 
 /// <summary>What was found and done.</summary>

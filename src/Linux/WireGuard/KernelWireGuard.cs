@@ -62,7 +62,7 @@ public sealed class KernelWireGuard : IWireGuard
         using NetlinkSocket socket = place.Run(NetlinkSocket.OpenGeneric);
         ushort family = GenericFamily.Find(socket, WG_GENL_NAME);
         (WireGuardPeer Peer, bool IsRemoved)[] peers =
-            [.. change.Removed.Select(key => (new WireGuardPeer(key), true)), .. change.Set.Select(peer => (peer, false))];
+            [.. change.Set.Select(peer => (peer, false)), .. change.Removed.Select(key => (new WireGuardPeer(key), true))];
         if (change.Private is not null || change.Port is not null)
         {
             Set(socket, family, name, change, []);

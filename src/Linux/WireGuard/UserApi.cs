@@ -21,12 +21,6 @@ internal static class UserApi
             Line("listen_port", port);
         }
 
-        foreach (WireGuardKey key in change.Removed)
-        {
-            Line("public_key", Hex(key.Bytes));
-            Line("remove", "true");
-        }
-
         foreach (WireGuardPeer peer in change.Set)
         {
             Line("public_key", Hex(peer.Key.Bytes));
@@ -42,6 +36,12 @@ internal static class UserApi
             {
                 Line("allowed_ip", network);
             }
+        }
+
+        foreach (WireGuardKey key in change.Removed)
+        {
+            Line("public_key", Hex(key.Bytes));
+            Line("remove", "true");
         }
 
         return text.Append('\n').ToString();

@@ -19,13 +19,14 @@ public sealed record WireGuardDevice(WireGuardSecret? Private, ushort Port, Immu
                 .DistinctBy(peer => peer.Allowed.FirstOrDefault()),
         ];
         HashSet<WireGuardKey> kept = [.. peers.Select(peer => peer.Key)];
+        ILookup<IPNetwork, WireGuardPeer> inUse = Peers.Where(peer => peer.LastHandshake is not null).ToLookup(peer => peer.Allowed.FirstOrDefault());
         return new(
             wanted.Private is null || wanted.Private.Equals(Private) ? null : wanted.Private,
             wanted.Port == Port ? null : wanted.Port,
             [
                 .. from peer in peers
                    let actual = known.GetValueOrDefault(peer.Key)
-                   let due = actual?.Following(peer, now) ?? peer
+                   let due = actual?.Following(peer, now) ?? inUse[peer.Allowed.FirstOrDefault()].FirstOrDefault()?.HandingOverTo(peer, now) ?? peer
                    where actual?.Serves(due) != true
                    select due,
             ],
@@ -68,6 +69,12 @@ public sealed record WireGuardPeer(WireGuardKey Key)
         return isElsewhere ? wanted with { Endpoint = Endpoint, Keepalive = TranslatorPatience } : wanted;
     }
 
+    /// <summary>
+    /// A host with a new key holds its packets back until there is a handshake, and its own next attempt comes after five seconds. A peer that
+    /// gets a keepalive begins one at once; the next comparison takes the keepalive away again.
+    /// </summary>
+    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = TranslatorPatience };
+
     /// <summary>Whether this peer, as a device has it, is the wanted one.</summary>
     internal bool Serves(WireGuardPeer wanted) =>
         Equals(Shared, wanted.Shared) && Equals(Endpoint, wanted.Endpoint) && Keepalive == wanted.Keepalive && Allowed.SequenceEqual(wanted.Allowed);
@@ -77,7 +84,7 @@ public sealed record WireGuardPeer(WireGuardKey Key)
 
 /// <summary>What is to change on a device; null leaves a property as it is.</summary>
 /// <param name="Set">Peers that are new or changed, each in whole.</param>
-/// <param name="Removed">Peers that are to go.</param>
+/// <param name="Removed">Peers that are to go, after those that take over their addresses have come.</param>
 public sealed record WireGuardChange(WireGuardSecret? Private, ushort? Port, ImmutableArray<WireGuardPeer> Set, ImmutableArray<WireGuardKey> Removed)
 {
     private const int NamedMax = 4;

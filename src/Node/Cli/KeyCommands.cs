@@ -11,11 +11,12 @@ public static class KeyCommands
 
     private static Command Rotate(CliContext context)
     {
-        Command command = new("rotate", "Give all hosts a new key; the old token is worth nothing afterwards");
+        Option<bool> tunnel = new("--tunnel") { Description = "Instead, give this host a new WireGuard key pair for encrypted networks" };
+        Command command = new("rotate", "Give all hosts a new key; the old token is worth nothing afterwards") { tunnel };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync("/meshnet/key/rotate", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync(parsed.GetValue(tunnel) ? "/meshnet/tunnel/rotate" : "/meshnet/key/rotate", cancellation).ConfigureAwait(false);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

@@ -4,6 +4,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Cluster;
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Ingress;
+using MeshNet.Actors.Tunnel;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Cluster;
 using MeshNet.Node.Doctor;
@@ -121,6 +122,20 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     {
         await _place.Admin().RestartAsync(_ground.Times.Status, cancellation).ConfigureAwait(false);
         return "the admin system begins anew: 'meshnet status' shows when it has found the others";
+    }
+
+    public async Task<string> RotateTunnelKeyAsync(CancellationToken cancellation)
+    {
+        KeyReport report = await AskAsync<KeyReport>(GetKeyReport.Instance, cancellation).ConfigureAwait(false);
+        if (report.Hosts.FirstOrDefault(host => !host.Reachable) is { } away)
+        {
+            throw ControlException.Conflict(
+                $"{away.Name} is unreachable, and its containers would be cut off from those here until it hears of the new key: wait for it, or remove it");
+        }
+
+        WireGuardKey key = await _place.Mesh().Parts.Tunnel
+            .AskAsync<WireGuardKey>("the tunnel of encrypted networks", new RotateTunnelKey(), _ground.Times.Answer, cancellation).ConfigureAwait(false);
+        return $"this host's tunnel has the new public key {key}";
     }
 
     public async Task<string> JoinLineAsync(CancellationToken cancellation)

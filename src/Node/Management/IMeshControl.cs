@@ -31,6 +31,9 @@ public interface IMeshControl
     /// <summary>Begins anew with the system through which hosts ask each other, and touches nothing else.</summary>
     Task<string> RestartAdminAsync(CancellationToken cancellation);
 
+    /// <summary>Gives this host a new key pair for encrypted networks, if all others can hear of it.</summary>
+    Task<string> RotateTunnelKeyAsync(CancellationToken cancellation);
+
     /// <summary>Removes hosts that are gone for good, and says what their addresses still wait for.</summary>
     Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation);
 

@@ -75,8 +75,6 @@ public static class ManagementRoutes
         Post(routes, "/meshnet/log-level", RequestJson.Default.LogLevelRequest, (request, _) => Task.FromResult(control.SetLogLevel(request.Level)));
         Post(routes, "/meshnet/bridges", RequestJson.Default.BridgeRequest, (request, cancellation) => control.ExportBridgeAsync(request.Name, cancellation));
         Post(routes, "/meshnet/networks", RequestJson.Default.NetworkRequest, (request, cancellation) => CreateAsync(control, request, cancellation));
-        RequestDelegate leave = async context =>
-            await WriteAsync(context, await ChangeAsync(context, control.LeaveAsync).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
         RequestDelegate remove = async context =>
             await WriteAsync(context, await RemoveAsync(control, context).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
         RequestDelegate withdraw = async context =>
@@ -84,18 +82,15 @@ public static class ManagementRoutes
             await control.AskAsync<Acknowledged>(new WithdrawBridge(Name(context)), context.RequestAborted).ConfigureAwait(false);
             await WriteAsync(context, new Answer($"withdrew {Name(context)}"), ModelJson.Default.Answer).ConfigureAwait(false);
         };
-        RequestDelegate rotate = async context =>
-        {
-            Answer answer = await ChangeAsync(context, cancellation => RotateAsync(control, cancellation)).ConfigureAwait(false);
-            await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
-        };
-        RequestDelegate restart = async context =>
-            await WriteAsync(context, await ChangeAsync(context, control.RestartAdminAsync).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
-        routes.MapPost("/meshnet/admin/restart", restart);
-        routes.MapPost("/meshnet/leave", leave);
-        routes.MapPost("/meshnet/key/rotate", rotate);
+        routes.MapPost("/meshnet/admin/restart", Change(control.RestartAdminAsync));
+        routes.MapPost("/meshnet/leave", Change(control.LeaveAsync));
+        routes.MapPost("/meshnet/key/rotate", Change(cancellation => RotateAsync(control, cancellation)));
+        routes.MapPost("/meshnet/tunnel/rotate", Change(control.RotateTunnelKeyAsync));
         routes.MapDelete("/meshnet/networks/{name}", remove);
         routes.MapDelete("/meshnet/bridges/{name}", withdraw);
+
+        static RequestDelegate Change(Func<CancellationToken, Task<string>> change) => async context =>
+            await WriteAsync(context, await ChangeAsync(context, change).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
     }
 
     /// <summary>The file is part of the program, so that it is always this version's.</summary>

@@ -29,7 +29,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         }
     }
 
-    public TunnelReport Reconcile(TunnelPlan plan)
+    public TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return Try(() =>
@@ -38,6 +38,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
             TunnelOutcome outcome = tunnel.Ensure(new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))])
             {
                 KeepsUnknown = plan.KeepsUnknown,
+                RotatesKey = rotatesKey,
             });
             return new(outcome.Key, outcome.Edits, []);
         });

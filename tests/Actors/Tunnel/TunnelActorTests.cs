@@ -98,12 +98,25 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
         Assert.Equal((1, "created mnwg0"), (Status().Repairs, Status().LastRepair));
     }
 
+    [Fact]
+    public void A_new_key_pair_needs_a_tunnel_is_told_at_once_and_is_no_repair()
+    {
+        _actor.Tell(new RotateTunnelKey(), TestActor);
+        Assert.StartsWith("this host has no tunnel", ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
+        Publish(View(1, isEncrypted: true));
+        _mesh.ExpectMsg<DescribeTunnel>();
+        _actor.Tell(new RotateTunnelKey(), TestActor);
+        Assert.Equal(Key(3), ExpectMsg<WireGuardKey>());
+        Assert.Equal(Key(3), _mesh.ExpectMsg<DescribeTunnel>().Tunnel.Key);
+        Assert.Equal(0, Status().Repairs);
+    }
+
     string? ITunnelKernel.FindObstacle() => _obstacle;
 
-    TunnelReport ITunnelKernel.Reconcile(TunnelPlan plan)
+    TunnelReport ITunnelKernel.Reconcile(TunnelPlan plan, bool rotatesKey)
     {
         _plans.Add(plan);
-        return _report;
+        return rotatesKey ? new(Key(3), ["gave mnwg0 a new key"], []) : _report;
     }
 
     TunnelReport ITunnelKernel.Remove()

@@ -165,6 +165,42 @@ public sealed class TunnelTests
         Assert.False(restarted.Tunnel.Delete());
     }
 
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
+    public void What_is_sent_before_the_other_host_knows_a_new_key_pair_arrives(string backend)
+    {
+        const int Packets = 30;
+        using TwoHosts lab = new(wireGuard: Backends.Open(backend));
+        WireGuardKey[] keys = Join(lab);
+        lab.Attach();
+        using PacketSocket first = Open(0), second = Open(1);
+        WireGuardKey next = lab.Overlays[0].Tunnel.Ensure(Plan(lab, 0) with { Peers = [Peer(lab, 1, keys[1])], RotatesKey = true }).Key;
+        Assert.NotEqual(keys[0], next);
+        byte[] mark = Frames.NewMark();
+        for (int count = 0; count < Packets; count++)
+        {
+            // For an address that nobody has: nothing answers.
+            first.Send(Frames.UdpOf($"{TwoHosts.Local(0).Mac}", $"{TwoHosts.Local(1).Mac}", "10.0.0.1", "10.0.0.9", mark));
+            second.Send(Frames.UdpOf($"{TwoHosts.Local(1).Mac}", $"{TwoHosts.Local(0).Mac}", "10.0.0.2", "10.0.0.9", mark));
+        }
+
+        AllArrive(first);
+        TunnelPeers told = Plan(lab, 1) with { Peers = [Peer(lab, 0, next)] };
+        WireGuardChange change = lab.Overlays[1].Tunnel.Read()!.To(new(null, Port, told.Peers), keepsUnknown: false, DateTimeOffset.UtcNow);
+        Assert.NotEqual(TimeSpan.Zero, Assert.Single(change.Set).Keepalive);
+        lab.Overlays[1].Tunnel.Ensure(told);
+        AllArrive(second);
+        Assert.Equal((next, TimeSpan.Zero), Assert.Single(lab.Overlays[1].Tunnel.Read()!.Peers.Select(peer => (peer.Key, peer.Keepalive))));
+
+        PacketSocket Open(int side) => PacketSocket.Open(lab.Containers[side].Path, lab.Containers[side].Netlink.Links.Get("eth0").Index);
+
+        void AllArrive(PacketSocket at)
+        {
+            int arrived = 0;
+            Assert.True(Eventually.Holds(() => (arrived += at.CountReceived(mark, mark).First) == Packets), $"{arrived} arrived");
+        }
+    }
+
     /// <summary>Introduces the two devices to each other, as the mesh does.</summary>
     private static WireGuardKey[] Join(TwoHosts lab)
     {

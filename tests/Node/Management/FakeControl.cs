@@ -152,6 +152,8 @@ internal sealed class FakeControl : IMeshControl
 
     public Task<string> RestartAdminAsync(CancellationToken cancellation) => Task.FromResult("begins anew");
 
+    public Task<string> RotateTunnelKeyAsync(CancellationToken cancellation) => Task.FromResult("has a new key");
+
     public string SetLogLevel(string level) => level;
 
     public Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)

@@ -9,7 +9,7 @@ internal sealed class QuietTunnel : ITunnelKernel
 
     public string? FindObstacle() => null;
 
-    public TunnelReport Reconcile(TunnelPlan plan) => TunnelReport.Nothing;
+    public TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey) => TunnelReport.Nothing;
 
     public TunnelReport Remove() => TunnelReport.Nothing;
 }
