@@ -20,6 +20,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     private readonly WaitingRequests _waiting;
     private readonly GuardKeeper _guard;
     private readonly BackOff _guardBackOff;
+    private readonly LookRound _looks;
 
     /// <summary>The multicast groups that the mesh was told of, by network.</summary>
     private readonly SortedDictionary<NetworkId, ImmutableArray<MacAddress>> _listening = [];
@@ -41,6 +42,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         _waiting = new(settings.NetworkPatience);
         _guard = new(kernel, _log);
         _guardBackOff = new(settings.RetryDelayMin, settings.RetryDelayMax);
+        _looks = new(Look);
 
         Receive<MeshView>(OnView);
         Receive<ApplyView>(_ => Apply());
@@ -258,6 +260,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
 
             child.Snapshot = snapshot;
             TellListening(snapshot.Network, snapshot.Groups);
+            _looks.Heard(snapshot.Network);
         }
     }
 
@@ -304,6 +307,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         _former += child.Snapshot?.Counters ?? new();
         _children.Remove(network);
         _listening.Remove(network);
+        _looks.Heard(network);
         Publish();
     }
 
@@ -324,12 +328,15 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
 
         Guard(_guard.Look);
         AdoptLeftOvers();
-        foreach (DriverChild child in _children.Values)
-        {
-            child.Actor.Tell(new NetworkLook(IsPeriodic: true));
-        }
-
+        _looks.Begin(_children.Keys);
         Publish();
+    }
+
+    private bool Look(NetworkId network)
+    {
+        DriverChild? child = _children.GetValueOrDefault(network);
+        child?.Actor.Tell(new NetworkLook(IsPeriodic: true));
+        return child is not null;
     }
 
     private void OnExpire()
