@@ -92,7 +92,7 @@ internal static class ShortcutCode
         code.Compute(R0, And, EcnBits);
     }
 
-    /// <summary>Leaves the outer IP header's checksum (RFC 1071) in R0: 0 for one that has the right one.</summary>
+    /// <summary>Leaves the outer IP header's checksum (RFC 1071) in R0. It is 0 for a header that has the right one.</summary>
     public static void SumOuterIP(BpfAssembler code)
     {
         code.Set(R0, 0);
@@ -113,7 +113,7 @@ internal static class ShortcutCode
         code.Compute(R0, Xor, 0xffff);
     }
 
-    /// <summary>Leaves in R0, as it is in a packet, how long the whole frame is from a header on.</summary>
+    /// <summary>Leaves in R0 how long the frame is from a header on, in the byte order of packets.</summary>
     public static void LoadLengthFrom(BpfAssembler code, short header)
     {
         code.Load(Bits32, R0, R6, Length);
