@@ -123,8 +123,8 @@ public sealed class SpoofingTests
             sender.Send(frame(mark));
         }
 
-        // Frames overtake none: once one that may pass has arrived, so have all before it.
-        sender.Send(Frames.UdpOf(OwnMac, PeerMac, Own, "10.0.0.2", last));
+        // A broadcast takes the longest way and overtakes no frame: once it has arrived, so have all before it.
+        sender.Send(Frames.UdpOf(OwnMac, Frames.Broadcast, Own, "10.0.0.255", last));
         int delivered = 0;
         Assert.True(Eventually.Holds(() =>
         {
