@@ -36,6 +36,12 @@ public sealed class SwarmTests(DockerLab lab) : LabTest(lab)
             "the tasks' end",
             async () => (await Node1.MeshNet("endpoint", "ls")).Output.Contains("task.", StringComparison.Ordinal),
             remain => !remain);
+        // Swarm removes their containers in its own time, and refuses whoever else tries meanwhile.
+        foreach (LabHost host in new[] { Node1, Node2 })
+        {
+            await Eventually.Prints("the tasks' removal", () => host.Docker("ps", "-aq"), text => text.Length == 0, TimeSpan.FromSeconds(30));
+        }
+
         _ = (await Node1.Docker("network", "rm", "theirs")).Output;
     }
 }
