@@ -14,7 +14,7 @@ found_cluster() {
   shift
   for number; do
     # shellcheck disable=SC2086 # the line's words
-    meshnet_on "$number" ${join#* | meshnet } <<<"$token" >>"$(daemon_log "$number" join)" 2>&1 &
+    join_with "$token" "$number" ${join#* | meshnet } >>"$(daemon_log "$number" join)" 2>&1 &
     jobs+=("$!:$number")
   done
   for job in "${jobs[@]}"; do
@@ -24,6 +24,15 @@ found_cluster() {
     wait_until 30 sees_all "$number" || die "docker-node$number does not see all $hosts hosts: lab/meshnet $number node ls"
   done
   report "created the mesh on docker-node$first; $# more joined" "$from"
+}
+
+# join_with TOKEN HOST WORDS...: a join waits for five seconds however slow the machine is, so there it gets more tries.
+join_with() {
+  local try
+  for ((try = 0; try < patience; try++)); do
+    if meshnet_on "${@:2}" <<<"$1"; then return; fi
+  done
+  return 1
 }
 
 # True once host $1 knows every host of the lab.
