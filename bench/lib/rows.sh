@@ -49,6 +49,8 @@ creation[encrypted]="${creation[meshnet]} -o encrypted=true"
 
 make_rows() {
   local row from=$EPOCHREALTIME
+  # Its hosts leave the mesh before that has networks: an engine that starts with one waits for its driver.
+  if is_wanted etcd "$only"; then share_store; fi
   for row in $(printf '%s\n' "${packet_rows[@]}" "${container_rows[@]}" | sort -u); do make_row "$row"; done
   report "made the networks" "$from"
 }
@@ -71,7 +73,6 @@ make_row() {
       ;;
     *)
       if [ "$1" = swarm ]; then make_swarm; fi
-      if [ "$1" = etcd ]; then share_store; fi
       if ! share_network "$1"; then
         mapfile -t packet_rows < <(printf '%s\n' "${packet_rows[@]}" | grep -vx "$1")
         mapfile -t container_rows < <(printf '%s\n' "${container_rows[@]}" | grep -vx "$1")
@@ -109,6 +110,7 @@ make_routes() {
 
 share_store() {
   local host store
+  choose_hosts etcd
   store=$(host_address $near):2379
   type -P etcd >/dev/null || install_without_services etcd-server
   enter $near setsid --fork etcd --enable-v2 --data-dir /tmp/etcd --listen-client-urls "http://$store" --advertise-client-urls "http://$store" \
