@@ -1,4 +1,5 @@
 using MeshNet.Linux.Namespaces;
+using Tmds.Linux;
 using static MeshNet.Linux.Interop.LibcAdditions;
 using static MeshNet.Linux.Interop.LibNftables;
 
@@ -56,15 +57,30 @@ public static class NftablesRunner
     {
         SystemCallException.ThrowIfNegative(
             close_range(DescriptorsKept, uint.MaxValue, CLOSE_RANGE_UNSHARE), "leave the process's descriptors");
-        lock (Library)
+        int socket = -1;
+        try
         {
-            return Execute(commands, outputFlags);
+            lock (Library)
+            {
+                return Execute(commands, outputFlags, ref socket);
+            }
+        }
+        finally
+        {
+            if (socket >= 0)
+            {
+                _ = LibC.close(socket);
+            }
         }
     }
 
     /// <summary>A context holds a socket of its namespace, so each call has its own: 0.1 ms.</summary>
-    private static string Execute(string commands, uint outputFlags)
+    /// <param name="socket">
+    /// Becomes a copy of that socket. After a deletion, whoever closes it last waits some 20 ms for the kernel, and must not have the lock then.
+    /// </param>
+    private static string Execute(string commands, uint outputFlags, ref int socket)
     {
+        int next = NextDescriptor();
         nint context = nft_ctx_new(0);
         if (context == 0)
         {
@@ -73,6 +89,7 @@ public static class NftablesRunner
 
         try
         {
+            socket = LibC.dup(next);
             nft_ctx_output_set_flags(context, outputFlags);
             if (nft_ctx_buffer_output(context) != 0 || nft_ctx_buffer_error(context) != 0)
             {
@@ -92,6 +109,14 @@ public static class NftablesRunner
         {
             nft_ctx_free(context);
         }
+    }
+
+    /// <summary>The library does not tell which its socket is. But it gets the lowest free number, of a table that no other thread has.</summary>
+    private static int NextDescriptor()
+    {
+        int lowest = SystemCallException.ThrowIfNegative(LibC.eventfd(0, LibC.EFD_CLOEXEC), "find a descriptor for nftables");
+        _ = LibC.close(lowest);
+        return lowest;
     }
 
     /// <summary>Below it the library quotes the command and points at the mistake, in lines that make sense only on a terminal.</summary>
