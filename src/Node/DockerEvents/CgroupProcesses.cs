@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace MeshNet.Node.DockerEvents;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace MeshNet.Node.DockerEvents;
 /// container's id, so it is searched for once and its parent tried first from then on. Where the groups are out of sight, containerd
 /// writes the process's number down a moment later.
 /// </summary>
-public sealed class CgroupProcesses
+public sealed partial class CgroupProcesses
 {
     /// <summary>runc's second stage has the new namespace already and is gone a moment later: its child is the container.</summary>
     private const string PassingStage = "runc:[1:CHILD]";
@@ -17,8 +19,7 @@ public sealed class CgroupProcesses
     private readonly CgroupProcessesOptions _options;
     private readonly TimeProvider _clock;
     private readonly string _ownNetwork;
-    private readonly Lock _gate = new();
-    private string? _parent;
+    private volatile string? _parent;
 
     public CgroupProcesses(CgroupProcessesOptions options, TimeProvider clock)
     {
@@ -62,13 +63,7 @@ public sealed class CgroupProcesses
 
     private string? Guess(string containerId)
     {
-        string? parent;
-        lock (_gate)
-        {
-            parent = _parent;
-        }
-
-        if (parent is null)
+        if (_parent is not { } parent)
         {
             return null;
         }
@@ -89,14 +84,10 @@ public sealed class CgroupProcesses
             {
                 if (IsOf(containerId, Path.GetFileName(child)))
                 {
-                    lock (_gate)
-                    {
-                        _parent = group.Path;
-                    }
-
+                    _parent = group.Path;
                     return child;
                 }
-                if (group.Depth < _options.DepthMax)
+                if (group.Depth < _options.DepthMax && MayHoldContainers(child))
                 {
                     queue.Enqueue((child, group.Depth + 1));
                 }
@@ -104,6 +95,16 @@ public sealed class CgroupProcesses
         }
         return null;
     }
+
+    /// <summary>
+    /// Most groups are those of other containers, and to look into each would make a start cost more the more are running. Only one can hold ours:
+    /// that in which the engine itself runs. The first find shows which it is.
+    /// </summary>
+    private bool MayHoldContainers(string group) =>
+        _parent is not { } parent || parent.StartsWith(group, StringComparison.Ordinal) || !ContainerId().IsMatch(Path.GetFileName(group));
+
+    [GeneratedRegex("[0-9a-f]{64}")]
+    private static partial Regex ContainerId();
 
     /// <summary>Podman watches each container from outside, by a process in a group of its own.</summary>
     private static bool IsOf(string containerId, string group) =>

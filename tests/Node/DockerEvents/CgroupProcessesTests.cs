@@ -85,6 +85,22 @@ public sealed class CgroupProcessesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_search_leaves_out_other_containers_but_not_the_one_that_the_engine_runs_in()
+    {
+        string engine = $"devices/docker/{new string('e', 64)}";
+        CgroupProcesses processes = Processes(Deadline);
+        Process("41", "net:[2]", "sh");
+        Process("42", "net:[3]", "sh");
+        Group($"{engine}/docker/ID", 41);
+        await processes.FindAsync(Id, CancellationToken.None);
+
+        string second = new('d', 64);
+        Group($"{engine}/docker/ID/{second}", 41);
+        Group($"{engine}/a/users/parent/{second}", 42);
+        Assert.Equal(42, await processes.FindAsync(second, CancellationToken.None));
+    }
+
+    [Fact]
     public async Task Where_no_group_is_in_sight_containerds_word_is_taken()
     {
         CgroupProcesses processes = Processes(Deadline);
