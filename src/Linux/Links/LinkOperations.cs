@@ -17,6 +17,7 @@ public sealed class LinkOperations(NetlinkSocket socket)
         using (request.Message(RTM_GETLINK, 0))
         {
             request.Structure(new LinkHeader());
+            request.Attribute(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
         }
 
         return socket.Dump<Link>(request, "list links", LinkCodec.TryRead);

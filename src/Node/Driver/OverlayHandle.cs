@@ -51,14 +51,24 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
     /// </summary>
     public ImmutableArray<OverlayPort> Ports()
     {
-        ImmutableArray<Link> ends = PortLinks();
-        if (ends.IsEmpty)
+        if (!Exists)
         {
             return [];
         }
 
-        HashSet<string> waiting = [.. host.Netlink.Links.List().Where(link => link.Kind == "veth").Select(link => link.Name)];
-        return [.. ends.Select(end => new OverlayPort(end.Name, waiting.Contains(end.Name)) { Carries = RouteLimit.Carried(end) })];
+        using NetworkNamespace hidden = NetworkNamespace.Open(network.NamespacePath);
+        using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
+        IReadOnlyList<Link> links = netlink.Links.List();
+        int? hostId = netlink.Namespaces.Find(host.Namespace);
+        return
+        [
+            .. links
+                .Where(link => link.Kind == "veth" && OverlayLinks.IsName(link.Name))
+                .OrderBy(link => link.Name, StringComparer.Ordinal)
+                .Select(end => new OverlayPort(end.Name, IsWaiting(end)) { Carries = RouteLimit.Carried(end) }),
+        ];
+
+        bool IsWaiting(Link end) => end.PeerNamespaceId == hostId && host.Netlink.Links.Find(end.Name) is { Kind: "veth" };
     }
 
     /// <summary>Begins to watch the namespace, anew if a watch has broken or it is another namespace than before.</summary>
@@ -86,23 +96,6 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         _monitor?.Dispose();
         _rules?.Dispose();
         network.Dispose();
-    }
-
-    private ImmutableArray<Link> PortLinks()
-    {
-        if (!Exists)
-        {
-            return [];
-        }
-
-        using NetworkNamespace hidden = NetworkNamespace.Open(network.NamespacePath);
-        using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
-        return
-        [
-            .. netlink.Links.List()
-                .Where(link => link.Kind == "veth" && OverlayLinks.IsName(link.Name))
-                .OrderBy(link => link.Name, StringComparer.Ordinal),
-        ];
     }
 
     private async Task ListenAsync(NetworkMonitor monitor)
