@@ -1,7 +1,5 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -13,9 +11,6 @@ namespace MeshNet.Linux.Overlay;
 /// <exception cref="SystemCallException">From every operation, when the namespace cannot be made or opened.</exception>
 public sealed class OverlayNetwork : IDisposable
 {
-    /// <summary>What a container sends to a group leaves by the first network that has multicast, and not by its default route.</summary>
-    private static readonly IPNetwork s_multicast = new(IPAddress.Parse("224.0.0.0"), 4);
-
     private readonly OverlayHost _host;
     private readonly string _path;
     private readonly Lock _lock = new();
@@ -207,30 +202,8 @@ public sealed class OverlayNetwork : IDisposable
                 CreateVeth(endpoint, name, container);
             }
         }
-        if (endpoint.Addresses.Any(address => address.Address.AddressFamily == AddressFamily.InterNetworkV6))
-        {
-            InterfaceIpv6.Enable(container, name);
-        }
 
-        Link link = inside.Links.Get(name);
-        IReadOnlyList<InterfaceAddress> present = inside.Addresses.List();
-        IEnumerable<InterfaceAddress> wanted = endpoint.Addresses.Select(address => new InterfaceAddress(link.Index, address.Address, address.PrefixLength));
-        foreach (InterfaceAddress address in wanted.Except(present))
-        {
-            inside.Addresses.Add(address);
-        }
-
-        inside.Links.Set(link.Index, new LinkChange { Up = true });
-        IEnumerable<IPNetwork> onLink = _plan!.Snoops ? endpoint.OtherSubnets.Append(s_multicast) : endpoint.OtherSubnets;
-        foreach (IPNetwork destination in onLink.Except(inside.Routes.List().Select(route => route.Destination)).ToArray())
-        {
-            inside.Routes.Add(new Route(destination) { LinkIndex = link.Index });
-        }
-
-        if (_plan.IsRouted)
-        {
-            _plan.Gateway?.LeadOut(inside.Routes, link.Index);
-        }
+        ContainerEnd.Configure(_plan!, endpoint, container, inside, name);
     }
 
     /// <summary>
