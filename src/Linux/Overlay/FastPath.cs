@@ -53,9 +53,10 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
     public void Add(EndpointVeth station) => Edit(tables =>
     {
         Link port = netlink.Links.Get(station.LinkName);
-        if (station.Admissions is null && FastStation.Of(station, port.Index).All(one => tables.Stations.TrySet(one, 0)))
+        bool isClosed = station.Admissions is not null;
+        if (FastStation.Of(station, port.Index).All(one => tables.Stations.TrySet(one, isClosed)))
         {
-            tables.Targets.TrySet(FrameMac.Of(station.Mac), port.Index);
+            tables.Targets.TrySet(FrameMac.Of(station.Mac), new(port.Index, isClosed));
         }
 
         hidden.Run(() => Hook(port).Put(port.Index, tables.Program, FastPathTables.IsOurs));
@@ -68,7 +69,7 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
         foreach (FastStation station in tables.Stations.Read().Keys.Where(station => gone.Contains(station.LinkIndex)))
         {
             tables.Stations.Remove(station);
-            if (tables.Targets.TryGet(station.Mac, out int port) && port == station.LinkIndex)
+            if (tables.Targets.TryGet(station.Mac, out FastTarget target) && target.LinkIndex == station.LinkIndex)
             {
                 tables.Targets.Remove(station.Mac);
             }
@@ -81,38 +82,42 @@ internal sealed class FastPath(NetworkNamespace hidden, RoutingNetlink netlink, 
         foreach (FrameMac mac in edits.Fdb.Where(edit => !edit.Mac.IsMulticast).Select(edit => FrameMac.Of(edit.Mac)))
         {
             // The bridge believes a container that is here, too.
-            if (!tables.Targets.TryGet(mac, out int port) || netlink.Links.Find(port) is null)
+            if (!tables.Targets.TryGet(mac, out FastTarget target) || netlink.Links.Find(target.LinkIndex) is null)
             {
-                tables.Targets.TrySet(mac, tables.Uplinks.Vxlan);
+                tables.Targets.TrySet(mac, new(tables.Uplinks.Vxlan));
             }
         }
 
         foreach (FrameMac mac in edits.FdbRemovals.Select(edit => FrameMac.Of(edit.Mac)))
         {
-            if (tables.Targets.TryGet(mac, out int port) && tables.Uplinks.Has(port))
+            if (tables.Targets.TryGet(mac, out FastTarget target) && tables.Uplinks.Has(target.LinkIndex))
             {
                 tables.Targets.Remove(mac);
             }
         }
     });
 
-    /// <summary>Whether what a container of this host sends to a MAC goes past the bridge, whoever had it do so.</summary>
-    public bool Takes(EndpointVeth station, MacAddress to)
+    /// <summary>How much of what a container of this host sends to a MAC goes past the bridge, whoever had it do so.</summary>
+    public FastPackets Takes(EndpointVeth station, MacAddress to)
     {
         Link[] ends = Ends(hasShortcut: true);
         if (ends.FirstOrDefault(link => link.Name == station.LinkName) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
         {
-            return false;
+            return FastPackets.None;
         }
 
-        bool isTaken = false;
+        FastPackets taken = FastPackets.None;
         Try(() =>
         {
             using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(Hook(port), Uplinks(ends)));
-            isTaken = tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out _)
-                && FastStation.Of(station, port.Index).All(one => tables.Stations.TryGet(one, out _));
+            bool isClosed = false;
+            if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
+                && FastStation.Of(station, port.Index).All(one => tables.Stations.TryGet(one, out isClosed)))
+            {
+                taken = isClosed || target.IsClosed ? FastPackets.EstablishedTcp : FastPackets.All;
+            }
         });
-        return isTaken;
+        return taken;
     }
 
     public void Dispose() => _tables?.Dispose();

@@ -2,10 +2,7 @@ using MeshNet.Linux.Links;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>
-/// What the maps of <see cref="FastPathProgram"/> should hold. A container that does not let in everything is in none of them: what it is sent
-/// and what it asks are for <see cref="PolicyRules"/> to see.
-/// </summary>
+/// <summary>What the maps of <see cref="FastPathProgram"/> should hold.</summary>
 internal sealed class FastPathEntries
 {
     private readonly HashSet<FrameMac> _local = [];
@@ -39,16 +36,16 @@ internal sealed class FastPathEntries
             FrameMac key = FrameMac.Of(mac);
             if (!_local.Contains(key))
             {
-                Targets[key] = direct.Contains(mac) ? uplinks.Direct : uplinks.Vxlan;
+                Targets[key] = new(direct.Contains(mac) ? uplinks.Direct : uplinks.Vxlan);
             }
         }
     }
 
     /// <summary>The link that leads to a MAC.</summary>
-    public Dictionary<FrameMac, int> Targets { get; } = [];
+    public Dictionary<FrameMac, FastTarget> Targets { get; } = [];
 
-    /// <summary>A set: its values say nothing.</summary>
-    public Dictionary<FastStation, int> Stations { get; } = [];
+    /// <summary>Who may speak, and whether it is closed.</summary>
+    public Dictionary<FastStation, bool> Stations { get; } = [];
 
     /// <summary>
     /// An entry that is there and stays although the plan has another one, or none. A container that has just come has its link before the
@@ -65,12 +62,13 @@ internal sealed class FastPathEntries
     private void Add(EndpointVeth station, int port)
     {
         FrameMac mac = FrameMac.Of(station.Mac);
-        if (_local.Add(mac) && station.Admissions is null)
+        bool isClosed = station.Admissions is not null;
+        if (_local.Add(mac))
         {
-            Targets[mac] = port;
+            Targets[mac] = new(port, isClosed);
             foreach (FastStation one in FastStation.Of(station, port))
             {
-                Stations[one] = 0;
+                Stations[one] = isClosed;
             }
         }
     }

@@ -8,13 +8,14 @@ using static MeshNet.Linux.Overlay.FrameCode;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// What the kernel does with a frame that arrives at a port of an overlay's bridge. Where the bridge and <see cref="StationRules"/> would surely
-/// pass it on, it goes straight to the container, or to the VXLAN device, that it is for. All else is left to them: to be flooded, answered,
-/// counted or dropped.
+/// What the kernel does with a frame that arrives at a port of an overlay's bridge. Where the bridge, <see cref="StationRules"/> and
+/// <see cref="PolicyRules"/> would surely pass it on, it goes straight to the container, or to the VXLAN device, that it is for. All else is left
+/// to them: to be flooded, answered, counted or dropped.
 /// </summary>
 internal static class FastPathProgram
 {
     private const short Transport = -8;
+    private const short IsTargetClosed = -1;
 
     /// <summary>Where a <see cref="FastStation"/> is put together: the link, then MAC and EtherType as they are in the frame, then the address.</summary>
     private const short Station = -92;
@@ -22,6 +23,10 @@ internal static class FastPathProgram
     private const short StationAddress = StationMac + 8;
 
     private const int Icmp6 = 58;
+
+    /// <summary>Where in its header TCP has its flags, and the one that opens a connection (RFC 9293).</summary>
+    private const int TcpFlags = 13;
+    private const int Syn = 0x02;
 
     /// <summary>Two numbers of ports, as a processor of our kind reads them from a packet: what DHCP servers send.</summary>
     private const int DhcpOffer = 0x4400_4300;
@@ -36,7 +41,7 @@ internal static class FastPathProgram
         FrameCode.NameOf(Write(uplinks, 0, 0, 0));
 
     /// <param name="uplinks">The ways to other hosts.</param>
-    /// <param name="targets">The descriptor of the map from MACs to the links that lead there.</param>
+    /// <param name="targets">The descriptor of the map with a <see cref="FastTarget"/> for each MAC.</param>
     /// <param name="stations">The descriptor of the map with a <see cref="FastStation"/> for each that may speak.</param>
     /// <param name="leases">The descriptor of the shortcut's map, if there is one.</param>
     public static ulong[] Write(FastPathUplinks uplinks, int targets, int stations, int leases)
@@ -47,6 +52,7 @@ internal static class FastPathProgram
         LoadHeaders(code, "bridge");
         LookUp(code, targets, Frame, "bridge");
         code.Load(Bits32, R7, R0, 0);
+        CopyBytes(code, Bits8, (R10, IsTargetClosed), (R0, sizeof(int)), 1);
         code.Load(Bits32, R8, R6, LinkIndex);
         code.JumpIf(R7, IsEqual, R8, "bridge");
         code.Store(Bits32, R10, Station, R8);
@@ -58,6 +64,8 @@ internal static class FastPathProgram
         code.Mark("UDP");
         RefuseDhcp(code);
         code.Mark("source");
+        code.Load(Bits8, R0, R10, IsTargetClosed);
+        CheckPolicy(code, "target");
         CheckSource(code, uplinks, stations);
         Send(code, uplinks, shortcut);
         code.Mark("bridge");
@@ -126,6 +134,32 @@ internal static class FastPathProgram
         code.Load(Bits64, R0, R10, SourceMac);
         code.Store(Bits64, R10, StationMac, R0);
         LookUp(code, stations, Station, "bridge");
+        code.Load(Bits8, R0, R0, 0);
+        CheckPolicy(code, "sender");
+    }
+
+    /// <summary>
+    /// R0: whether a container is closed. Its rules judge a TCP connection by the first packet and pass the rest. They have to see everything else,
+    /// also what the container sends: that tells them which answers to let in.
+    /// </summary>
+    private static void CheckPolicy(BpfAssembler code, string whose)
+    {
+        code.JumpIf(R0, IsEqual, 0, $"{whose} agrees");
+        code.JumpIf(R9, IsOther, Tcp, "bridge");
+        code.Set(R2, EthernetBytes + IPv6Bytes + TcpFlags);
+        Expect(code, Bits16, R10, EtherType, IPv4, $"flags for {whose}");
+        // With options, or in a fragment, the flags may be elsewhere.
+        Expect(code, Bits8, R10, Header, 0x45, "bridge");
+        code.Load(Bits16, R0, R10, Header + 6);
+        code.Compute(R0, And, 0xff3f);
+        code.JumpIf(R0, IsOther, 0, "bridge");
+        code.Set(R2, EthernetBytes + IPv4Bytes + TcpFlags);
+        code.Mark($"flags for {whose}");
+        LoadBytes(code, null, Transport, 1, "bridge");
+        code.Load(Bits8, R0, R10, Transport);
+        code.Compute(R0, And, Syn);
+        code.JumpIf(R0, IsOther, 0, "bridge");
+        code.Mark($"{whose} agrees");
     }
 
     /// <summary>

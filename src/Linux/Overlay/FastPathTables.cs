@@ -7,17 +7,17 @@ internal sealed class FastPathTables : IDisposable
 {
     private const int CapacityMin = 256;
 
-    private FastPathTables(FastPathUplinks uplinks, BpfProgram program, BpfMap<FrameMac, int> targets, BpfMap<FastStation, int> stations) =>
+    private FastPathTables(FastPathUplinks uplinks, BpfProgram program, BpfMap<FrameMac, FastTarget> targets, BpfMap<FastStation, bool> stations) =>
         (Uplinks, Program, Targets, Stations) = (uplinks, program, targets, stations);
 
     public FastPathUplinks Uplinks { get; }
 
     public BpfProgram Program { get; }
 
-    public BpfMap<FrameMac, int> Targets { get; }
+    public BpfMap<FrameMac, FastTarget> Targets { get; }
 
-    /// <summary>A set: its values say nothing.</summary>
-    public BpfMap<FastStation, int> Stations { get; }
+    /// <summary>Who may speak, and whether it is closed.</summary>
+    public BpfMap<FastStation, bool> Stations { get; }
 
     /// <summary>True for a program of ours, of this version or another.</summary>
     public static bool IsOurs(BpfProgram program) => program.Name.StartsWith("mn_", StringComparison.Ordinal);
@@ -27,7 +27,7 @@ internal sealed class FastPathTables : IDisposable
     {
         string name = FastPathProgram.NameOf(uplinks);
         return hook.Find(uplinks.Vxlan, program => program.Name == name) is { MapIds: [var targets, var stations, ..] } found
-            ? new(uplinks, found, BpfMap<FrameMac, int>.Open(targets), BpfMap<FastStation, int>.Open(stations))
+            ? new(uplinks, found, BpfMap<FrameMac, FastTarget>.Open(targets), BpfMap<FastStation, bool>.Open(stations))
             : null;
     }
 
@@ -36,8 +36,8 @@ internal sealed class FastPathTables : IDisposable
     public static FastPathTables Make(FastPathUplinks uplinks, int entries, ShortcutTables? shortcut = null)
     {
         int capacity = Math.Max(CapacityMin, entries * 2);
-        BpfMap<FrameMac, int> targets = BpfMap<FrameMac, int>.Create("mn_targets", capacity);
-        BpfMap<FastStation, int> stations = BpfMap<FastStation, int>.Create("mn_stations", capacity);
+        BpfMap<FrameMac, FastTarget> targets = BpfMap<FrameMac, FastTarget>.Create("mn_targets", capacity);
+        BpfMap<FastStation, bool> stations = BpfMap<FastStation, bool>.Create("mn_stations", capacity);
         ulong[] code = FastPathProgram.Write(uplinks, targets.DescriptorNumber, stations.DescriptorNumber, shortcut?.Leases.DescriptorNumber ?? 0);
         return new(uplinks, BpfProgram.Load(FastPathProgram.NameOf(uplinks), code), targets, stations);
     }
@@ -49,7 +49,7 @@ internal sealed class FastPathTables : IDisposable
     /// <returns>How many entries were changed, without those of links that have ended; null when there is no room for all.</returns>
     public int? Fill(FastPathEntries wanted) =>
         Stations.Fill(wanted.Stations, (station, _) => wanted.Keeps(station), (station, _) => wanted.HasLink(station.LinkIndex))
-            + Targets.Fill(wanted.Targets, wanted.Keeps, (_, port) => wanted.HasLink(port));
+            + Targets.Fill(wanted.Targets, (mac, target) => wanted.Keeps(mac, target.LinkIndex), (_, target) => wanted.HasLink(target.LinkIndex));
 
     public void Dispose()
     {

@@ -152,13 +152,13 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Whether what a container of this host sends to a MAC goes past the bridge.</summary>
-    public bool TakesFastPath(EndpointVeth endpoint, MacAddress to)
+    /// <summary>How much of what a container of this host sends to a MAC goes past the bridge.</summary>
+    public FastPackets TakesFastPath(EndpointVeth endpoint, MacAddress to)
     {
         lock (_lock)
         {
             _hidden ??= OverlayNamespace.TryOpen(_path);
-            return _hidden?.FastPath.Takes(endpoint, to) == true;
+            return _hidden?.FastPath.Takes(endpoint, to) ?? FastPackets.None;
         }
     }
 
@@ -330,7 +330,7 @@ public sealed class OverlayNetwork : IDisposable
         plan.Direct is null ? OverlayOutcome.Nothing : new DirectPath(_host, _hidden!, Name).Ensure(plan);
 
     private OverlayOutcome Hasten(OverlayPlan plan) =>
-        _hidden!.FastPath.Ensure(plan, plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new Shortcut(_host, Name));
+        _hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new Shortcut(_host, Name));
 
     private OverlayTables ReadTables(OverlayNamespace hidden) =>
         new(hidden.Netlink.Neighbours.List(_vxlanIndex), hidden.Netlink.Fdb.List(_vxlanIndex));

@@ -9,7 +9,9 @@ internal static class PolicyRules
 {
     public const string Table = $"bridge {OverlayNames.PolicyTable}";
 
-    private const string Closed = "closed";
+    /// <summary>The set of the ports of such containers.</summary>
+    public const string Closed = "closed";
+
     private const string Peers = "peers";
     private const string Callers = "callers";
     private const string Doors = "doors";

@@ -9,6 +9,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
 {
     private readonly NftablesTable _enforcing = new(PolicyRules.Table, [], PolicyRules.Body("drop"), hidden);
     private readonly NftablesTable _counting = new(PolicyRules.Table, [], PolicyRules.Body("accept"), hidden);
+    private ImmutableSortedSet<string> _keptClosed = [];
 
     /// <summary>Closes the plan's stations that do not let in everything, and opens the others.</summary>
     /// <returns>What was done, in words, or null when nothing had to be.</returns>
@@ -16,11 +17,23 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     public string? Ensure(OverlayPlan plan)
     {
         NftablesTable table = plan.CountsOnly ? _counting : _enforcing;
-        bool isNeeded = plan.Stations.Any(station => station.Admissions is not null) || table.Read() is not null;
+        if (plan.Stations.All(station => station.Admissions is null) && table.Read() is null)
+        {
+            _keptClosed = [];
+            return null;
+        }
+
         // A daemon that has not heard from other hosts yet may not know who is called what, or what its own containers have said.
         Func<string, string, bool> isKept = plan.KeepUnknownEntries ? (_, _) => true : new ForgottenPorts(plan, links).Keep;
-        return isNeeded ? table.Ensure(PolicyRules.Elements(plan.Stations), isKept) : null;
+        _keptClosed = plan.KeepUnknownEntries ? table.Read()?.ElementsOf(PolicyRules.Closed) ?? [] : [];
+        return table.Ensure(PolicyRules.Elements(plan.Stations), isKept);
     }
+
+    /// <summary>The plan, with those stations closed as well that <see cref="Ensure"/> has not opened yet: no way may lead past their rules.</summary>
+    public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
+    {
+        Stations = [.. plan.Stations.Select(station => _keptClosed.Contains(station.LinkName) ? station with { Admissions = station.Admissions ?? [] } : station)],
+    };
 
     /// <summary>Called before its link is made, so that nothing comes in that it does not allow.</summary>
     /// <exception cref="NftablesException">The packet filter refused.</exception>

@@ -49,7 +49,7 @@ public static class TraceJudge
     private static string DescribeNetwork(TraceHalf half)
     {
         string way = half.Overlay.IsDirect ? "without VXLAN" : $"VNI {half.Network.Vni}";
-        string bridge = half.Overlay.IsFast ? "past the bridge" : "over the bridge";
+        string bridge = !half.Overlay.IsFast ? "over the bridge" : half.Overlay.IsTcpOnly ? "established TCP past the bridge" : "past the bridge";
         string shortcut = half.Overlay is { IsFast: true, HasShortcut: true } ? ", with the shortcut" : "";
         return half.Underlay is null
             ? $"{half.Peer.Address} is on this host, {bridge}"

@@ -77,6 +77,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         Link? vxlan = links.FirstOrDefault(link => link.Name == OverlayNames.Vxlan);
         OverlayTables? tables = network.ReadTables();
         IPAddress peer = way.Plan.AddressOf(way.Peer.Address);
+        FastPackets fast = network.TakesFastPath(OverlayPlans.Veth(way.Plan, way.Own), way.Peer.Mac);
         TraceOverlay overlay = new(
             path,
             Show(bridge, bridge),
@@ -88,8 +89,9 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn)?.Table ?? "",
             links.FirstOrDefault(link => link.Name == OverlayNames.DirectPort) is { } direct
                 && netlink.Fdb.ListPinned(direct.Index).Any(station => station.Mac == way.Peer.Mac),
-            network.TakesFastPath(OverlayPlans.Veth(way.Plan, way.Own), way.Peer.Mac),
-            network.TakesShortcut(way.Plan.Vni, way.Peer.Mac));
+            fast != FastPackets.None,
+            network.TakesShortcut(way.Plan.Vni, way.Peer.Mac),
+            fast == FastPackets.EstablishedTcp);
         return (overlay, port);
     }
 

@@ -7,7 +7,7 @@ namespace MeshNet.Lab.Tests.Oracle;
 
 /// <summary>What leads past an overlay's bridge, or past the rules that a host has for its networks in direct mode.</summary>
 /// <param name="Programs">"PROGRAM at LINK" for each of MeshNet's. An overlay's are all called "bridge".</param>
-/// <param name="Targets">What these programs know: "MAC by LINK" in an overlay, "ADDRESS is MAC" in a host.</param>
+/// <param name="Targets">What these programs know: "MAC by LINK" or "MAC by LINK, closed" in an overlay, "ADDRESS is MAC" in a host.</param>
 public sealed record FastPathState(string[] Programs, string[] Targets);
 
 /// <summary>Reads the programs at the links of a namespace by bpf(2), since no tool of Debian 12 shows them all.</summary>
@@ -83,7 +83,7 @@ internal static unsafe partial class FastPathReader
         {
             Call(LookUp, [(uint)descriptor, (ulong)key, (ulong)value, 0]);
             found.Add(keyBytes == MacBytes
-                ? $"{Mac(key)} by {links.SingleOrDefault(one => one.Index == *(int*)value)?.Name ?? "a link that is gone"}"
+                ? $"{Mac(key)} by {links.SingleOrDefault(one => one.Index == *(int*)value)?.Name ?? "a link that is gone"}{(value[sizeof(int)] == 0 ? "" : ", closed")}"
                 : $"{Address(new(key, AddressBytes))} is {Mac(value + valueBytes - MacBytes)}");
         }
 

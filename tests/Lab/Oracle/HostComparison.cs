@@ -73,7 +73,7 @@ public static class HostComparison
     /// <param name="locals">Null where all packets take the bridge.</param>
     private static IEnumerable<string> FastPath(KernelOverlay overlay, IEnumerable<MeshEndpoint>? locals, List<MeshEndpoint> remotes)
     {
-        List<MeshEndpoint> open = [.. (locals ?? []).Where(local => !overlay.Closed.Contains(local.Link))];
+        string WayTo(MeshEndpoint local) => $"{local.Mac} by {local.Link}{(overlay.Closed.Contains(local.Link) ? ", closed" : "")}";
         return
         [
             .. Sets(
@@ -82,7 +82,7 @@ public static class HostComparison
                 overlay.FastPath!.Programs),
             .. Sets(
                 "way past the bridge to",
-                locals is null ? [] : [.. open.Select(local => $"{local.Mac} by {local.Link}"), .. remotes.Select(remote => $"{remote.Mac} by {(overlay.Direct.Contains(remote.Mac) ? Direct : Vxlan)}")],
+                locals is null ? [] : [.. locals.Select(WayTo), .. remotes.Select(remote => $"{remote.Mac} by {(overlay.Direct.Contains(remote.Mac) ? Direct : Vxlan)}")],
                 overlay.FastPath.Targets),
         ];
     }

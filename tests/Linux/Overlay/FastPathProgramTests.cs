@@ -19,18 +19,22 @@ public sealed class FastPathProgramTests
         Addresses = [SubnetAddress.Parse("10.0.0.1/24"), SubnetAddress.Parse("fd00::1/64")],
     };
 
-    [PrivilegedFact]
-    public void It_takes_just_the_frames_that_the_bridge_would_pass_on()
+    [PrivilegedTheory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void It_takes_just_the_frames_that_the_bridge_would_pass_on(bool isClosed, bool isNeighbourClosed)
     {
         using TestNamespace inside = new("bpf");
         inside.Execute("sh", "-ec", "ip link add here type veth peer name there; ip link add next type veth peer name far; ip link add vx type veth peer name wire; ip link add near type veth peer name host");
         int Index(string name) => inside.Netlink.Links.Get(name).Index;
         (int here, int next, int vxlan, int direct) = (Index("here"), Index("next"), Index("vx"), Index("near"));
+        bool IsClosed(MacAddress mac) => mac == s_here ? isClosed : mac == s_neighbour && isNeighbourClosed;
         using FastPathTables tables = FastPathTables.Make(new(vxlan, direct), 10);
-        Assert.All(FastStation.Of(s_station, here), station => Assert.True(tables.Stations.TrySet(station, 0)));
+        Assert.All(FastStation.Of(s_station, here), station => Assert.True(tables.Stations.TrySet(station, isClosed)));
         foreach ((MacAddress mac, int port) in new[] { (s_here, here), (s_neighbour, next), (s_remote, vxlan), (s_direct, direct) })
         {
-            Assert.True(tables.Targets.TrySet(FrameMac.Of(mac), port));
+            Assert.True(tables.Targets.TrySet(FrameMac.Of(mac), new(port, IsClosed(mac))));
         }
 
         HashSet<(int, int)> seen = [];
@@ -39,7 +43,8 @@ public sealed class FastPathProgramTests
             byte[] frame = Draw(trial);
             int from = trial.Pick(here, here, vxlan, direct);
             int verdict = BpfRun.Try(tables.Program, frame, from);
-            int expected = IsFast(frame, isFromAfar: from != here) ? FrameTrial.Redirected : FrameTrial.Left;
+            bool hasPolicy = IsClosed(new(frame.AsSpan(0, 6))) || (from == here && isClosed);
+            int expected = IsFast(frame, isFromAfar: from != here) && (!hasPolicy || IsEstablishedTcp(frame)) ? FrameTrial.Redirected : FrameTrial.Left;
             Assert.True(expected == verdict, $"seed {trial.Seed}: {verdict}, not {expected}, for {Convert.ToHexString(frame)} from link {from}");
             seen.Add((verdict, from));
         });
@@ -93,6 +98,10 @@ public sealed class FastPathProgramTests
             _ => false,
         };
     }
+
+    private static bool IsEstablishedTcp(ReadOnlySpan<byte> frame) => Word(frame, 12) == 0x0800
+        ? frame[23] == 6 && frame[14] == 0x45 && (Word(frame, 20) & 0x3fff) == 0 && frame.Length > 47 && (frame[47] & 2) == 0
+        : frame[20] == 6 && frame.Length > 67 && (frame[67] & 2) == 0;
 
     private static bool IsOwn(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> address)
     {

@@ -80,7 +80,7 @@ public sealed class FastPathTests : IDisposable
         FastPathTables tables = Tables(0);
         tables.Program.Dispose();
         Assert.True(tables.Targets.Remove(FrameMac.Of(TwoHosts.Local(1).Mac)));
-        Assert.True(tables.Targets.TrySet(FrameMac.Of(MacAddress.Parse("02:42:0a:00:00:77")), port));
+        Assert.True(tables.Targets.TrySet(FrameMac.Of(MacAddress.Parse("02:42:0a:00:00:77")), new(port)));
         Assert.Equal<string>(["changed 2 entries of the fast path"], _lab.Networks[0].Apply(Plan(0)).Repairs);
         AtHook(0, hook => hook.Detach(port, Assert.Single(hook.List(port))));
         Assert.Equal<string>(["put 1 link on the fast path"], _lab.Networks[0].Apply(Plan(0)).Repairs);
@@ -125,13 +125,13 @@ public sealed class FastPathTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void A_container_that_lets_in_only_some_is_not_on_it()
+    public void A_container_that_lets_in_only_some_has_it_for_TCP_alone()
     {
         Attach();
         OverlayPlan closed = Plan(1) with { Stations = [TwoHosts.Local(1) with { Admissions = [] }] };
         Assert.Empty(_lab.Networks[1].ApplyPolicy(closed).Errors);
         Assert.False(_lab.CanPing("10.0.0.2"));
-        Assert.Null(Target(1, TwoHosts.Local(1)));
+        Assert.Equal(FastPackets.EstablishedTcp, _lab.Networks[1].TakesFastPath(TwoHosts.Local(1), TwoHosts.Local(0).Mac));
         Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1)).Errors);
         Assert.Equal(0, PacketsOverBridge());
     }
@@ -188,6 +188,6 @@ public sealed class FastPathTests : IDisposable
     private int? Target(int side, EndpointVeth station)
     {
         using FastPathTables tables = Tables(side);
-        return tables.Targets.TryGet(FrameMac.Of(station.Mac), out int port) ? port : null;
+        return tables.Targets.TryGet(FrameMac.Of(station.Mac), out FastTarget target) ? target.LinkIndex : null;
     }
 }

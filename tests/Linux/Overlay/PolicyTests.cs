@@ -4,7 +4,7 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Tests.Overlay;
 
 /// <summary>Real connections between containers on two hosts, of which one lets in only some.</summary>
-public sealed class PolicyTests : IDisposable
+public abstract class PolicyTests(bool hasFastPath) : IDisposable
 {
     private const ushort Open = 80;
     private const ushort Shut = 81;
@@ -13,9 +13,13 @@ public sealed class PolicyTests : IDisposable
     private static readonly IPAddress ServerAddress = TwoHosts.Local(1).Addresses[0].Address;
     private static readonly IPAddress ServerIpv6Address = TwoHosts.Local(1).Addresses[1].Address;
 
-    private readonly TwoHosts _lab = new();
+    private readonly TwoHosts _lab = new(hasFastPath: hasFastPath);
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose()
+    {
+        _lab.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [PrivilegedTheory]
     [InlineData(false)]
@@ -72,6 +76,23 @@ public sealed class PolicyTests : IDisposable
         connection.Send([1]);
         Assert.Equal(1, accepted.Receive(new byte[9]));
         Assert.Null(Connect(Open, isIpv6: false));
+    }
+
+    [PrivilegedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_rules_see_an_established_connection_only_without_the_fast_path(bool isIpv6)
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        using Socket listener = Listen(Open, isIpv6);
+        using Socket connection = Connect(Open, isIpv6)!;
+        using Socket accepted = listener.Accept();
+        _lab.ExecuteHidden(1, "nft", "table bridge meshnet_count { chain seen { type filter hook forward priority filter; tcp flags psh counter; }; }");
+        connection.Send([1]);
+        accepted.Send([2]);
+        Assert.Equal((1, 1), (accepted.Receive(new byte[9]), connection.Receive(new byte[9])));
+        Assert.Equal(hasFastPath, _lab.ExecuteHidden(1, "nft", "list table bridge meshnet_count").Contains("packets 0 ", StringComparison.Ordinal));
     }
 
     [PrivilegedFact]
@@ -174,3 +195,7 @@ public sealed class PolicyTests : IDisposable
 
     private static void Send(Socket from, IPAddress to, ushort port) => from.SendTo([1], new IPEndPoint(to, port));
 }
+
+public sealed class BridgePolicyTests() : PolicyTests(hasFastPath: false);
+
+public sealed class FastPathPolicyTests() : PolicyTests(hasFastPath: true);

@@ -90,6 +90,7 @@ public sealed record TraceRules(string Input, string Output);
 /// <param name="IsDirect">What is for the other container's MAC goes to its host without VXLAN.</param>
 /// <param name="IsFast">What is for the other container's MAC goes past the bridge.</param>
 /// <param name="HasShortcut">Of those packets, the ones that follow each other quickly may also go past the VXLAN device.</param>
+/// <param name="IsTcpOnly">Both hold only for established TCP connections: a container's policy has to see the rest.</param>
 public sealed record TraceOverlay(
     string Namespace,
     TraceLink? Bridge,
@@ -101,7 +102,8 @@ public sealed record TraceOverlay(
     string OtherTable = "",
     bool IsDirect = false,
     bool IsFast = false,
-    bool HasShortcut = false);
+    bool HasShortcut = false,
+    bool IsTcpOnly = false);
 
 /// <param name="IsOnBridge">True for the bridge itself.</param>
 public sealed record TraceLink(string Name, bool IsUp, bool IsOnBridge, int Mtu);
