@@ -24,7 +24,7 @@ public abstract record NetworkEvent
     /// <summary>Somebody began or ceased to listen to a multicast group that is not for the link alone.</summary>
     public sealed record GroupsChanged : NetworkEvent;
 
-    /// <summary>A route was made or removed.</summary>
+    /// <summary>A route was made or removed, other than those that every link has for IPv6.</summary>
     public sealed record RoutesChanged : NetworkEvent;
 
     /// <summary>A link was given an address or lost one.</summary>

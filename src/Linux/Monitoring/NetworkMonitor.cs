@@ -3,6 +3,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
+using MeshNet.Linux.Routes;
 using static MeshNet.Linux.Interop.NeighbourConstants;
 using static MeshNet.Linux.Interop.NetlinkConstants;
 using static Tmds.Linux.LibC;
@@ -143,7 +144,7 @@ public sealed class NetworkMonitor : IDisposable
                     LinkCodec.TryRead(message, out Link? link);
                     events.Add(message.Type == RTM_NEWLINK ? new NetworkEvent.LinkChanged(link!) : new NetworkEvent.LinkDeleted(link!));
                     break;
-                case RTM_NEWROUTE or RTM_DELROUTE:
+                case RTM_NEWROUTE or RTM_DELROUTE when !RouteCodec.IsOfEveryLink(message):
                     events.Add(new NetworkEvent.RoutesChanged());
                     break;
                 case RTM_NEWADDR or RTM_DELADDR when !IsLinkLocal(message.Structure<AddressHeader>()):

@@ -58,6 +58,10 @@ internal static class RouteCodec
     public static bool TryReadOfAnyTable(in NetlinkMessage message, [MaybeNullWhen(false)] out Route route) =>
         TryRead(message, table => table != RT_TABLE_LOCAL, out route) && route.Refusal is null;
 
+    /// <summary>The kernel gives each link such routes when it comes up: to fe80::… and to ff00::/8.</summary>
+    public static bool IsOfEveryLink(in NetlinkMessage message) =>
+        TryReadAttributes(message, out _, out RouteAttributes attributes) && attributes.Destination is { IsIPv6LinkLocal: true } or { IsIPv6Multicast: true };
+
     private static bool TryRead(in NetlinkMessage message, Func<uint, bool> isWanted, [MaybeNullWhen(false)] out Route route)
     {
         route = null;
@@ -119,7 +123,7 @@ internal static class RouteCodec
     {
         header = default;
         attributes = default;
-        if (message.Type != RTM_NEWROUTE)
+        if (message.Type is not (RTM_NEWROUTE or RTM_DELROUTE))
         {
             return false;
         }

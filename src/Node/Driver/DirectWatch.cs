@@ -6,8 +6,9 @@ namespace MeshNet.Node.Driver;
 
 /// <summary>The kernel's word that what the direct ways of all networks depend on has changed: routes, interfaces, or our rules.</summary>
 /// <param name="host">The host's namespace.</param>
+/// <param name="isUnderlay">Whether direct ways leave by the link of that name.</param>
 /// <param name="changed">Called from any thread.</param>
-internal sealed class DirectWatch(NetworkNamespace host, Action changed) : IDisposable
+internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUnderlay, Action changed) : IDisposable
 {
     private readonly Lock _gate = new();
     private NetworkMonitor? _routes;
@@ -50,12 +51,12 @@ internal sealed class DirectWatch(NetworkNamespace host, Action changed) : IDisp
         {
             await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
             {
-                // Links of containers that start wait here for Docker, and are down.
+                // A veth is down for each container that starts or ends, on whatever network.
                 bool matters = happened switch
                 {
                     NetworkEvent.RoutesChanged or NetworkEvent.EventsLost => true,
                     NetworkEvent.LinkChanged { Link: { IsUp: false } link } =>
-                        !OverlayNames.IsOurs(link, OverlayNames.LinkPrefix) || OverlayNames.IsOurs(link, OverlayNames.DirectLinkPrefix),
+                        link.Kind != "veth" || isUnderlay(link.Name) || OverlayNames.IsOurs(link, OverlayNames.DirectLinkPrefix),
                     _ => false,
                 };
                 if (matters)

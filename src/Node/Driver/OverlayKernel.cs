@@ -139,7 +139,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     public IDisposable Watch(Action<NetworkId> deleted, Action unguarded)
     {
         _deleted = deleted;
-        _direct = new(host.Namespace, Reroute);
+        _direct = new(host.Namespace, name => _handles.Values.Any(handle => handle.Wanted?.Direct?.LinkName == name), Reroute);
         return new Subscription(this, _guard.Watch(unguarded));
     }
 

@@ -99,6 +99,17 @@ public sealed class NetworkMonitorTests
     }
 
     [PrivilegedFact]
+    public async Task Routes_are_noticed_but_for_those_that_every_link_has()
+    {
+        using TestNamespace host = new("watch");
+        using NetworkMonitor monitor = NetworkMonitor.OpenForRoutes(host.Namespace, watchIPv6: true);
+        host.Execute("sh", "-ec", "ip link add mna up type veth peer name mnb; ip link set mnb up; ip address add fe80::7/64 dev mna nodad; ip link del mna");
+        Assert.IsType<NetworkEvent.LinkDeleted>(await NextAsync(monitor, happened => happened is not NetworkEvent.LinkChanged));
+        host.Execute("ip", "route", "add", "blackhole", "fd00::/64");
+        await NextAsync(monitor, happened => happened is NetworkEvent.RoutesChanged);
+    }
+
+    [PrivilegedFact]
     public async Task The_events_end_when_the_monitor_is_disposed_of()
     {
         using TestNamespace host = new("watch");
