@@ -1,13 +1,30 @@
 # What a network costs those who start containers: docker run, the names, and how soon the other host knows.
 
+# The own gateway is a setting of the hosts, so its row cannot take turns with MeshNet's other one.
 measure_containers() {
+  local rows targets='none|bridge|meshnet|gateway'
+  mapfile -t rows < <(due "${container_rows[@]}" | grep -vx gateway)
+  measure_in_turns "${rows[@]}"
+  if [[ " ${container_rows[*]} " = *' gateway '* ]]; then with_own_gateway measure_in_turns gateway; fi
+}
+
+measure_in_turns() {
+  local row
+  for _ in 1 2 3 4 5; do
+    for row in none $(printf '%s\n' "$@" | grep -vx none); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
+  done
+  for row in "$@"; do if [ "$row" != none ]; then choose_hosts "$row" && measure_names "$row"; fi; done
+  # Backwards, so that the bridge is measured shortly before the own gateway, which is compared with it.
+  for row in $(printf '%s\n' "$@" | tac); do measure_long "$row"; done
+}
+
+# What takes long.
+measure_long() {
   local row=$1
   choose_hosts "$row"
-  for _ in 1 2 3 4 5; do timed "$row" run1 run_at_once "$row" 1; done
-  if [ "$row" != none ]; then measure_names "$row"; fi
+  if ((round <= whole_rounds)) || [[ $row = @(bridge|gateway) ]]; then timed "$row" run32 run_at_once "$row" 32; fi
   if ((round > whole_rounds)); then return; fi
   timed "$row" run8 run_at_once "$row" 8
-  timed "$row" run32 run_at_once "$row" 32
   if [[ $row = @(none|bridge) ]]; then return; fi
   timed "$row" answer start_answering "$row"
   docker_on $near rm -f answering >/dev/null

@@ -29,6 +29,12 @@ choose_rows() {
 
 is_wanted() { [[ -z $2 || ",$2," = *",$1,"* ]]; }
 
+# judged ROWS...: those that a target is about, one a line. The caller's $targets has their pattern.
+judged() { printf '%s\n' "$@" | grep -xE "$targets"; }
+
+# due ROWS...: those that this round measures.
+due() { if ((round > whole_rounds)); then judged "$@"; else printf '%s\n' "$@"; fi; }
+
 # choose_hosts ROW: leaves its hosts in $row_hosts. Packets go from $near to $far.
 choose_hosts() {
   if [ "$1" = etcd ]; then row_hosts=(4 5); else row_hosts=(1 2 3); fi

@@ -1,6 +1,6 @@
 # What bench/compare and bench/gossip share: the samples of their rounds, which go to $results, and the report of them.
 
-# build_report: before the measurements, because a report that does not build must not cost half an hour.
+# build_report: before the measurements, because a report that does not build must not cost a whole run.
 build_report() {
   "$(dotnet_root)/dotnet" publish "$repository/bench/Report" -c Release -o "$results/program" --artifacts-path "$artifacts/build" -v q --nologo \
     -nodeReuse:false -p:UseSharedCompilation=false -p:RunAnalyzers=false >&2 </dev/null

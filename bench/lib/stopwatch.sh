@@ -20,6 +20,15 @@ answers() { [ -S $plugin ] && curl -sf -o /dev/null -X POST --unix-socket $plugi
 
 has_programmed() { [[ $(curl -s --unix-socket /run/meshnet/meshnet.sock http://meshnet/meshnet/status) =~ \"networks-programmed\":\ ?$1[^0-9] ]]; }
 
+# has_logged NETWORKS: reads on in the log. To ask the daemon again and again would take processor time from it.
+has_logged() {
+  local line
+  while ((found < $1)) && read -r -u "$log" line; do
+    if [[ $line = *"its overlay is in this host's kernel"* ]]; then found=$((found + 1)); fi
+  done
+  ((found == $1))
+}
+
 start() {
   MALLOC_ARENA_MAX=1 setsid "$1" node >>"$2" 2>&1 </dev/null {empty}>&- &
   echo $! >/run/lab/meshnet.pid
@@ -27,7 +36,11 @@ start() {
 }
 
 adopt() {
+  local log found=0
+  : >"$2"
   start "$1" "$2"
+  exec {log}<"$2"
+  poll 0.01 has_logged "$3"
   poll 0.03 has_programmed "$3"
 }
 
