@@ -9,7 +9,12 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
 {
     private readonly NftablesTable _enforcing = new(PolicyRules.Table, [], PolicyRules.Body("drop"), hidden);
     private readonly NftablesTable _counting = new(PolicyRules.Table, [], PolicyRules.Body("accept"), hidden);
-    private ImmutableSortedSet<string> _keptClosed = [];
+
+    /// <summary>
+    /// A daemon that has not heard from other hosts yet may not know who is called what, or what its own containers have said. So it keeps these
+    /// elements, which it has found. One that a plan has had is not among them: the daemon knows its reason, and sees that end.
+    /// </summary>
+    private Dictionary<string, ImmutableSortedSet<string>>? _inherited;
 
     /// <summary>Closes the plan's stations that do not let in everything, and opens the others.</summary>
     /// <returns>What was done, in words, or null when nothing had to be.</returns>
@@ -17,22 +22,21 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     public string? Ensure(OverlayPlan plan)
     {
         NftablesTable table = plan.CountsOnly ? _counting : _enforcing;
-        if (plan.Stations.All(station => station.Admissions is null) && table.Read() is null)
-        {
-            _keptClosed = [];
-            return null;
-        }
-
-        // A daemon that has not heard from other hosts yet may not know who is called what, or what its own containers have said.
-        Func<string, string, bool> isKept = plan.KeepUnknownEntries ? (_, _) => true : new ForgottenPorts(plan, links).Keep;
-        _keptClosed = plan.KeepUnknownEntries ? table.Read()?.ElementsOf(PolicyRules.Closed) ?? [] : [];
-        return table.Ensure(PolicyRules.Elements(plan.Stations), isKept);
+        TableContents? present = table.Read();
+        Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.Stations);
+        _inherited = plan.KeepUnknownEntries
+            ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
+            : null;
+        ForgottenPorts forgotten = new(plan, links);
+        return present is null && wanted[PolicyRules.Closed].IsEmpty
+            ? null
+            : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || forgotten.Keep(set, element));
     }
 
     /// <summary>The plan, with those stations closed as well that <see cref="Ensure"/> has not opened yet: no way may lead past their rules.</summary>
     public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
     {
-        Stations = [.. plan.Stations.Select(station => _keptClosed.Contains(station.LinkName) ? station with { Admissions = station.Admissions ?? [] } : station)],
+        Stations = [.. plan.Stations.Select(station => IsInherited(PolicyRules.Closed, station.LinkName) ? station with { Admissions = [] } : station)],
     };
 
     /// <summary>Called before its link is made, so that nothing comes in that it does not allow.</summary>
@@ -51,4 +55,6 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
 
     /// <summary>What was refused within the last hour, or would have been.</summary>
     public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];
+
+    private bool IsInherited(string set, string element) => _inherited?[set].Contains(element) == true;
 }

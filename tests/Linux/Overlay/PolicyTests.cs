@@ -130,6 +130,20 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_daemon_that_may_not_know_all_yet_ends_what_it_has_seen_end()
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        Apply(Plan([new(Client, "tcp", Open), new(Client, "tcp", Shut)]));
+        Apply(Plan([]));
+        Assert.Equal((false, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
+        Apply(_lab.Plan(1) with { Stations = [TwoHosts.Local(1)] });
+        Assert.True(CanConnect(Shut, isIpv6: false));
+
+        void Apply(OverlayPlan plan) => Assert.Empty(_lab.Networks[1].Apply(plan with { KeepUnknownEntries = true }).Errors);
+    }
+
+    [PrivilegedFact]
     public void A_container_is_closed_before_it_has_its_interface()
     {
         EndpointVeth server = TwoHosts.Local(1) with { Admissions = [] };
