@@ -101,13 +101,10 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     public OverlayReport RemoveLink(NetworkId network, string name) => Try(KernelObject.Link, name, () =>
     {
         OverlayHandle handle = Handle(network);
-        if (!handle.Network.HasLink(name))
-        {
-            return OverlayReport.Nothing;
-        }
-
+        bool wasThere = handle.Network.HasLink(name);
+        // A link that has ended with its container is still in the rules.
         handle.Network.DeleteEndpointLinks([name]);
-        return OverlayReports.One($"removed {name}");
+        return wasThere ? OverlayReports.One($"removed {name}") : OverlayReport.Nothing;
     });
 
     public OverlayReport Delete(NetworkId network) => Try(KernelObject.Overlay, network.ToString(), () =>

@@ -230,6 +230,18 @@ public sealed class OverlayKernelTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_link_that_ended_with_its_container_leaves_nothing_to_repair()
+    {
+        _kernel.Reconcile(Plan);
+        _kernel.PrepareLink(Plan, Link);
+        Hidden("ip", "link", "delete", Name);
+
+        Assert.Empty(_kernel.RemoveLink(Network, Name).Faults);
+
+        Assert.Empty(_kernel.Reconcile(Plan).Details);
+    }
+
+    [PrivilegedFact]
     public void Deletion_leaves_nothing()
     {
         string before = _host.Execute("ip", "-brief", "link");
