@@ -70,7 +70,7 @@ take_turns() {
 measure_flow() {
   local before gigabits
   before=$(kernel_time)
-  gigabits=$(flow "$1" | jq '.end.sum_received.bytes * 8e-9') || return 0
+  gigabits=$(flow "$1" | jq '.end.sum_received.bytes * 8e-9') || { sample "$1" flow '' && return; }
   sample "$1" cpu "$(quotient $((($(kernel_time) - before) * 10)) "$gigabits")"
   sample "$1" flow "$(quotient "$gigabits" "$seconds")"
 }

@@ -20,6 +20,7 @@ TXT
 choose_rows() {
   local row known
   known=$(describe_rows | sed -n 's/^ \{18\}\([a-z]*\) .*/\1/p')
+  [[ $1 =~ ^([a-z]+(,[a-z]+)*)?$ ]] || die "--only '$1': put commas between some of" $known
   for row in ${1//,/ }; do grep -qx "$row" <<<"$known" || die "'$row' is not a row: use some of" $known; done
   packet_rows=(underlay) container_rows=()
   for row in bridge routes swarm etcd bridged meshnet direct encrypted; do if is_wanted "$row" "$1"; then packet_rows+=("$row"); fi; done
@@ -80,8 +81,9 @@ make_row() {
     *)
       if [ "$1" = swarm ]; then make_swarm; fi
       if ! share_network "$1"; then
+        if [[ $1 != @(encrypted|etcd) ]]; then has_gaps=yes; fi
         mapfile -t packet_rows < <(printf '%s\n' "${packet_rows[@]}" | grep -vx "$1")
-        mapfile -t container_rows < <(printf '%s\n' "${container_rows[@]}" | grep -vx "$1")
+        mapfile -t container_rows < <(printf '%s\n' "${container_rows[@]}" | grep -vx -e "$1" -e '')
         return
       fi
       if [ "$1" = gateway ]; then with_own_gateway populate "$1"; else populate "$1"; fi

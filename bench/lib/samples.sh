@@ -10,12 +10,13 @@ build_report() {
 # print_report [DOCS]: the exit code is 1 if a target is missed.
 print_report() { "$(dotnet_root)/dotnet" "$results/program/MeshNet.Report.dll" "$command_name" "$results" "$@"; }
 
-# sample ROW COLUMN VALUE: one measured value of this round. What could not be measured is missing there, and no more.
+# sample ROW COLUMN VALUE: one measured value of this round. What could not be measured is missing there, and sets $has_gaps.
 sample() {
   if [[ $3 =~ ^[0-9] ]]; then
     printf '%s\t%s\t%s\t%s\n' "$round" "$@" >>"$results/samples"
   else
     say "round $round: '$2' of $1 could not be measured"
+    has_gaps=yes
   fi
 }
 
