@@ -75,6 +75,8 @@ public sealed unsafe class DatagramLoop : IDisposable
 
     private void Run()
     {
+        // Without it the slowest answers take a little longer, no more.
+        _ = TimeSlice.TryShorten();
         epoll_event* events = stackalloc epoll_event[EventsMax];
         byte* datagram = stackalloc byte[DatagramBytesMax];
         byte* answer = stackalloc byte[DatagramBytesMax];

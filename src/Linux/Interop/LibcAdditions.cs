@@ -80,6 +80,10 @@ internal static partial class LibcAdditions
     [LibraryImport(Library, SetLastError = true)]
     public static unsafe partial int waitid(int idtype, int id, byte* infop, int options);
 
+    /// <summary>Adds to the calling thread's nice value, and gives the sum.</summary>
+    [LibraryImport(Library)]
+    public static partial int nice(int increment);
+
     /// <summary>For system calls that the library has no function for, of which all that we make take three arguments.</summary>
     [LibraryImport(Library, SetLastError = true)]
     public static unsafe partial long syscall(long number, long first, void* second, long third);
