@@ -13,7 +13,9 @@ measure_in_turns() {
   for _ in 1 2 3 4 5; do
     for row in none $(printf '%s\n' "$@" | grep -vx none); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
   done
-  for row in "$@"; do if [ "$row" != none ]; then choose_hosts "$row" && measure_names "$row"; fi; done
+  # In a fixed order one row would always meet the same timer of a daemon.
+  # shellcheck disable=SC2046 # one word a row
+  for row in $(shuf -e "$@" $(targets='bridge|meshnet' judged "$@" "$@")); do if [ "$row" != none ]; then measure_name "$row"; fi; done
   # Backwards, so that the bridge is measured shortly before the own gateway, which is compared with it.
   for row in $(printf '%s\n' "$@" | tac); do measure_long "$row"; done
 }
@@ -22,8 +24,11 @@ measure_in_turns() {
 measure_long() {
   local row=$1
   choose_hosts "$row"
-  if ((round <= whole_rounds)) || [[ $row = @(bridge|gateway) ]]; then timed "$row" run32 run_at_once "$row" 32; fi
+  if [[ $row = @(bridge|gateway) ]]; then timed "$row" run32 run_at_once "$row" 32; fi
   if ((round > whole_rounds)); then return; fi
+  # etcd's has one host less than the others, and a quick run no time for it.
+  if [[ $row != @(bridge|gateway) ]] && [[ $row != etcd || $whole_rounds != 1 ]]; then timed "$row" run32 run_at_once "$row" 32; fi
+  if [ "$row" != none ]; then sample "$row" names "$(ask_names "$row" | awk '/Queries per second/ { print $NF / 1000 }')"; fi
   timed "$row" run8 run_at_once "$row" 8
   if [[ $row = @(none|bridge) ]]; then return; fi
   timed "$row" answer start_answering "$row"
@@ -60,9 +65,9 @@ start_answering() {
   wait $question
 }
 
-# As many questions as get an answer, and then so few that none waits for another.
-measure_names() {
-  sample "$1" names "$(ask_names "$@" | awk '/Queries per second/ { print $NF / 1000 }')"
+# So few questions that none waits for another.
+measure_name() {
+  choose_hosts "$1"
   sample "$1" name "$(ask_names "$@" -Q 1000 -v | awk '$1 == ">" { print $NF * 1000000 }' | sort -n |
     awk '{ took[NR] = $1 } END { print took[int(NR * 0.99)] }')"
 }
