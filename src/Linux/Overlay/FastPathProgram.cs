@@ -115,7 +115,7 @@ internal static class FastPathProgram
         code.Compute(R8, Add, EthernetBytes);
     }
 
-    /// <summary>R8: where the datagram begins.</summary>
+    /// <summary>Leaves in R8 where the datagram begins.</summary>
     private static void RefuseDhcp(BpfAssembler code)
     {
         code.Copy(R2, R8);
@@ -139,7 +139,7 @@ internal static class FastPathProgram
     }
 
     /// <summary>
-    /// R0: whether a container is closed. Its rules judge a TCP connection by the first packet and pass the rest. They have to see everything else,
+    /// Leaves in R0 whether a container is closed. Its rules judge a TCP connection by the first packet and pass the rest. They have to see everything else,
     /// also what the container sends: that tells them which answers to let in.
     /// </summary>
     private static void CheckPolicy(BpfAssembler code, string whose)
@@ -163,7 +163,7 @@ internal static class FastPathProgram
     }
 
     /// <summary>
-    /// R7: where to. To the other end of a veth it goes without a wait in a queue, and as if it had been for the port itself, or a container
+    /// R7 says where to. To the other end of a veth it goes without a wait in a queue, and as if it had been for the port itself, or a container
     /// would not take it.
     /// </summary>
     private static void Send(BpfAssembler code, FastPathUplinks uplinks, Encapsulation? shortcut)
