@@ -96,11 +96,13 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     }
 
     [PrivilegedFact]
-    public void A_dry_run_counts_and_lets_in()
+    public async Task A_dry_run_counts_and_lets_in()
     {
         _lab.Attach();
         Assert.Empty(_lab.Networks[1].Apply(Plan([]) with { CountsOnly = true }).Errors);
-        Assert.True(CanConnect(Shut, isIpv6: false));
+        using Socket listener = Listen(Shut, isIpv6: false);
+        using Socket connection = OpenTcp();
+        await connection.ConnectAsync(ServerAddress, Shut).WaitAsync(TimeSpan.FromSeconds(10));
         Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1)], Refusals());
     }
 
@@ -186,7 +188,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     private Socket? Connect(ushort port, bool isIpv6)
     {
         long before = Refused(port);
-        Socket connection = _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+        Socket connection = OpenTcp();
         Task connecting = connection.ConnectAsync(isIpv6 ? ServerIpv6Address : ServerAddress, port);
         Assert.True(Eventually.Holds(() => connecting.IsCompleted || Refused(port) > before));
         if (connecting.IsCompletedSuccessfully)
@@ -199,6 +201,8 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     }
 
     private long Refused(ushort port) => Refusals().Where(refusal => refusal.Protocol == "tcp" && refusal.Port == port).Sum(refusal => refusal.Packets);
+
+    private Socket OpenTcp() => _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
 
     private Socket OpenUdp(int side, ushort port) => _lab.Containers[side].Namespace.Run(() =>
     {
