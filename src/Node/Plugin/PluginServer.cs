@@ -1,7 +1,10 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 using BadHttpRequestException = Microsoft.AspNetCore.Http.BadHttpRequestException;
 
 namespace MeshNet.Node.Plugin;
@@ -15,9 +18,9 @@ public sealed class PluginServer : IAsyncDisposable
     private const string ContentType = "application/vnd.docker.plugins.v1.2+json";
     private const int MaxConnections = 1024;
 
-    private readonly WebApplication _application;
+    private readonly KestrelServer _kestrel;
 
-    private PluginServer(WebApplication application) => _application = application;
+    private PluginServer(KestrelServer kestrel) => _kestrel = kestrel;
 
     /// <summary>Listens, and answers once this returns.</summary>
     /// <param name="options">Where.</param>
@@ -33,32 +36,31 @@ public sealed class PluginServer : IAsyncDisposable
             SocketFile.MakeFree(options.SocketPath);
         }
 
-        // The empty builder: the others watch the working directory for changed settings, which costs seconds when it is /.
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, options));
-        WebApplication application = builder.Build();
-        PluginDispatcher dispatcher = new(handler, onDefect, options.OnRefusal);
-        application.Run(context => ServeAsync(dispatcher, context));
+        // Kestrel alone: a WebApplication around it takes a third of the time until Docker has its first answer.
+        SocketTransportFactory sockets = new(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
+        KestrelServer kestrel = new(Options.Create(Configure(options)), sockets, NullLoggerFactory.Instance);
         try
         {
-            await application.StartAsync(cancellationToken);
-            return new(application);
+            await kestrel.StartAsync(new Application(new(handler, onDefect, options.OnRefusal)), cancellationToken);
+            return new(kestrel);
         }
         catch (IOException failure)
         {
-            await application.DisposeAsync();
+            kestrel.Dispose();
             throw new PluginSocketException($"cannot listen on the plugin socket {options.SocketPath}: {failure.Message}", failure);
         }
     }
 
-    /// <summary>Accepts no more calls, lets those in progress end, and closes.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) => _application.StopAsync(cancellationToken);
-
-    public ValueTask DisposeAsync() => _application.DisposeAsync();
-
-    private static void Configure(KestrelServerOptions kestrel, PluginServerOptions options)
+    /// <summary>Closes, and breaks off the calls in progress.</summary>
+    public async ValueTask DisposeAsync()
     {
-        kestrel.AddServerHeader = false;
+        await _kestrel.StopAsync(new CancellationToken(canceled: true));
+        _kestrel.Dispose();
+    }
+
+    private static KestrelServerOptions Configure(PluginServerOptions options)
+    {
+        KestrelServerOptions kestrel = new() { AddServerHeader = false };
         kestrel.Limits.MaxRequestBodySize = MaxRequestBytes;
         kestrel.Limits.MaxConcurrentConnections = MaxConnections;
 
@@ -73,6 +75,8 @@ public sealed class PluginServer : IAsyncDisposable
         {
             kestrel.ListenUnixSocket(options.SocketPath);
         }
+
+        return kestrel;
     }
 
     private static async Task ServeAsync(PluginDispatcher dispatcher, HttpContext context)
@@ -113,6 +117,15 @@ public sealed class PluginServer : IAsyncDisposable
         response.ContentType = ContentType;
         response.ContentLength = reply.Body.Length;
         await response.Body.WriteAsync(reply.Body, cancellationToken);
+    }
+
+    private sealed class Application(PluginDispatcher dispatcher) : IHttpApplication<HttpContext>
+    {
+        public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+        public Task ProcessRequestAsync(HttpContext context) => ServeAsync(dispatcher, context);
+
+        public void DisposeContext(HttpContext context, Exception? exception) => ((DefaultHttpContext)context).Uninitialize();
     }
 }
 

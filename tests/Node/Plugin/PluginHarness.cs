@@ -27,8 +27,7 @@ internal sealed class PluginHarness : IAsyncDisposable
 
     public async Task StopAsync()
     {
-        await _server!.StopAsync(CancellationToken.None);
-        await _server.DisposeAsync();
+        await _server!.DisposeAsync();
         _server = null;
     }
 
