@@ -60,6 +60,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _listening.Clear());
         Receive<GetDriverStatus>(_ => Sender.Tell(Status()));
+        Receive<CountOverlays>(_ => Sender.Tell(new OverlayCount(_children.Count)));
     }
 
     public static Props Props(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh) =>

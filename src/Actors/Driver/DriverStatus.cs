@@ -3,6 +3,12 @@ namespace MeshNet.Actors.Driver;
 /// <summary>To the driver. Answer: <see cref="DriverStatus"/>, at once; of the kernel it asks only what it has refused.</summary>
 public sealed record GetDriverStatus;
 
+/// <summary>To the driver, from who asks too often for a whole status. Answer: <see cref="OverlayCount"/>.</summary>
+public sealed record CountOverlays;
+
+/// <summary>How many networks have an overlay on this host.</summary>
+public sealed record OverlayCount(int Count);
+
 /// <summary>The state of this host's data path.</summary>
 /// <param name="Networks">In the order of their ids.</param>
 /// <param name="Counters">Of all networks since the daemon started, those that are gone included.</param>

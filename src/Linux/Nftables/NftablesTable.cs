@@ -26,7 +26,11 @@ public sealed class NftablesTable(
 
     /// <summary>The table as it is; null when there is none.</summary>
     /// <exception cref="NftablesException">The packet filter cannot be asked.</exception>
-    public TableContents? Read() => Read(networkNamespace);
+    public TableContents? Read() => List("table", networkNamespace);
+
+    /// <summary>Only the table's named counters, which is far less to read; null when there is no table.</summary>
+    /// <exception cref="NftablesException">The packet filter cannot be asked.</exception>
+    public TableContents? ReadCounters() => List("counters table", networkNamespace);
 
     /// <summary>Makes rules and sets as wanted.</summary>
     /// <param name="wanted">Each set's elements, written as nft writes them.</param>
@@ -122,14 +126,14 @@ public sealed class NftablesTable(
         }
 
         NftablesRunner.Run(Render(null, ImmutableSortedDictionary<string, ImmutableSortedSet<string>>.Empty), scratch);
-        return Read(scratch)!.Structure;
+        return List("table", scratch)!.Structure;
     });
 
-    private TableContents? Read(NetworkNamespace where)
+    private TableContents? List(string what, NetworkNamespace where)
     {
         try
         {
-            return TableContents.Parse(NftablesRunner.ListJson($"list table {name}", where));
+            return TableContents.Parse(NftablesRunner.ListJson($"list {what} {name}", where));
         }
         catch (NftablesException refusal) when (refusal.Message.Contains("No such file or directory", StringComparison.Ordinal))
         {

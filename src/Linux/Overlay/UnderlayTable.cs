@@ -55,7 +55,7 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
     /// <exception cref="IOException">The packet filter cannot be asked.</exception>
     public (long Strangers, long Containers) CountRefused()
     {
-        TableContents? contents = _table.Read();
+        TableContents? contents = _table.ReadCounters();
         return (contents?.PacketsOf(UnderlayRules.Strangers) ?? 0, contents?.PacketsOf(UnderlayRules.Containers) ?? 0);
     }
 

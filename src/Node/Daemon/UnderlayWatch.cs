@@ -176,9 +176,9 @@ public sealed class UnderlayWatch : IAsyncDisposable
                     member.Id != members.Self && member.Status == MemberStatus.Alive
                     && member.Address.AddressFamily == _current.Address.AddressFamily),
             ];
-            DriverStatus driver = await _parts.Actors.Driver
-                .AskAsync<DriverStatus>("the driver", new GetDriverStatus(), MeasureInterval, _stop.Token).ConfigureAwait(false);
-            return !driver.Networks.IsEmpty;
+            OverlayCount overlays = await _parts.Actors.Driver
+                .AskAsync<OverlayCount>("the driver", new CountOverlays(), MeasureInterval, _stop.Token).ConfigureAwait(false);
+            return overlays.Count > 0;
         }
         catch (Management.ControlException)
         {

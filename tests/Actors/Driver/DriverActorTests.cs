@@ -32,6 +32,18 @@ public sealed class DriverActorTests : DriverTestKit
     }
 
     [Fact]
+    public void Only_networks_with_a_container_here_count_as_overlays()
+    {
+        Publish(Base);
+        _driver.Tell(new CountOverlays(), TestActor);
+        ExpectMsg(new OverlayCount(0));
+
+        Run(WithLocal);
+        _driver.Tell(new CountOverlays(), TestActor);
+        ExpectMsg(new OverlayCount(1));
+    }
+
+    [Fact]
     public void Preparing_twice_is_preparing_once()
     {
         Publish(Base);

@@ -279,6 +279,7 @@ internal sealed class NodeScript
         GetJoinSecret => new JoinSecret(new ClusterSecret(new byte[ClusterSecret.Length])),
         GetTransportStatus => new TransportStatus(
             5, 6, 7, 8, 9, 10, ImmutableSortedDictionary<DropReason, long>.Empty, 0, 0, PacketNetworkStatus.Empty),
+        CountOverlays => new OverlayCount(0),
         GetDriverStatus => new DriverStatus([], new DriverCounters(Repairs: 2)),
         GetGatewayStatus => new GatewayStatus(new ObjectStatus("docker_gwbridge", ObjectState.Done), [], null, [], 0, ""),
         GetNamesStatus => new NamesStatus(new NameCounts(11, 0, 12, 0, 0), []),
