@@ -61,7 +61,7 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
     public static Table Hosts { get; } = new(
         "Many hosts",
         [.. from count in new[] { 25, 50, 100 }
-            from product in new[] { new Row("serf", "Serf"), new Row("meshnet", MeshNet) }
+            from product in new[] { new Row("serf", "Serf"), new Row("meshnet", count < 100 ? MeshNet : $"{MeshNet} set up like Serf") }
             select new Row($"{product.Key}{count}", $"{product.Title}, {count} hosts")],
         [
             new("news", "news is known to all", "ms", Relation.AsItIs),
