@@ -1,6 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using MeshNet.Protocol.Names;
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Micro;
 

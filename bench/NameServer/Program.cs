@@ -1,9 +1,9 @@
 // For bench/names: the daemon's name server in one sandbox, for more containers than a machine can run. It ends with the sandbox.
-using MeshNet.Actors.Names;
+using MeshNet.Actors.Dns;
 using MeshNet.Messages;
-using MeshNet.Node.Names;
-using MeshNet.Protocol.Names;
-using MeshNet.Protocol.Networks;
+using MeshNet.Node.Dns;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Endpoints;
 
 if (args is not [var sandbox, var local, var remote])
 {

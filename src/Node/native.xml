@@ -140,18 +140,18 @@
     <type fullname="Google.Protobuf.IMessage" />
   </assembly>
   <assembly fullname="MeshNet.Actors">
-    <type fullname="MeshNet.Actors.Cluster.HostSerializer" />
-    <type fullname="MeshNet.Actors.Cluster.MembershipDetector" />
-    <type fullname="MeshNet.Actors.Cluster.MeshTransport" />
-    <type fullname="MeshNet.Actors.Cluster.SearchSerializer" />
+    <type fullname="MeshNet.Actors.AdminCluster.HostSerializer" />
+    <type fullname="MeshNet.Actors.AdminCluster.MembershipDetector" />
+    <type fullname="MeshNet.Actors.AdminCluster.MeshTransport" />
+    <type fullname="MeshNet.Actors.AdminCluster.SearchSerializer" />
   </assembly>
   <assembly fullname="MeshNet.Messages">
     <type fullname="MeshNet.Messages.HostAnswer" />
     <type fullname="MeshNet.Messages.HostQuestion" />
   </assembly>
   <assembly fullname="meshnet">
-    <type fullname="MeshNet.Node.Daemon.BlockingDispatcherConfigurator" />
-    <type fullname="MeshNet.Node.Daemon.RefusingSerializer" />
-    <type fullname="MeshNet.Node.Daemon.SleepingScheduler" />
+    <type fullname="MeshNet.Node.ActorRuntime.BlockingDispatcherConfigurator" />
+    <type fullname="MeshNet.Node.ActorRuntime.RefusingSerializer" />
+    <type fullname="MeshNet.Node.ActorRuntime.SleepingScheduler" />
   </assembly>
 </linker>

@@ -21,13 +21,6 @@ internal static class Repository
             .Where(path => !path.Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj"))
             .Order(StringComparer.Ordinal);
 
-    /// <summary>The features of one project: the folders right below it.</summary>
-    public static IEnumerable<string> Features(string project) =>
-        Sources(project).Select(path => Path.GetRelativePath(Path.Combine(Root, "src", project), path).Split(Path.DirectorySeparatorChar))
-            .Where(parts => parts.Length > 1)
-            .Select(parts => parts[0])
-            .Distinct();
-
     /// <summary>A path as the failure of a test shows it.</summary>
     public static string Show(string path) => Path.GetRelativePath(Root, path);
 

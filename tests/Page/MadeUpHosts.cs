@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Page.Tests;
 

@@ -1,10 +1,10 @@
 using System.Numerics;
 using Akka.Event;
+using MeshNet.Node.Api;
 using MeshNet.Node.Events;
-using MeshNet.Node.Management;
-using MeshNet.Node.Tests.Management;
+using MeshNet.Node.Tests.Api;
 using MeshNet.Node.Tests.Storage;
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Page.Tests;
 

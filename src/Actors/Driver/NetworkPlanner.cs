@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Driver;

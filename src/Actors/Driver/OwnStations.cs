@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Names;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Driver;

@@ -1,12 +1,12 @@
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.HostSubnets;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Membership;
-using MeshNet.Actors.Names;
 using MeshNet.Actors.Transport;
 using MeshNet.Actors.Tunnel;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.Plugin;
 

@@ -1,5 +1,5 @@
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Actors.DockerEvents.Labels;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Protocol.Networks;
 

@@ -1,5 +1,5 @@
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Actors.DockerEvents.References;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.References;
 
 namespace MeshNet.Actors.Plugin;
 

@@ -1,4 +1,5 @@
 using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 

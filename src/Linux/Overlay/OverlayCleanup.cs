@@ -1,3 +1,4 @@
+using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Links;
 
 namespace MeshNet.Linux.Overlay;

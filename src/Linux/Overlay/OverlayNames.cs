@@ -1,3 +1,4 @@
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Routes;
 

@@ -1,3 +1,5 @@
+using MeshNet.Linux.FastPath;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.Overlay;
@@ -11,7 +13,7 @@ internal sealed class OverlayNamespace : IDisposable
     private StationTable? _stations;
     private PolicyTable? _policy;
     private MulticastSnooping? _multicast;
-    private FastPath? _fastPath;
+    private OverlayFastPath? _fastPath;
 
     private OverlayNamespace(string path, NetworkNamespace networkNamespace)
     {
@@ -32,7 +34,7 @@ internal sealed class OverlayNamespace : IDisposable
 
     public MulticastSnooping Multicast => _multicast ??= new(_namespace, Netlink);
 
-    public FastPath FastPath => _fastPath ??= new(_namespace, Netlink);
+    public OverlayFastPath FastPath => _fastPath ??= new(_namespace, Netlink);
 
     /// <summary>Null when there is none.</summary>
     public static OverlayNamespace? TryOpen(string path) =>

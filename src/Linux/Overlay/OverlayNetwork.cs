@@ -1,3 +1,6 @@
+using MeshNet.Linux.Direct;
+using MeshNet.Linux.FastPath;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 

@@ -1,3 +1,6 @@
+using MeshNet.Linux.Direct;
+using MeshNet.Linux.WireGuard;
+
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>All that this host's kernel should know of one overlay: what is not in the plan is removed, unless it says otherwise.</summary>

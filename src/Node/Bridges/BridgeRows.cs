@@ -1,7 +1,7 @@
 using MeshNet.Actors.Bridges;
 using MeshNet.Linux.Netlink;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Bridges;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Docker.DotNet;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
-using MeshNet.Node.Management.Model;
 
 namespace MeshNet.Node.Cli;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net.ServerSentEvents;
 using System.Text.Json;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Hocon;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
-using MeshNet.Node.Management.Model;
 
 namespace MeshNet.Node.Cli;
 

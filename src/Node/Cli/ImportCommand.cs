@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Docker.DotNet;
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Actors.Docker;
+using MeshNet.Node.Docker;
 using MeshNet.Node.Import;
 
 namespace MeshNet.Node.Cli;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net.Http.Json;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Logging;
 
 namespace MeshNet.Node.Cli;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 

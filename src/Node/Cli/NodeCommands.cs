@@ -1,5 +1,5 @@
 using System.CommandLine;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 

@@ -3,7 +3,7 @@ using Docker.DotNet;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Daemon;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Reset;

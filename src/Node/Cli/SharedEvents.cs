@@ -1,4 +1,4 @@
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Cli;

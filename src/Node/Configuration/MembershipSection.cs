@@ -1,4 +1,4 @@
-using MeshNet.Node.Daemon;
+using MeshNet.Node.ActorRuntime;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Configuration;

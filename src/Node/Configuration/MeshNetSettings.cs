@@ -1,7 +1,7 @@
 using Akka.Event;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Node.Daemon;
+using MeshNet.Node.Logging;
 using MeshNet.Node.Transport;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;

@@ -1,5 +1,5 @@
 using MeshNet.Hocon;
-using MeshNet.Node.Daemon;
+using MeshNet.Node.Logging;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 

@@ -1,5 +1,5 @@
 using Akka.Event;
-using MeshNet.Node.Management;
+using MeshNet.Node.Api;
 
 namespace MeshNet.Node.Daemon;
 

@@ -1,6 +1,7 @@
 using Akka.Event;
 using MeshNet.Hocon;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Logging;
 
 namespace MeshNet.Node.Daemon;
 

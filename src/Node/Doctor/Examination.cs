@@ -1,4 +1,4 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Host;
@@ -6,8 +6,8 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Driver;
-using MeshNet.Node.Management.Model;
 
 namespace MeshNet.Node.Doctor;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Linux.Nftables;
 using MeshNet.Node.Cli;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Doctor;
 

@@ -1,6 +1,6 @@
 using System.Net.NetworkInformation;
-using MeshNet.Linux.Overlay;
-using MeshNet.Node.Management.Model;
+using MeshNet.Linux.WireGuard;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Doctor;
 

@@ -1,10 +1,10 @@
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Node.Bridges;
+using MeshNet.Node.Dns;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Ingress;
-using MeshNet.Node.Names;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Doctor;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MeshNet.Actors.Driver;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using MeshNet.Actors.Driver;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Node.Driver;
 

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Driver;
+using MeshNet.Linux.Direct;
 using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Driver;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
 

@@ -1,6 +1,6 @@
 using Akka.Event;
 using MeshNet.Actors.Events;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MeshNet.Node.Management;
+using MeshNet.Node.Api;
 
 namespace MeshNet.Node.Events;
 

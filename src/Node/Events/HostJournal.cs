@@ -1,6 +1,6 @@
 using System.Text.Json;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
 

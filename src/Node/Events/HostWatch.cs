@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.Events;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Metrics;
 
 namespace MeshNet.Node.Events;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
 

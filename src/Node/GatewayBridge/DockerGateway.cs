@@ -1,7 +1,7 @@
 using Docker.DotNet.Models;
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.GatewayBridge;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Actors.Docker;
+using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.Import;
 

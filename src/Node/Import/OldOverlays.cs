@@ -1,6 +1,6 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Node.Cli;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.Import;
 

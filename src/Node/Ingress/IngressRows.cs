@@ -1,5 +1,5 @@
 using MeshNet.Actors.Ingress;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
 using MeshNet.Protocol.Ingress;
 

@@ -1,6 +1,6 @@
-using MeshNet.Actors.Cluster;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Management.Model;
+using MeshNet.Actors.AdminCluster;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Metrics;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using MeshNet.Linux.Netlink;
-using MeshNet.Protocol.Cluster;
+using MeshNet.Protocol.AdminCluster;
 
 namespace MeshNet.Node.Metrics;
 

@@ -1,4 +1,4 @@
-using MeshNet.Node.Management;
+using MeshNet.Node.Api;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -1,6 +1,6 @@
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
+using MeshNet.Actors.Docker;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
 using MeshNet.Protocol.Policy;
 

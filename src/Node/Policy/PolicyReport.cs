@@ -1,8 +1,8 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Linux.Overlay;
-using MeshNet.Node.Management.Model;
+using MeshNet.Linux.Firewall;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Node.Policy;

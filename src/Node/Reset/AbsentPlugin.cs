@@ -2,10 +2,11 @@ using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.Plugin;
 using MeshNet.Linux.Neighbours;
+using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Node.Docker;
+using MeshNet.Node.Logging;
 using MeshNet.Node.Plugin;
 
 namespace MeshNet.Node.Reset;

@@ -1,7 +1,7 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Node.Names;
+using MeshNet.Node.Dns;
 
 namespace MeshNet.Node.Reset;
 

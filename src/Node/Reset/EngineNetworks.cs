@@ -1,5 +1,5 @@
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Node.DockerEvents;
+using MeshNet.Actors.Docker;
+using MeshNet.Node.Docker;
 using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Reset;

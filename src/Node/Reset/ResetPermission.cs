@@ -2,7 +2,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Storage;
 
 namespace MeshNet.Node.Reset;

@@ -1,6 +1,6 @@
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Trace;
 

@@ -1,6 +1,6 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Trace;
 

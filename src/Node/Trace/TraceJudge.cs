@@ -1,5 +1,5 @@
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
-using MeshNet.Node.Management.Model;
 
 namespace MeshNet.Node.Trace;
 

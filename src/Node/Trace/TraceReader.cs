@@ -1,15 +1,17 @@
 using MeshNet.Actors.Driver;
 using MeshNet.Linux.Addresses;
+using MeshNet.Linux.FastPath;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.WireGuard;
-using MeshNet.Node.Daemon;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Trace;
 

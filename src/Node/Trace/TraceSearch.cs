@@ -1,5 +1,5 @@
-using MeshNet.Node.Management;
-using MeshNet.Protocol.Names;
+using MeshNet.Node.Api;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Trace;
 

@@ -1,7 +1,7 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
-using MeshNet.Protocol.Names;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Node.Trace;

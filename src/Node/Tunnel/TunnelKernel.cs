@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Tunnel;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Node.Tunnel;

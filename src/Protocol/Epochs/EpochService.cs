@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Replication;
 

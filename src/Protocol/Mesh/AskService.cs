@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Ownership;
 
 namespace MeshNet.Protocol.Mesh;

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Ownership;

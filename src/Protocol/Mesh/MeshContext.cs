@@ -1,4 +1,6 @@
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Ownership;
 using MeshNet.Protocol.Replication;

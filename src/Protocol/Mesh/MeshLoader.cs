@@ -1,4 +1,6 @@
 using System.Text;
+using MeshNet.Protocol.Endpoints;
+using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Ownership;
 using MeshNet.Protocol.Replication;

@@ -1,5 +1,7 @@
 using MeshNet.Protocol.Bridges;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Networks;
 

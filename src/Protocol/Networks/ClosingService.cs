@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
 
 namespace MeshNet.Protocol.Networks;

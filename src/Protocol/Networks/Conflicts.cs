@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Ipam;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>What two hosts took at once, as sentences with who lost and what to do (R16).</summary>

@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Names;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Networks;
 

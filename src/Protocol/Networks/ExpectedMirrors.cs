@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Ipam;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>

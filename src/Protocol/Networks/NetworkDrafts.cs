@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Ipam;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>Completes pools to specifications of networks, and keeps which VNIs and subnets this host has used for some.</summary>

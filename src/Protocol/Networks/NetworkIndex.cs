@@ -1,4 +1,5 @@
-using MeshNet.Protocol.Names;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Protocol.Networks;
 

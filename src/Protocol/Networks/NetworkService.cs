@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Ipam;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>Networks are made, mirrored and closed here.</summary>

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>What all logs together say of one network.</summary>

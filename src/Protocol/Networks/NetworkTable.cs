@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Networks;

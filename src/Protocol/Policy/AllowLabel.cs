@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Protocol.Names;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Policy;
 

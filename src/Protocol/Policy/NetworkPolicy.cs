@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Names;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Protocol.Policy;

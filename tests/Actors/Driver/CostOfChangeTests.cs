@@ -1,7 +1,7 @@
 using MeshNet.Actors.Driver;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Events;
 using MeshNet.Protocol.Ingress;
-using MeshNet.Protocol.Names;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Random;
 using MeshNet.Protocol.Replication;

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Random;
 
 namespace MeshNet.Actors.Tests.Driver;

@@ -1,7 +1,7 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Ingress;
-using MeshNet.Actors.Tests.DockerEvents;
+using MeshNet.Actors.Tests.Docker;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Tests.Ingress;

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Plugin;
-using MeshNet.Actors.Tests.DockerEvents;
+using MeshNet.Actors.Tests.Docker;
 
 namespace MeshNet.Actors.Tests.Plugin;
 

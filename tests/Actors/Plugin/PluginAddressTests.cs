@@ -1,4 +1,4 @@
-using MeshNet.Actors.Tests.DockerEvents;
+using MeshNet.Actors.Tests.Docker;
 
 namespace MeshNet.Actors.Tests.Plugin;
 

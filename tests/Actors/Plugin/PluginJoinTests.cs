@@ -1,7 +1,7 @@
-using MeshNet.Actors.DockerEvents.Labels;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Plugin;
-using MeshNet.Actors.Tests.DockerEvents;
+using MeshNet.Actors.Tests.Docker;
 
 namespace MeshNet.Actors.Tests.Plugin;
 

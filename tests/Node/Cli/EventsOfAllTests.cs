@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Akka.Event;
+using MeshNet.Node.Api;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Events;
-using MeshNet.Node.Management;
+using MeshNet.Node.Tests.Api;
 using MeshNet.Node.Tests.Events;
-using MeshNet.Node.Tests.Management;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

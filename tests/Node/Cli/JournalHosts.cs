@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Web;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Events;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
 
 namespace MeshNet.Node.Tests.Cli;
 

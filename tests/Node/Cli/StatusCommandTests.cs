@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MeshNet.Node.Cli;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

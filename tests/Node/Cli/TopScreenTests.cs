@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MeshNet.Node.Cli;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Tests.Cli;
 

@@ -4,26 +4,28 @@ using Akka.Actor;
 using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Diagnosis;
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
-using MeshNet.Actors.Names;
 using MeshNet.Actors.Transport;
 using MeshNet.Actors.Tunnel;
-using MeshNet.Linux.Overlay;
-using MeshNet.Node.Cluster;
+using MeshNet.Linux.Firewall;
+using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Storage;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Node.Trace;
 using MeshNet.Node.Transport;
+using MeshNet.Node.Underlay;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Membership;
 
@@ -167,7 +169,7 @@ internal sealed class FakeEdges : IMeshEdges, IPortProbe
     public List<string> Standing { get; } = [];
 
     /// <summary>Where this host is reached; null for nowhere.</summary>
-    public Underlay? Underlay { get; set; } = new(Own, "eth0", 1500);
+    public UnderlayLink? Underlay { get; set; } = new(Own, "eth0", 1500);
 
     /// <summary>The kernel reports no changes.</summary>
     public bool RefusesWatch { get; set; }
@@ -175,9 +177,9 @@ internal sealed class FakeEdges : IMeshEdges, IPortProbe
     /// <summary>Gives what says that the host's addresses have changed, as soon as somebody listens.</summary>
     public Task<Action> Watched => _watched.Task;
 
-    public Underlay FindUnderlay(string advertise, IPAddress? contact) => Underlay!;
+    public UnderlayLink FindUnderlay(string advertise, IPAddress? contact) => Underlay!;
 
-    public Underlay? ResumeUnderlay(string advertise, LastUnderlay? last) => Underlay;
+    public UnderlayLink? ResumeUnderlay(string advertise, LastUnderlay? last) => Underlay;
 
     public IDisposable WatchUnderlay(Func<string> link, Action changed)
     {
@@ -190,7 +192,7 @@ internal sealed class FakeEdges : IMeshEdges, IPortProbe
         return new MemoryStream();
     }
 
-    public MeshNodeEdges Open(Underlay underlay, IDurableStore store, Action<string> warn, Opened opened)
+    public MeshNodeEdges Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, Opened opened)
     {
         foreach (string name in new[] { "sockets", "overlays", "names" })
         {

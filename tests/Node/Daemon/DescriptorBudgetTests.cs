@@ -1,5 +1,5 @@
 using MeshNet.Node.Daemon;
-using MeshNet.Node.Names;
+using MeshNet.Node.Dns;
 
 namespace MeshNet.Node.Tests.Daemon;
 

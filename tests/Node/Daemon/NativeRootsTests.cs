@@ -1,7 +1,7 @@
 using System.Xml.Linq;
 using MeshNet.Architecture.Tests;
 using MeshNet.Node.Daemon;
-using MeshNet.Node.Tests.DockerEvents;
+using MeshNet.Node.Tests.Docker;
 
 namespace MeshNet.Node.Tests.Daemon;
 

@@ -4,6 +4,7 @@ using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Actors.Events;
 using MeshNet.Node.Daemon;
+using MeshNet.Node.Health;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Daemon;

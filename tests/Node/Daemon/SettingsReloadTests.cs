@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
+using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Daemon;
+using MeshNet.Node.Logging;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Daemon;

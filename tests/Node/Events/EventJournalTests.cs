@@ -1,7 +1,7 @@
 using Akka.Event;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Events;
-using MeshNet.Node.Management;
-using MeshNet.Node.Management.Model;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Events;

@@ -1,5 +1,5 @@
 using MeshNet.Node.Cli;
-using MeshNet.Node.Tests.DockerEvents;
+using MeshNet.Node.Tests.Docker;
 
 namespace MeshNet.Node.Tests.Import;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Node.Import;
 
 namespace MeshNet.Node.Tests.Import;

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using MeshNet.Actors.DockerEvents.Labels;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Architecture.Tests;
+using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Cli;
-using MeshNet.Node.Cluster;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Node.Tests.Reference;
@@ -37,7 +37,7 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_http_page_is_current()
     {
-        using JsonDocument openApi = JsonDocument.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Management", "openapi.json")));
+        using JsonDocument openApi = JsonDocument.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Api", "openapi.json")));
         IEnumerable<string[]> routes = openApi.RootElement.GetProperty("paths").EnumerateObject().OrderBy(path => path.Name, StringComparer.Ordinal)
             .SelectMany(path => path.Value.EnumerateObject().Select(method => Route(method.Name.ToUpperInvariant(), path.Name, method.Value)));
 

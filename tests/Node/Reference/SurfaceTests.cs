@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using MeshNet.Actors.DockerEvents.Labels;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Architecture.Tests;
 using MeshNet.Node.Cli;
 using MeshNet.Protocol.Networks;
@@ -12,7 +12,7 @@ namespace MeshNet.Node.Tests.Reference;
 public sealed class SurfaceTests
 {
     /// <summary><c>OpenApiTests</c> holds this description against the server.</summary>
-    private readonly JsonNode _openApi = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Management", "openapi.json")))!;
+    private readonly JsonNode _openApi = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Api", "openapi.json")))!;
 
     [Fact]
     public void No_command_or_flag_is_lost() => Surface.Check("commands.txt", Usages(CommandTree.Create(), "meshnet"));

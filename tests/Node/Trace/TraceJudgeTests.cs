@@ -1,4 +1,4 @@
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Tests.Trace;

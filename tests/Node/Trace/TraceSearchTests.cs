@@ -1,6 +1,6 @@
-using MeshNet.Node.Management;
+using MeshNet.Node.Api;
 using MeshNet.Node.Trace;
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Node.Tests.Trace;
 

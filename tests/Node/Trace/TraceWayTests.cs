@@ -1,4 +1,4 @@
-using MeshNet.Node.Management;
+using MeshNet.Node.Api;
 using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Tests.Trace;

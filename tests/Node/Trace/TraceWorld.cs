@@ -1,7 +1,8 @@
 using MeshNet.Actors.Driver;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
-using MeshNet.Node.Management.Model;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Driver;
 using MeshNet.Node.Trace;
 

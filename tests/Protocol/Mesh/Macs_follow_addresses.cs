@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Protocol.Tests.Mesh;
 

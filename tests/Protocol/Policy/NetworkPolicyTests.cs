@@ -1,5 +1,5 @@
 using MeshNet.Protocol.Policy;
-using MeshNet.Protocol.Tests.Names;
+using MeshNet.Protocol.Tests.Dns;
 
 namespace MeshNet.Protocol.Tests.Policy;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using MeshNet.Protocol.Cluster;
-using MeshNet.Protocol.Tests.Cluster;
+using MeshNet.Protocol.AdminCluster;
+using MeshNet.Protocol.Tests.AdminCluster;
 
 namespace MeshNet.Simulation.Admin;
 

@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Tests.Cluster;
+using MeshNet.Protocol.Tests.AdminCluster;
 
 namespace MeshNet.Simulation.Checks;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
 
@@ -32,7 +32,7 @@ internal static class Report
 
                 DockerStatus docker = host.Ask<DockerStatus>(parts.DockerEvents, new GetDockerStatus());
                 text.AppendLine($"  docker {(docker.Reachable ? "reachable" : docker.Error)}");
-                foreach (Actors.DockerEvents.Mirror.MirrorStatus mirror in docker.Networks.Where(mirror => mirror.Error.Length > 0))
+                foreach (Actors.Docker.Mirror.MirrorStatus mirror in docker.Networks.Where(mirror => mirror.Error.Length > 0))
                 {
                     text.AppendLine($"  mirror {mirror}");
                 }
@@ -85,7 +85,7 @@ internal static class Report
             text.AppendLine($"  binding {engine[..8]} → {network.ToShortString()}");
         }
 
-        foreach (Actors.DockerEvents.EngineNetwork network in host.Engine.Networks.Values)
+        foreach (Actors.Docker.EngineNetwork network in host.Engine.Networks.Values)
         {
             text.AppendLine($"  engine {network.Id[..8]} {network.Name} {network.Subnets[0]} {network.Attachments.Length} attached");
         }

@@ -1,10 +1,10 @@
-using MeshNet.Actors.DockerEvents;
-using MeshNet.Actors.DockerEvents.References;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.References;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Ownership;
-using MeshNet.Simulation.Edges;
+using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Checks;
 

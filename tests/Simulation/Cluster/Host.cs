@@ -12,9 +12,9 @@ using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
-using MeshNet.Protocol.Tests.Cluster;
+using MeshNet.Protocol.Tests.AdminCluster;
+using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Admin;
-using MeshNet.Simulation.Edges;
 
 namespace MeshNet.Simulation.Cluster;
 

@@ -1,8 +1,8 @@
 using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Deterministic;
+using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
-using MeshNet.Simulation.Edges;
 using MeshNet.Simulation.Sabotages;
 
 namespace MeshNet.Simulation.Cluster;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 

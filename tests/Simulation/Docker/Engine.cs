@@ -1,7 +1,7 @@
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Deterministic;
+using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
-using MeshNet.Simulation.Edges;
 
 namespace MeshNet.Simulation.Docker;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Deterministic;
 
 namespace MeshNet.Simulation.Docker;

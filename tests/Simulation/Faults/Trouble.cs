@@ -1,6 +1,6 @@
 using Akka.Actor;
+using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Admin;
-using MeshNet.Simulation.Edges;
 using MeshNet.Simulation.Runs;
 
 namespace MeshNet.Simulation.Faults;

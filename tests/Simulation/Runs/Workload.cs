@@ -1,5 +1,5 @@
 using Akka.Actor;
-using MeshNet.Actors.DockerEvents;
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
 using MeshNet.Simulation.Checks;
@@ -105,7 +105,7 @@ internal sealed class Workload(World world, SplitMix64 random)
         });
         Host host = world.Hosts.First(host => host.Engine == engine);
         if (subnet.Length == 0
-            && engine.Networks.TryGetValue(id, out Actors.DockerEvents.EngineNetwork? made)
+            && engine.Networks.TryGetValue(id, out Actors.Docker.EngineNetwork? made)
             && Block.TryParse(made.Subnets[0], out Block automatic)
             && automatic.Overlaps(host.Routes.Own))
         {

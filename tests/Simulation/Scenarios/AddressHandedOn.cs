@@ -1,5 +1,5 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Simulation.Edges;
+using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Scenarios;
 

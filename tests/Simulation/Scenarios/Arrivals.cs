@@ -1,6 +1,6 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Driver;
-using MeshNet.Simulation.Edges;
+using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Scenarios;
 

@@ -1,4 +1,4 @@
-using MeshNet.Simulation.Edges;
+using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Scenarios;
 

@@ -1,8 +1,8 @@
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol.Membership;
+using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
-using MeshNet.Simulation.Edges;
 using MeshNet.Simulation.Runs;
 using MeshNet.Simulation.Sabotages;
 

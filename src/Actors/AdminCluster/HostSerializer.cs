@@ -1,0 +1,39 @@
+using Akka.Serialization;
+
+namespace MeshNet.Actors.AdminCluster;
+
+/// <summary>
+/// Writes the messages between admin systems, and knows no other. A manifest never changes its meaning: a later version appends fields, which
+/// this one skips, or takes a new manifest, which this one refuses.
+/// </summary>
+public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+{
+    private const string Question = "question";
+    private const string Answer = "answer";
+
+    /// <summary>Akka's own are below 100.</summary>
+    public override int Identifier => 7947;
+
+    public override string Manifest(object o) => o switch
+    {
+        HostQuestion => Question,
+        HostAnswer => Answer,
+        _ => throw Unknown(o.GetType().Name),
+    };
+
+    public override byte[] ToBinary(object obj) => obj switch
+    {
+        HostQuestion question => question.Encode(),
+        HostAnswer answer => answer.Encode(),
+        _ => throw Unknown(obj.GetType().Name),
+    };
+
+    public override object FromBinary(byte[] bytes, string manifest) => manifest switch
+    {
+        Question => HostQuestion.Decode(bytes),
+        Answer => HostAnswer.Decode(bytes),
+        _ => throw Unknown(manifest),
+    };
+
+    private static NotSupportedException Unknown(string what) => new($"{what} is no message between hosts that this version knows");
+}

@@ -1,0 +1,60 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Actors.Dns;
+
+/// <summary>The names of this host's networks in the latest view. A network that did not change keeps its table.</summary>
+internal sealed class NameTables
+{
+    private readonly SortedDictionary<NetworkId, (NetworkView View, NetworkNames Names)> _networks = [];
+    private MeshView? _view;
+
+    /// <summary>There is nothing to answer from before the first view.</summary>
+    public bool AreKnown => _view is not null;
+
+    /// <summary>Takes a view, unless it is older than the last one.</summary>
+    /// <returns>The networks whose tables are no longer right.</returns>
+    public IReadOnlySet<NetworkId> Update(MeshView view)
+    {
+        SortedSet<NetworkId> changed = [];
+        if (view.Revision < _view?.Revision)
+        {
+            return changed;
+        }
+
+        MeshView? last = _view;
+        _view = view;
+        foreach (NetworkId network in view.Networks.KeysChangedSince(last?.Networks, HaveSameNames))
+        {
+            changed.Add(network);
+            if (!view.Networks.ContainsKey(network))
+            {
+                _networks.Remove(network);
+            }
+        }
+
+        return changed;
+    }
+
+    /// <summary>A network whose containers only came to be known, or ended without having run, has no other names than before.</summary>
+    private static bool HaveSameNames(NetworkView former, NetworkView now) =>
+        ReferenceEquals(former.Record, now.Record) && ReferenceEquals(former.Endpoints, now.Endpoints);
+
+    /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
+    public NameTable Table(Sandbox sandbox) =>
+        new(sandbox.Endpoints.Values.Distinct().Select(Names).OfType<NetworkNames>(), sandbox.Links.Values.SelectMany(links => links));
+
+    private NetworkNames? Names(NetworkId network)
+    {
+        if (_view?.Networks.GetValueOrDefault(network) is not { } view)
+        {
+            return null;
+        }
+
+        if (!_networks.TryGetValue(network, out (NetworkView View, NetworkNames Names) known) || !HaveSameNames(known.View, view))
+        {
+            _networks[network] = known = (view, new(view, known.Names));
+        }
+
+        return known.Names;
+    }
+}

@@ -1,0 +1,294 @@
+using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>Keeps the mesh's names, aliases and health of containers as the engine has them: many events, one inspection.</summary>
+internal sealed partial class DescribeActor : TaskActor, IWithTimers
+{
+    private const string RetryTimer = "retry";
+    private const int AttemptsMax = 6;
+
+    private readonly IEngine _engine;
+    private readonly IContainerProcesses _processes;
+    private readonly MeshActors _mesh;
+    private readonly DockerEventsOptions _options;
+    private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _inspecting = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
+    private ImmutableSortedSet<string> _strangers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private readonly OwnEndpoints _own = new();
+    private MeshView? _view;
+
+    /// <summary>Where the engine keeps its files; empty until it has been asked.</summary>
+    private string _engineRoot = "";
+
+    public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerEventsOptions options)
+    {
+        _engine = engine;
+        _processes = processes;
+        _mesh = mesh;
+        _options = options;
+        Receive<EngineEvent>(OnEvent);
+        Receive<SignalNoted>(noted => OnNoted(noted.Id));
+        Receive<SignalJudged>(OnJudged);
+        Receive<NoSignal>(none => TakeBack(none.Id));
+        Receive<EngineListed>(listed =>
+        {
+            if (_view is null)
+            {
+                See(listed.View);
+            }
+
+            _engineRoot = listed.Listing.Engine.RootDirectory;
+            WatchSignals(_engineRoot);
+            OnListed(listed.Listing, _view!);
+        });
+        Receive<EngineAway>(_ =>
+        {
+            _wanted.Clear();
+            ForgetSignals();
+        });
+        Receive<MeshView>(view =>
+        {
+            See(view);
+            Inspect();
+        });
+        Receive<Inspected>(OnInspected);
+        Receive<NotInspected>(OnNotInspected);
+        Receive<Retry>(_ => OnRetry());
+        Receive<Acknowledged>(_ => { });
+        Receive<Refused>(refused => Context.Parent.Tell(new Notice(refused.Reason)));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<MeshView>(Self);
+        _mesh.Mesh.Tell(GetMeshView.Instance);
+    }
+
+    protected override void PostStop() => _signals?.Dispose();
+
+    private void OnEvent(EngineEvent happened)
+    {
+        switch (happened.Kind)
+        {
+            case EngineEventKind.ContainerStarted:
+                ForgetSignal(happened.ContainerId);
+                Want(happened.ContainerId);
+                break;
+            case EngineEventKind.ContainerRenamed or EngineEventKind.ContainerHealthChanged:
+                Want(happened.ContainerId);
+                break;
+            case EngineEventKind.NetworkConnected when happened.Driver == EngineNames.Driver:
+                CorrectHosts(happened.ContainerId);
+                Want(happened.ContainerId);
+                break;
+            case EngineEventKind.ContainerSignalled when EndpointsSharingNames(happened.ContainerId).Any():
+                OnSignal(happened.ContainerId, happened.Signal);
+                break;
+            case EngineEventKind.ContainerDied:
+                ForgetSignal(happened.ContainerId);
+                break;
+        }
+    }
+
+    private void See(MeshView view)
+    {
+        _view = view;
+        _own.Follow(view);
+    }
+
+    /// <summary>Docker 28 connects a container some milliseconds before its first instruction.</summary>
+    private void CorrectHosts(string containerId)
+    {
+        if (_engineRoot.Length == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            _processes.CorrectHosts(_engineRoot, containerId);
+        }
+        catch (IOException failure)
+        {
+            Context.Parent.Tell(new Notice($"container {containerId[..12]} may not find its own name: {failure.Message}"));
+        }
+    }
+
+    private void OnListed(EngineListing listing, MeshView view)
+    {
+        if (listing.First)
+        {
+            ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
+            IEnumerable<EngineContainer> concerned = listing.Containers.Where(container => container.Running
+                && (container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains)));
+            _wanted.UnionWith(concerned.Select(container => container.Id));
+        }
+        ImmutableSortedSet<string>.Builder strangers = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
+        foreach (EngineNetwork network in listing.Ours)
+        {
+            foreach (EngineAttachment attachment in network.Attachments.Where(attachment => attachment.ContainerId.Length != 0))
+            {
+                Compare(view, network, attachment, strangers);
+            }
+        }
+        _strangers = strangers.ToImmutable();
+        TakeBackSurvivors();
+        Inspect();
+    }
+
+    /// <summary>
+    /// An endpoint that the mesh does not know may be joining this moment; one that it still does not know at the next list was made
+    /// before this node's store was lost, and only a new start gives it an address of the mesh's.
+    /// </summary>
+    private void Compare(MeshView view, EngineNetwork network, EngineAttachment attachment, ImmutableSortedSet<string>.Builder strangers)
+    {
+        EndpointId endpoint = EndpointId.Parse(attachment.EndpointId);
+        EndpointView? known = view.Networks.Values
+            .Select(one => one.Endpoints.GetValueOrDefault(endpoint))
+            .FirstOrDefault(one => one is not null && one.Owner == view.Self);
+        if (known is null)
+        {
+            strangers.Add(attachment.EndpointId);
+            if (_strangers.Contains(attachment.EndpointId))
+            {
+                Context.Parent.Tell(new Notice(
+                    $"container {attachment.ContainerName} is on network {network.Name} in this host's engine, but the mesh does not know it: "
+                    + $"restart it with 'docker restart {attachment.ContainerName}'"));
+            }
+        }
+        else if (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName
+            || known.Record.Health == EndpointHealth.Joining)
+        {
+            _wanted.Add(attachment.ContainerId);
+        }
+    }
+
+    private void Want(string containerId)
+    {
+        _wanted.Add(containerId);
+        Inspect();
+    }
+
+    private void Inspect()
+    {
+        if (_view is null)
+        {
+            return;
+        }
+
+        int room = Math.Max(0, _options.ContainersMax - _inspecting.Count);
+        foreach (string id in _wanted.Where(id => !_inspecting.Contains(id)).Take(room).ToArray())
+        {
+            _wanted.Remove(id);
+            _inspecting.Add(id);
+            Await(
+                _engine.InspectContainerAsync(id, CancellationToken.None),
+                details => new Inspected(id, details),
+                failure => new NotInspected(id, failure.Message));
+        }
+    }
+
+    private void OnInspected(Inspected inspected)
+    {
+        _inspecting.Remove(inspected.Id);
+        _failures.Remove(inspected.Id);
+        if (inspected.Details is { Running: true } details)
+        {
+            if (_stopping.ContainsKey(inspected.Id))
+            {
+                details = details with { Health = EndpointHealth.Stopping };
+            }
+
+            Describe(details);
+        }
+        Inspect();
+    }
+
+    private void Describe(EngineContainerDetails details)
+    {
+        ImmutableArray<PortRange> ports = ExposedPorts.Gather(details.ExposedPorts);
+        (ImmutableArray<AllowRule> Rules, string? Problem)? allow =
+            details.Labels.TryGetValue(EngineNames.AllowLabel, out string? label) ? AllowLabel.Read(label) : null;
+        (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
+            details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
+        DescribeEndpoint[] news =
+            [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], _view!)];
+        Array.ForEach(news, _mesh.Mesh.Tell);
+        foreach (EngineEndpoint linked in details.Endpoints.Where(endpoint => endpoint is { Links.IsEmpty: false, EndpointId.Length: > 0 }))
+        {
+            _mesh.Names.Tell(new LinkNames(EndpointId.Parse(linked.EndpointId), linked.Links));
+        }
+
+        if (news.Length > 0 && ports.Length > ExposedPorts.RangesMax)
+        {
+            Context.Parent.Tell(new Notice(
+                $"container {details.Name} exposes {ports.Length} ranges of ports, of which the first {ExposedPorts.RangesMax} have SRV records"));
+        }
+
+        if (news.Length > 0 && EndpointDescription.FindExcess(details) is { } excess)
+        {
+            Context.Parent.Tell(new Notice($"container {EndpointRecord.ShortId(details.Id)} does not answer to all of its names: {excess}"));
+        }
+
+        if (news.Length > 0)
+        {
+            TellProblem(details, EngineNames.AllowLabel, allow?.Problem);
+        }
+
+        // A container that asks for nothing that can be had is like one that asks for nothing.
+        TellProblem(details, EngineNames.IngressLabel, ingress?.Problem);
+        if (ingress is { Ports.IsEmpty: false } && !IsOnMesh(details))
+        {
+            Context.Parent.Tell(new Notice(
+                $"container {details.Name}: the label {EngineNames.IngressLabel} does nothing, because the container is on no network of meshnet's: "
+                + $"connect it with 'docker network connect NETWORK {details.Name}'"));
+        }
+    }
+
+    private bool IsOnMesh(EngineContainerDetails container) =>
+        container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Endpoints.Any(endpoint => _view!.Bindings.ContainsKey(endpoint.NetworkId));
+
+    private static void TellProblem(EngineContainerDetails container, string label, string? problem)
+    {
+        if (problem is not null)
+        {
+            Context.Parent.Tell(new Notice(
+                $"container {container.Name}: the label {label} {problem}. To mend it: 'docker rm -f {container.Name}', "
+                + "then create it again with another label"));
+        }
+    }
+
+    /// <summary>A start that takes long keeps the container's lock for as long: its own event comes when it is over.</summary>
+    private void OnNotInspected(NotInspected failed)
+    {
+        _inspecting.Remove(failed.Id);
+        int failures = _failures[failed.Id] = _failures.GetValueOrDefault(failed.Id) + 1;
+        if (failures >= AttemptsMax)
+        {
+            _failures.Remove(failed.Id);
+            Context.Parent.Tell(new Notice($"container {failed.Id} could not be inspected: {failed.Reason}"));
+        }
+        else if (!Timers.IsTimerActive(RetryTimer))
+        {
+            Timers.StartSingleTimer(RetryTimer, new Retry(), _options.Again.After(failures));
+        }
+        Inspect();
+    }
+
+    private void OnRetry()
+    {
+        _wanted.UnionWith(_failures.Keys.Where(id => !_inspecting.Contains(id)));
+        Inspect();
+    }
+
+    private sealed record Inspected(string Id, EngineContainerDetails? Details);
+
+    private sealed record NotInspected(string Id, string Reason);
+
+    private sealed record Retry;
+}

@@ -1,0 +1,90 @@
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Mesh;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>What an inspected container says about its endpoints, in the mesh's words.</summary>
+public static class EndpointDescription
+{
+    /// <summary>The descriptions that differ from what the view has.</summary>
+    /// <param name="ports">That the container exposes.</param>
+    /// <param name="allow">What it lets in; null: it does not say.</param>
+    /// <param name="ingress">The ports by which every host is to lead to it.</param>
+    public static IEnumerable<DescribeEndpoint> Of(
+        EngineContainerDetails container,
+        ImmutableArray<PortRange> ports,
+        ImmutableArray<AllowRule>? allow,
+        ImmutableArray<IngressPort> ingress,
+        MeshView view)
+    {
+        // The container runs already: what is too long is left out, so that the rest of it is known.
+        string name = TextLimits.Fitting([container.Name]).FirstOrDefault("");
+        string[] services = container.Labels.Items(EngineNames.ServiceLabel);
+        foreach (EngineEndpoint endpoint in container.Endpoints)
+        {
+            if (endpoint.EndpointId.Length == 0 || !view.Bindings.TryGetValue(endpoint.NetworkId, out NetworkId network))
+            {
+                continue;
+            }
+
+            DescribeEndpoint described = Describe(EndpointId.Parse(endpoint.EndpointId), [.. endpoint.Aliases, .. services]);
+            if (!Agrees(view, network, described))
+            {
+                yield return described;
+            }
+        }
+        if (LabelRequest.Read(container.Name, EngineNames.NoneMode, container.Labels) is not { } label)
+        {
+            yield break;
+        }
+
+        foreach (EndpointId labelled in label.EndpointsOf(container.Id))
+        {
+            DescribeEndpoint described = Describe(labelled, label.Aliases);
+            foreach (NetworkView network in view.Networks.Values.Where(network => network.Endpoints.ContainsKey(labelled)))
+            {
+                if (!Agrees(view, network.Id, described))
+                {
+                    yield return described;
+                }
+            }
+        }
+
+        DescribeEndpoint Describe(EndpointId endpoint, ImmutableArray<string> aliases) =>
+            new(endpoint, name, container.Id, TextLimits.Fitting(Names(container.Name, container.Id, aliases)), container.Health)
+            {
+                Ports = ports,
+                Allow = allow,
+                Ingress = ingress,
+            };
+    }
+
+    /// <summary>Why one of the container's names is left out, as a sentence; null where none is.</summary>
+    public static string? FindExcess(EngineContainerDetails container) =>
+        TextLimits.Check("container name", [container.Name])
+        ?? TextLimits.Check("alias", container.Endpoints.SelectMany(endpoint => endpoint.Aliases).Concat(container.Labels.Items(EngineNames.ServiceLabel)));
+
+    /// <summary>The aliases with the container's short id, which Docker answers to as well.</summary>
+    public static ImmutableArray<string> Names(string containerName, string containerId, ImmutableArray<string> aliases) =>
+    [
+        .. aliases
+            .Append(EndpointRecord.ShortId(containerId))
+            .Where(alias => !NameComparer.AreOne(alias, containerName))
+            .Distinct(NameComparer.Instance),
+    ];
+
+    /// <summary>An endpoint that the view does not have yet is described too: the view may be a moment behind.</summary>
+    private static bool Agrees(MeshView view, NetworkId network, DescribeEndpoint described) =>
+        view.Networks.TryGetValue(network, out NetworkView? known)
+            && known.Endpoints.TryGetValue(described.Endpoint, out EndpointView? endpoint)
+            && endpoint.Record is var record
+            && record.Name == described.Name
+            && record.ContainerId == described.ContainerId
+            && record.Health == described.Health
+            && record.Aliases.SequenceEqual(described.Aliases)
+            && record.Ports.SequenceEqual(described.Ports)
+            && record.Allow.HasValue == described.Allow.HasValue
+            && (record.Allow ?? []).SequenceEqual(described.Allow ?? [])
+            && record.Ingress.Select(port => port with { Since = 0 }).SequenceEqual(described.Ingress);
+}

@@ -1,0 +1,41 @@
+namespace MeshNet.Actors.Docker;
+
+/// <summary>Names that MeshNet, the engine and the user share.</summary>
+public static class EngineNames
+{
+    /// <summary>Our network driver and our IPAM driver.</summary>
+    public const string Driver = "meshnet";
+
+    /// <summary>The driver of the network <c>none</c>.</summary>
+    public const string NoneDriver = "null";
+
+    /// <summary>A container's network mode without any network.</summary>
+    public const string NoneMode = "none";
+
+    /// <summary>The label by which a container asks to be attached.</summary>
+    public const string NetworkLabel = "meshnet.network";
+
+    /// <summary>The label that asks for an address.</summary>
+    public const string AddressLabel = "meshnet.ip";
+
+    /// <summary>The label of further names, separated by commas.</summary>
+    public const string AliasLabel = "meshnet.alias";
+
+    /// <summary>What the label was called first; both are read.</summary>
+    public const string AliasesLabel = "meshnet.aliases";
+
+    /// <summary>The label of services that a container belongs to: names that it shares with others, on all of its networks.</summary>
+    public const string ServiceLabel = "meshnet.service";
+
+    /// <summary>The label that says what a container lets in, on all of its networks: see <see cref="Protocol.Policy.AllowLabel"/>.</summary>
+    public const string AllowLabel = "meshnet.allow";
+
+    /// <summary>The label of ports by which every host leads to a container: see <see cref="Protocol.Ingress.IngressLabel"/>.</summary>
+    public const string IngressLabel = "meshnet.ingress";
+
+    /// <summary>The label that asks for a MAC address.</summary>
+    public const string MacLabel = "meshnet.mac";
+
+    /// <summary>The label of ports to publish, in the notation of <c>-p</c>, separated by commas.</summary>
+    public const string PublishLabel = "meshnet.publish";
+}

@@ -1,0 +1,138 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Actors.Docker.Labels;
+
+/// <summary>Reads one container's labels, and says of each that cannot be followed what to write instead.</summary>
+internal sealed class LabelReader(string containerName, string networkMode, ImmutableSortedDictionary<string, string> labels)
+{
+    private const int NetworksMax = 16;
+    private const int AliasesMax = 64;
+    private const int PortsMax = 64;
+    private const string HostMode = "host";
+    private const string ContainerMode = "container:";
+
+    private readonly List<string> _problems = [];
+    private string _error = "";
+
+    public LabelRequest Read()
+    {
+        ImmutableArray<string> networks = [.. labels.Items(EngineNames.NetworkLabel).Distinct(NameComparer.Instance)];
+        ImmutableArray<string> aliases =
+        [
+            .. labels.Items(EngineNames.AliasLabel), .. labels.Items(EngineNames.AliasesLabel), .. labels.Items(EngineNames.ServiceLabel),
+        ];
+        JudgeNames();
+        JudgeNetworks(networks);
+        if (aliases.Length > AliasesMax)
+        {
+            Fail($"the label {EngineNames.AliasLabel} has {aliases.Length} names: use at most {AliasesMax}");
+        }
+
+        ImmutableArray<IPAddress> addresses = [.. Addresses()];
+        ImmutableArray<MacAddress> macs = [.. Macs()];
+        if (addresses.Length > networks.Length || macs.Length > networks.Length)
+        {
+            Fail($"the labels {EngineNames.AddressLabel} and {EngineNames.MacLabel} have at most one entry for each network");
+        }
+
+        return new(networks, addresses, macs, aliases, [.. Ports()], _error, [.. _problems.Select(Sentence)]);
+    }
+
+    private void JudgeNames()
+    {
+        foreach (string label in labels.Keys.Where(label => LabelNames.IsOurs(label) && !LabelNames.IsKnown(label)))
+        {
+            _problems.Add($"the label {label} is not known and does nothing: did you mean {LabelNames.Nearest(label)}?");
+        }
+    }
+
+    private void JudgeNetworks(ImmutableArray<string> networks)
+    {
+        if (!labels.ContainsKey(EngineNames.NetworkLabel))
+        {
+            string given = string.Join(", ", labels.Keys.Where(LabelNames.IsForJoining));
+            Fail(_problems.Count > 0
+                ? string.Join("; ", _problems)
+                : $"the label {given} does nothing without {EngineNames.NetworkLabel}, which names the network");
+        }
+        else if (networks.IsEmpty)
+        {
+            Fail($"the label {EngineNames.NetworkLabel} is empty: set it to the name of a network");
+        }
+        else if (networks.Length > NetworksMax)
+        {
+            Fail($"the label {EngineNames.NetworkLabel} has {networks.Length} networks: use at most {NetworksMax}");
+        }
+        else if (networkMode == HostMode || networkMode.StartsWith(ContainerMode, StringComparison.Ordinal))
+        {
+            Fail($"it has the label {EngineNames.NetworkLabel} but the network mode {networkMode}, so that its interfaces belong to others: "
+                + "use --network none or a network");
+        }
+    }
+
+    private IEnumerable<IPAddress> Addresses()
+    {
+        foreach (string text in labels.Items(EngineNames.AddressLabel))
+        {
+            // The short forms that the parser takes (10.1 for 10.0.0.1) are more often a slip here than intended.
+            bool isWhole = IPAddress.TryParse(text, out IPAddress? parsed)
+                && (parsed.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 || parsed.ToString() == text);
+            if (isWhole && !parsed!.IsIPv6LinkLocal)
+            {
+                yield return parsed!;
+            }
+            else
+            {
+                Fail($"the label {EngineNames.AddressLabel} is '{text}', which is not an address that a container can have");
+            }
+        }
+    }
+
+    private IEnumerable<MacAddress> Macs()
+    {
+        foreach (string text in labels.Items(EngineNames.MacLabel))
+        {
+            if (MacAddress.TryParse(text, out MacAddress parsed) && !parsed.IsMulticast && parsed != MacAddress.Zero)
+            {
+                yield return parsed;
+            }
+            else
+            {
+                Fail($"the label {EngineNames.MacLabel} is '{text}', which is not the MAC address of an interface: write it like 02:42:ac:11:00:02");
+            }
+        }
+    }
+
+    /// <summary>Docker's notation: <c>8080:80</c>, <c>127.0.0.1:8080:80/udp</c>, or <c>80</c> for any free port of the host.</summary>
+    private IEnumerable<EnginePort> Ports()
+    {
+        string[] texts = labels.Items(EngineNames.PublishLabel);
+        if (texts.Length > PortsMax)
+        {
+            _problems.Add($"the label {EngineNames.PublishLabel} has {texts.Length} ports, of which the first {PortsMax} are published: use at most {PortsMax}");
+        }
+
+        foreach (string text in texts.Take(PortsMax))
+        {
+            string[] protocol = text.Split('/');
+            string[] parts = protocol[0].Split(':');
+            EnginePort port = new(
+                $"{parts[^1]}/{(protocol.Length > 1 ? protocol[1] : "tcp")}", parts.Length == 3 ? parts[0] : "", parts.Length > 1 ? parts[^2] : "");
+            if (protocol.Length <= 2 && parts.Length <= 3 && PublishedPorts.Read([port]).Errors.IsEmpty)
+            {
+                yield return port;
+            }
+            else
+            {
+                _problems.Add($"the label {EngineNames.PublishLabel} has '{text}', which is not published: write it like 8080:80/tcp");
+            }
+        }
+    }
+
+    /// <summary>Only the first is kept: the others may follow from it.</summary>
+    private void Fail(string reason) => _error = _error.Length == 0 ? Sentence(reason) : _error;
+
+    /// <summary>Adds what to do about it: Docker cannot change the labels of a container that exists.</summary>
+    private string Sentence(string reason) =>
+        $"container {containerName}: {reason}{(reason.EndsWith('?') ? "" : ".")} To mend it: 'docker rm -f {containerName}', then create it again with other labels";
+}

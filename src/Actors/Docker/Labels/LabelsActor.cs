@@ -1,0 +1,319 @@
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Actors.Docker.Labels;
+
+/// <summary>Attaches running containers labelled <c>meshnet.network</c> and releases them; a restart waits for the release.</summary>
+internal sealed partial class LabelsActor : TaskActor, IWithTimers
+{
+    private const string RetryTimer = "retry";
+
+    private readonly IEngine _engine;
+    private readonly IContainerProcesses _processes;
+    private readonly Starts _starts;
+    private readonly MeshActors _mesh;
+    private readonly DockerEventsOptions _options;
+    private readonly SortedDictionary<string, LabelledContainer> _containers = new(StringComparer.Ordinal);
+    private IDisposable? _watch;
+    private EngineDescription _description = new("", "/var/lib/docker");
+    private MeshView? _view;
+    private ImmutableArray<LabelStatus> _told = [];
+
+    public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerEventsOptions options)
+    {
+        _engine = engine;
+        _processes = processes;
+        _starts = new(processes);
+        _mesh = mesh;
+        _options = options;
+        Receive<EngineEvent>(OnEvent);
+        Receive<Starting>(starting => OnStarting(starting.Id));
+        Receive<Seen>(OnSeen);
+        Receive<Unseen>(OnUnseen);
+        Receive<EngineListed>(OnListed);
+        Receive<EngineAway>(_ => { });
+        Receive<MeshView>(OnView);
+        Receive<AttachDone>(OnAttached);
+        Receive<ReleaseDone>(OnReleased);
+        Receive<Terminated>(OnTerminated);
+        Receive<Retry>(_ => Tend());
+        Receive<ListingWanted>(Context.Parent.Tell);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<MeshView>(Self);
+        _mesh.Mesh.Tell(GetMeshView.Instance);
+        IActorRef self = Self;
+        IActorRef parent = Context.Parent;
+        try
+        {
+            _watch = _processes.WatchStarts(id => self.Tell(new Starting(id), ActorRefs.NoSender), Unwatched);
+        }
+        catch (IOException unwatched)
+        {
+            Unwatched(unwatched.Message);
+        }
+
+        void Unwatched(string reason) => parent.Tell(
+            new Notice(
+                $"containers that start cannot be seen in time, so those that join by label may run a moment without their network: {reason}"),
+            self);
+    }
+
+    protected override void PostStop()
+    {
+        _watch?.Dispose();
+        _starts.LetGoAll();
+    }
+
+    /// <summary>An errand that fails by a defect has reported nothing; its end is the report.</summary>
+    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
+
+    private void OnListed(EngineListed listed)
+    {
+        _view ??= listed.View;
+        _description = listed.Listing.Engine;
+        TimeSpan judgedUntil = listed.Began - _options.Grace;
+        Dictionary<string, EngineContainer> listing = listed.Listing.Containers.ToDictionary(container => container.Id, StringComparer.Ordinal);
+        _starts.ForgetAllBut(listing.ContainsKey);
+        foreach (EngineContainer container in listed.Listing.Containers)
+        {
+            if (_starts.Learn(container) is not { } target)
+            {
+                continue;
+            }
+
+            if (container.Running)
+            {
+                Adopt(target, listed.Listing.First);
+            }
+            else if (!_containers.ContainsKey(target.Id) && target.Endpoints.Any(IsOwn))
+            {
+                Release(_containers[target.Id] = new(target));
+            }
+        }
+        foreach (LabelledContainer known in _containers.Values.ToArray())
+        {
+            bool runs = listing.TryGetValue(known.Id, out EngineContainer? container) && container.Running;
+            if (!runs && !known.IsBusy && known.Since < judgedUntil)
+            {
+                Release(known);
+            }
+        }
+        Tend();
+    }
+
+    private void Adopt(LabelTarget target, bool first)
+    {
+        if (!_containers.TryGetValue(target.Id, out LabelledContainer? known))
+        {
+            known = new(target);
+            _containers.Add(target.Id, known);
+            Queue(known);
+            return;
+        }
+        known.Target = known.Target with { Name = target.Name };
+        // After a break nobody knows whether it is the same run: attaching finds out, and changes nothing if it is.
+        if (first && !known.IsBusy)
+        {
+            Queue(known);
+        }
+    }
+
+    private void OnView(MeshView view)
+    {
+        _view = view;
+        bool isDue = false;
+        foreach (LabelledContainer failed in _containers.Values)
+        {
+            if (failed is { State: LabelState.Failed, NotBefore: not null } && KnownOf(failed.Request) > failed.NetworksKnown)
+            {
+                failed.NotBefore = TimeSpan.Zero;
+                isDue = true;
+            }
+        }
+
+        if (isDue)
+        {
+            Tend();
+        }
+    }
+
+    private void OnAttached(AttachDone done)
+    {
+        if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.Errand))
+        {
+            return;
+        }
+
+        container.Address = done.Address;
+        if (done.HasEnded)
+        {
+            // Its end may have been reported before its start was, and then no event follows. The list finds a run that has begun since.
+            Release(container);
+            Context.Parent.Tell(new ListingWanted());
+        }
+        else if (done.Error.Length == 0)
+        {
+            container.Failures = 0;
+            string problems = string.Join("; ", container.Request.Problems);
+            if (problems.Length > 0 && problems != container.Error)
+            {
+                Context.Parent.Tell(new Notice(problems));
+            }
+
+            Enter(container, LabelState.Attached, problems);
+        }
+        else
+        {
+            container.NotBefore = Now + _options.Again.After(++container.Failures);
+            Fail(container, $"container {container.Name}: {done.Error}");
+        }
+        Tend();
+    }
+
+    private void OnTerminated(Terminated ended)
+    {
+        LabelledContainer? container = _containers.Values.FirstOrDefault(known => known.IsBusy && known.Errand.Equals(ended.ActorRef));
+        if (container is null)
+        {
+            return;
+        }
+
+        container.NotBefore = Now + _options.Again.After(++container.Failures);
+        Fail(container, $"container {container.Name}: internal error, see the daemon's log");
+        Tend();
+    }
+
+    private void OnReleased(ReleaseDone done)
+    {
+        if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.Errand))
+        {
+            return;
+        }
+
+        _containers.Remove(container.Id);
+        // Looked up again: it may have been renamed, or ended. If it is starting, its process comes up in the next moments.
+        if (container.Again)
+        {
+            LookUp(container.Id, container.Target.IsBare ? StartPhase.Begun : StartPhase.Started);
+        }
+
+        Tend();
+    }
+
+    /// <summary>Begins what is due and what waited for room, and reports the state of all.</summary>
+    private void Tend()
+    {
+        TimeSpan now = Now;
+        foreach (LabelledContainer due in _containers.Values.Where(container => container.State == LabelState.Failed && container.NotBefore <= now))
+        {
+            due.State = LabelState.Queued;
+        }
+
+        int room = _options.ContainersMax - _containers.Values.Count(container => container.IsBusy);
+        foreach (LabelledContainer queued in _containers.Values.Where(container => container.State == LabelState.Queued).Take(Math.Max(0, room)).ToArray())
+        {
+            Attach(queued, starting: false);
+        }
+
+        TimeSpan? next = _containers.Values.Where(container => container.State == LabelState.Failed).Min(container => container.NotBefore);
+        if (next is { } at)
+        {
+            Timers.StartSingleTimer(RetryTimer, new Retry(), at > now ? at - now : TimeSpan.Zero);
+        }
+
+        Tell();
+    }
+
+    private void Queue(LabelledContainer container)
+    {
+        if (container.Request.Error.Length != 0)
+        {
+            Fail(container, container.Request.Error);
+        }
+        else
+        {
+            Enter(container, LabelState.Queued, container.Error);
+        }
+    }
+
+    private void Attach(LabelledContainer container, bool starting)
+    {
+        if (container.Request.Error.Length != 0)
+        {
+            _starts.LetGo(container.Id);
+            Fail(container, container.Request.Error);
+            return;
+        }
+        Enter(container, LabelState.Attaching, container.Error);
+        Task<StartingProcess>? process = starting ? _starts.Take(container.Id) : null;
+        string? file = _description.ResolverFile(container.Id);
+        LabelTarget target = container.Target;
+        container.Errand = Context.Watch(Context.ActorOf(
+            Made.By(() => new AttachErrand(_engine, _mesh, _options.Patience, target, process, file))));
+    }
+
+    private void Release(LabelledContainer container)
+    {
+        if (container.State == LabelState.Releasing)
+        {
+            return;
+        }
+
+        if (container.State == LabelState.Attaching)
+        {
+            Context.Stop(container.Errand);
+        }
+
+        Enter(container, LabelState.Releasing, "");
+        LabelTarget target = container.Target;
+        container.Errand = Context.Watch(Context.ActorOf(
+            Made.By(() => new ReleaseErrand(_mesh, _options.Patience, target.Id, target.Endpoints))));
+        Tell();
+    }
+
+    private void Fail(LabelledContainer container, string error)
+    {
+        container.NetworksKnown = KnownOf(container.Request);
+        if (container.Error != error)
+        {
+            Context.Parent.Tell(new Notice(error));
+        }
+
+        Enter(container, LabelState.Failed, error);
+    }
+
+    private static void Enter(LabelledContainer container, LabelState state, string error)
+    {
+        container.State = state;
+        container.Since = Now;
+        container.Error = error;
+    }
+
+    private void Tell()
+    {
+        ImmutableArray<LabelStatus> status =
+            [.. _containers.Values.Select(container => container.Status).OrderBy(line => line.Container, StringComparer.Ordinal)];
+        if (status.SequenceEqual(_told))
+        {
+            return;
+        }
+
+        _told = status;
+        Context.Parent.Tell(status);
+    }
+
+    /// <summary>How many of its networks are there.</summary>
+    private int KnownOf(LabelRequest request) => _view is null ? 0 : request.Networks.Count(name => _view.Networks.Values.OpenByName(name) is not null);
+
+    private bool IsOwn(EndpointId endpoint) =>
+        _view is not null && _view.Networks.Values.Any(network =>
+            network.Endpoints.TryGetValue(endpoint, out EndpointView? known) && known.Owner == _view.Self);
+
+    private sealed record Retry;
+}

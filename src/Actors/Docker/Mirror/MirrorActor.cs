@@ -1,0 +1,215 @@
+using MeshNet.Actors.HostSubnets;
+
+namespace MeshNet.Actors.Docker.Mirror;
+
+/// <summary>Carries out what <see cref="NetworkMirror"/> decides. The engine calls our plugin meanwhile, so nothing waits.</summary>
+internal sealed class MirrorActor : TaskActor, IWithTimers
+{
+    private const string RetryTimer = "retry";
+
+    private readonly IEngine _engine;
+    private readonly MeshActors _mesh;
+    private readonly DockerEventsOptions _options;
+    private readonly NetworkMirror _mirror;
+    private bool _away = true;
+
+    /// <summary>The engine can have no network of ours.</summary>
+    private bool _isBarred;
+
+    public MirrorActor(IEngine engine, MeshActors mesh, DockerEventsOptions options)
+    {
+        _engine = engine;
+        _mesh = mesh;
+        _options = options;
+        _mirror = new(options.Again, options.MirrorStepsMax, options.Sabotage);
+        Receive<MeshView>(OnView);
+        Receive<EngineListed>(listed => Step(() =>
+        {
+            _away = false;
+            _isBarred = listed.Listing.Engine.IsPodman;
+            _mirror.Observe(listed.Listing.Networks);
+            TellSubnets();
+        }));
+        Receive<EngineAway>(_ => Step(() =>
+        {
+            _away = true;
+            _mirror.Interrupt();
+        }));
+        Receive<EngineEvent>(happened => LookAt(happened.NetworkId), happened => happened.Kind == EngineEventKind.NetworkCreated);
+        Receive<EngineEvent>(
+            happened => Step(() => Vanish(happened)), happened => happened.Kind == EngineEventKind.NetworkDestroyed);
+        Receive<EngineEvent>(_ => { });
+        Receive<Appeared>(appeared => Step(() => Appear(appeared.Network)));
+        Receive<MirrorExpected>(expected => Make(expected.Step));
+        Receive<Created>(made => Step(() => _mirror.Created(made.Step, made.EngineNetworkId)));
+        Receive<MirrorDone>(done => Step(() => OnDone(done.Step)));
+        Receive<MirrorGone>(gone => Step(() => OnGone(gone.Step, gone.EngineNetworkId)));
+        Receive<MirrorFailed>(failed => Step(() => OnFailed(failed)));
+        Receive<Retry>(_ => Step(() => { }));
+        Receive<ListingWanted>(Context.Parent.Tell);
+        // Before the first list there is nothing to tell, and after it all is told.
+        Receive<EngineSubnetsWanted>(_ => TellSubnets(), _ => !_away);
+        Receive<EngineSubnetsWanted>(_ => { });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<EngineSubnetsWanted>(Self);
+        _mesh.Mesh.Tell(GetMeshView.Instance);
+    }
+
+    private void OnView(MeshView view)
+    {
+        if (_mirror.IsMoved(view))
+        {
+            Step(() => _mirror.Observe(view));
+        }
+        else
+        {
+            _mirror.Observe(view);
+        }
+    }
+
+    private void Step(Action observe)
+    {
+        observe();
+        if (!_away && !_isBarred)
+        {
+            foreach (MirrorStep step in _mirror.Begin(Now))
+            {
+                Carry(step);
+            }
+
+            if (_mirror.NextAttempt is { } next && next > Now)
+            {
+                Timers.StartSingleTimer(RetryTimer, new Retry(), next - Now);
+            }
+        }
+        Context.Parent.Tell(_mirror.Report());
+    }
+
+    private void Carry(MirrorStep step)
+    {
+        switch (step)
+        {
+            case MirrorStep.Create create:
+                Context.ActorOf(Made.By(() => new ExpectErrand(_mesh.Mesh, _options.Patience, create)));
+                break;
+            case MirrorStep.Remove { Engine.Id: var id }:
+                Remove(step, id);
+                break;
+            case MirrorStep.Discard { Engine.Id: var id }:
+                Remove(step, id);
+                break;
+            case MirrorStep.GiveWay { Engine.Id: var id }:
+                Remove(step, id);
+                break;
+            case MirrorStep.Announce { Engine.Id: var id }:
+                Errand(step, id, Name);
+                break;
+            case MirrorStep.Lodge { Engine.Id: var id }:
+                Errand(step, id, Lodge);
+                break;
+            case MirrorStep.Rebind { Engine.Id: var id, Network: var mesh }:
+                Errand(step, id, network => new AdoptNetwork(network.Id, mesh));
+                break;
+        }
+    }
+
+    private void Make(MirrorStep.Create create) => Await(
+        _engine.CreateNetworkAsync(create.Spec, CancellationToken.None),
+        id => new Created(create, id),
+        failure => new MirrorFailed(create, failure.Message));
+
+    private void Remove(MirrorStep step, string id) => Await(
+        _engine.RemoveNetworkAsync(id, CancellationToken.None), () => new MirrorDone(step), failure => new MirrorFailed(step, failure.Message));
+
+    private void Errand(MirrorStep step, string id, Func<EngineNetwork, IMeshRequest> request)
+    {
+        Context.ActorOf(Made.By(() => new MirrorErrand(_engine, _mesh.Mesh, _options.Patience, step, id, request)));
+    }
+
+    private static HostGuest Lodge(EngineNetwork network) =>
+        network.Subnets is [var text] && Block.TryParse(text, out Block subnet)
+            ? new(network.Id, subnet, network.Auxiliary, network.Gateways is [var gateway] && Ipv4.TryParse(gateway, out uint parsed) ? parsed : null)
+            {
+                Range = Block.TryParse(network.Range, out Block range) && range != subnet ? range : null,
+            }
+            : throw new EngineException(
+                EngineFault.Refused,
+                $"it has the subnets '{string.Join(", ", network.Subnets)}', and the mesh keeps one of IPv4: create it again with one --subnet");
+
+    private static NameNetwork Name(EngineNetwork network)
+    {
+        NetworkTraits attachable = network.Attachable ? NetworkTraits.Attachable : NetworkTraits.None;
+        NetworkTraits gateway = network.Gateways is [_, ..] gateways && gateways.All(gateway => gateway.Length == 0) ? NetworkTraits.GatewayLeftOut : NetworkTraits.None;
+        return new(network.Id, network.Name, network.Labels, attachable | gateway);
+    }
+
+    private void OnDone(MirrorStep step)
+    {
+        if (step is MirrorStep.Discard discard)
+        {
+            Context.Parent.Tell(new Notice(
+                $"network {discard.Name}, which was made on this host, was removed from its engine again: {discard.Reason}"));
+        }
+        if (step is MirrorStep.GiveWay way)
+        {
+            Context.Parent.Tell(new Notice(way.Reason));
+        }
+
+        _mirror.Succeeded(step);
+    }
+
+    private void OnGone(MirrorStep step, string engineNetworkId)
+    {
+        _mirror.Succeeded(step);
+        _mirror.Vanished(engineNetworkId);
+    }
+
+    private void OnFailed(MirrorFailed failed)
+    {
+        _mirror.Failed(failed.Step, failed.Reason, Now);
+        // A network may have been bound before its creation failed, and only a list tells that it is not there.
+        if (failed.Step is MirrorStep.Create)
+        {
+            Context.Parent.Tell(new ListingWanted());
+        }
+    }
+
+    private void Appear(EngineNetwork network)
+    {
+        _mirror.Appeared(network);
+        if (network.Driver != EngineNames.Driver)
+        {
+            TellSubnets();
+        }
+    }
+
+    private void Vanish(EngineEvent destroyed)
+    {
+        _mirror.Vanished(destroyed.NetworkId);
+        if (destroyed.Driver != EngineNames.Driver)
+        {
+            TellSubnets();
+        }
+    }
+
+    private void TellSubnets() => Context.System.EventStream.Publish(_mirror.Subnets());
+
+    private void LookAt(string engineNetworkId) => Await(
+        _engine.InspectNetworkAsync(engineNetworkId, CancellationToken.None),
+        network => network is null ? new Retry() : new Appeared(network),
+        _ => new ListingWanted());
+
+    private sealed record Appeared(EngineNetwork Network);
+
+    private sealed record Created(MirrorStep.Create Step, string EngineNetworkId);
+
+    private sealed record Retry;
+}

@@ -1,0 +1,79 @@
+using MeshNet.Protocol.Ipam;
+using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Actors.Docker.Mirror;
+
+/// <summary>Which network of the mesh one of the engine's is, and what the engine's copy of one has to look like.</summary>
+internal static class MirroredNetworks
+{
+    /// <summary>
+    /// What Docker tells no driver while a network is being made, so that it can only be refused afterwards: its name, and a subnet of IPv6
+    /// without <c>--ipv6</c>.
+    /// </summary>
+    public static string? Unfit(EngineNetwork engine) =>
+        NetworkName.Check(engine.Name)
+        ?? TextLimits.Check("label", engine.Labels)
+        ?? (!engine.EnablesIpv6 && engine.Subnets.FirstOrDefault(IsIpv6) is { } ignored
+            ? $"Docker ignores the subnet {ignored} without --ipv6: create the network with --ipv6, or without that subnet"
+            : null);
+
+    /// <summary>The open network that has its name, where that is not its own.</summary>
+    public static NetworkView? Rival(MeshView view, EngineNetwork engine) =>
+        view.Networks.Values.OpenByName(engine.Name) is { } network && (!view.Bindings.TryGetValue(engine.Id, out NetworkId own) || own != network.Id)
+            ? network
+            : null;
+
+    /// <summary>
+    /// Whether an unbound network of the engine is this one of the mesh: the engine keeps no id of ours, but two networks of one name and one
+    /// subnet cannot both be in the mesh.
+    /// </summary>
+    public static bool IsCopy(EngineNetwork engine, NetworkView network) =>
+        network.Record.Name == engine.Name
+        && HasSubnetsOf(engine, network.Record)
+        && network.Record.Internal == engine.Internal
+        && network.Record.Options.SequenceEqual(engine.Options.Where(option => option.Key != RequestPool.NetworkOption));
+
+    /// <summary>Earlier versions marked mirrors with their network's id.</summary>
+    public static NetworkId? MarkOf(EngineNetwork engine) =>
+        engine.IpamOptions.TryGetValue(RequestPool.NetworkOption, out string? text)
+            && UInt128.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out UInt128 id)
+            ? new NetworkId(id)
+            : null;
+
+    /// <summary>Just what the network's maker typed: tools compare it with what they would type.</summary>
+    public static EngineNetworkSpec Spec(NetworkView network)
+    {
+        NetworkRecord record = network.Record;
+        bool showsGateway = !record.Traits.HasFlag(NetworkTraits.GatewayLeftOut);
+        return new(
+            record.Name,
+            record.Internal,
+            record.HasIpv4 ? record.Subnet.ToString() : "",
+            record.HasIpv4 && showsGateway ? Ipv4.ToText(record.Gateway) : "",
+            record.Options,
+            record.Labels)
+        {
+            Attachable = record.Traits.HasFlag(NetworkTraits.Attachable),
+            Auxiliary = record.AuxiliaryIn(record.Subnet),
+            Further =
+            [
+                .. record.Further.Select(part => new EnginePool(
+                    part.Subnet.ToString(), showsGateway ? Ipv4.ToText(part.Gateway) : "", part.Range?.ToString() ?? "", record.AuxiliaryIn(part.Subnet))),
+            ],
+            Range = record.Range?.ToString() ?? "",
+            LeavesOutIpv4 = !record.HasIpv4,
+            EnablesIpv6 = record.Ipv6 is not null,
+            Ipv6Subnet = record.Ipv6?.ToString() ?? "",
+            Ipv6Gateway = showsGateway ? record.Ipv6Of(record.Gateway)?.ToString() ?? "" : "",
+        };
+    }
+
+    /// <summary>Where only subnets of IPv4 were typed, Docker lists no other. <c>docker network create</c> passes several on in any order.</summary>
+    private static bool HasSubnetsOf(EngineNetwork engine, NetworkRecord record) =>
+        engine.EnablesIpv6 == (record.Ipv6 is not null)
+        && engine.Subnets.Where(subnet => !IsIpv6(subnet)).ToHashSet().SetEquals(record.Ipv4Texts)
+        && engine.Subnets.Where(IsIpv6).All(subnet => Ipv6Subnet.TryParse(subnet, out Ipv6Subnet parsed) && parsed == record.Ipv6);
+
+    private static bool IsIpv6(string subnet) => subnet.Contains(':', StringComparison.Ordinal);
+}

@@ -1,0 +1,117 @@
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Actors.Docker.References;
+
+/// <summary>
+/// What the engine's containers refer to, running or not: by the engine's id of a network once they have been started, before that by its
+/// name, or by a label. A pure function of what the engine lists and of the view.
+/// </summary>
+public sealed class NetworkReferences
+{
+    private readonly SortedDictionary<string, EngineNetwork> _networks;
+    private readonly MeshView _view;
+
+    /// <param name="networks">The engine's, of all drivers.</param>
+    public NetworkReferences(IEnumerable<EngineNetwork> networks, MeshView view)
+        : this(new SortedDictionary<string, EngineNetwork>(StringComparer.Ordinal), view)
+    {
+        foreach (EngineNetwork network in networks)
+        {
+            _networks[network.Id] = network;
+        }
+    }
+
+    /// <param name="networks">The same by id; not copied.</param>
+    internal NetworkReferences(SortedDictionary<string, EngineNetwork> networks, MeshView view) => (_networks, _view) = (networks, view);
+
+    /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
+    public ImmutableSortedDictionary<NetworkId, NetworkUse> Uses(IEnumerable<EngineContainer> containers)
+    {
+        SortedDictionary<NetworkId, (SortedSet<string> Names, SortedSet<uint> Fixed)> uses = [];
+        foreach (EngineContainer container in containers)
+        {
+            foreach ((NetworkId network, uint? address) in NetworksOf(container))
+            {
+                if (!uses.TryGetValue(network, out (SortedSet<string> Names, SortedSet<uint> Fixed) use))
+                {
+                    uses.Add(network, use = (new(StringComparer.Ordinal), []));
+                }
+
+                use.Names.Add(container.Name);
+                if (address is { } wanted)
+                {
+                    use.Fixed.Add(wanted);
+                }
+            }
+        }
+
+        return uses.ToImmutableSortedDictionary(
+            pair => pair.Key, pair => NetworkUse.Of(pair.Value.Names) with { Fixed = [.. pair.Value.Fixed.Take(NetworkUse.FixedMax)] });
+    }
+
+    /// <summary>
+    /// The references that the engine would not follow at the next start, because their network was made anew under another id, each with
+    /// the network that now stands in its place.
+    /// </summary>
+    public IEnumerable<(EngineReference Reference, EngineNetwork Present)> Broken(EngineContainer container)
+    {
+        foreach (EngineReference reference in container.References.Where(IsDangling))
+        {
+            EngineNetwork? present = _networks.Values.FirstOrDefault(network =>
+                network.Name == reference.NetworkName && network.Driver == EngineNames.Driver && _view.Bindings.ContainsKey(network.Id));
+            if (present is not null)
+            {
+                yield return (reference, present);
+            }
+        }
+    }
+
+    private bool IsDangling(EngineReference reference) =>
+        reference.NetworkId.Length > 0 && !_networks.ContainsKey(reference.NetworkId) && !_view.Bindings.ContainsKey(reference.NetworkId);
+
+    /// <summary>Each with the container's fixed address there, if it has one.</summary>
+    private IEnumerable<(NetworkId Network, uint? Fixed)> NetworksOf(EngineContainer container)
+    {
+        foreach (EngineReference reference in container.References)
+        {
+            if (Resolve(reference) is { } network)
+            {
+                yield return (network, IPAddress.TryParse(reference.FixedAddress, out IPAddress? wanted) ? _view.Networks[network].Record.HolderOf(wanted) : null);
+            }
+            else if (Ipv4.TryParse(reference.FixedAddress, out uint address) && GuestOf(reference) is { } guest)
+            {
+                yield return (guest, address);
+            }
+        }
+
+        LabelRequest? request = LabelRequest.Read(container.Name, container.NetworkMode, container.Labels);
+        foreach (NetworkView network in (request?.Networks ?? []).Select(_view.Networks.Values.OpenByName).OfType<NetworkView>())
+        {
+            yield return (network.Id, request!.Addresses.Select(network.Record.HolderOf).FirstOrDefault(address => address is not null));
+        }
+    }
+
+    /// <summary>The address space of another driver's network that uses our IPAM.</summary>
+    private NetworkId? GuestOf(EngineReference reference) =>
+        (_networks.GetValueOrDefault(reference.NetworkId) ?? _networks.Values.FirstOrDefault(network => network.Name == reference.NetworkName)) is { } known
+        && known.Driver != EngineNames.Driver
+        && _view.Bindings.TryGetValue(known.Id, out NetworkId space)
+            ? space
+            : null;
+
+    private NetworkId? Resolve(EngineReference reference)
+    {
+        if (_view.Bindings.TryGetValue(reference.NetworkId, out NetworkId bound))
+        {
+            return _view.Networks.TryGetValue(bound, out NetworkView? network) && !network.Closing ? bound : null;
+        }
+
+        bool isAnothers = _networks.TryGetValue(reference.NetworkId, out EngineNetwork? known)
+            ? known.Driver != EngineNames.Driver
+            : _networks.Values.Any(network => network.Name == reference.NetworkName && network.Driver != EngineNames.Driver);
+        return isAnothers ? null : OpenByName(reference.NetworkName);
+    }
+
+    private NetworkId? OpenByName(string name) => _view.Networks.Values.OpenByName(name)?.Id;
+}

@@ -1,0 +1,222 @@
+namespace MeshNet.Actors.Docker.Revive;
+
+/// <summary>
+/// Starts what Docker should have started. dockerd tries a container with a restart policy once when it comes up, and once when it has ended;
+/// without the plugin, or without an address, that start fails and is never repeated. So containers of our networks whose start failed for
+/// want of the network are started again, until they run.
+/// </summary>
+internal sealed class ReviveActor : TaskActor, IWithTimers
+{
+    private const string RetryTimer = "retry";
+    private const int QuietFailures = 5;
+
+    /// <summary>Docker puts this before the words of a network or IPAM plugin.</summary>
+    private const string PluginRefusal = "remote: ";
+
+    private readonly IEngine _engine;
+    private readonly DockerEventsOptions _options;
+    private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
+
+    /// <summary>What could not be looked at or started, and how often in a row.</summary>
+    private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Containers that do not run and that Docker does not restart: they were looked at, and nothing has happened to them since. The others are
+    /// looked at with every list, because no event tells of a restart that was refused.
+    /// </summary>
+    private readonly SortedSet<string> _resting = new(StringComparer.Ordinal);
+
+    private bool _isAttempting;
+
+    public ReviveActor(IEngine engine, DockerEventsOptions options)
+    {
+        _engine = engine;
+        _options = options;
+        Receive<EngineListed>(listed => OnListed(listed.Listing));
+        Receive<EngineAway>(_ => Forget());
+        Receive<EngineEvent>(happened => { _resting.Remove(happened.ContainerId); });
+        Receive<Retry>(_ => OnRetry());
+        Receive<Attempted>(OnAttempted);
+        Receive<AttemptFailed>(OnAttemptFailed);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private void OnListed(EngineListing listing)
+    {
+        if (listing.First)
+        {
+            _resting.Clear();
+        }
+
+        ImmutableSortedSet<string> ours = listing.Ours.SelectMany(network => new[] { network.Id, network.Name }).ToImmutableSortedSet(StringComparer.Ordinal);
+
+        // A container that does not run has no endpoints, and its mode names only the first of its networks.
+        bool IsInMesh(EngineContainer container) => ours.Contains(container.NetworkMode)
+            || container.References.Any(reference => ours.Contains(reference.NetworkId) || ours.Contains(reference.NetworkName));
+
+        // "--network container:NAME" cannot start while that one does not run.
+        ImmutableSortedSet<string> shared = listing.Containers.Where(IsInMesh)
+            .SelectMany(container => new[] { $"container:{container.Id}", $"container:{container.Name}" }).ToImmutableSortedSet(StringComparer.Ordinal);
+        ImmutableSortedSet<string> ended = listing.Containers
+            .Where(container => !container.Running && (IsInMesh(container) || shared.Contains(container.NetworkMode)))
+            .Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal);
+        _resting.IntersectWith(ended);
+        foreach (string id in _failures.Keys.Where(id => !ended.Contains(id)).ToArray())
+        {
+            _failures.Remove(id);
+        }
+
+        _wanted.UnionWith(ended.Except(_resting).Except(_failures.Keys));
+        Attempt();
+    }
+
+    private void Forget()
+    {
+        Timers.Cancel(RetryTimer);
+        _wanted.Clear();
+        _failures.Clear();
+    }
+
+    private void OnRetry()
+    {
+        _wanted.UnionWith(_failures.Keys);
+        Attempt();
+    }
+
+    private void Attempt()
+    {
+        if (_isAttempting || _wanted.Count == 0)
+        {
+            return;
+        }
+
+        ImmutableArray<string> candidates = [.. _wanted];
+        _wanted.Clear();
+        _isAttempting = true;
+        Await(ReviveAsync(candidates), outcomes => new Attempted(outcomes), failure => new AttemptFailed(candidates, failure.Message));
+    }
+
+    private void OnAttempted(Attempted attempted)
+    {
+        _isAttempting = false;
+        foreach (Outcome outcome in attempted.Outcomes)
+        {
+            if (outcome.Failed)
+            {
+                int failures = _failures[outcome.Id] = _failures.GetValueOrDefault(outcome.Id) + 1;
+                // A container that is starting this moment cannot be looked at: that is worth reporting only if it never can.
+                if (outcome.Seen || failures == QuietFailures)
+                {
+                    Context.Parent.Tell(new Notice(outcome.Sentence));
+                }
+
+                continue;
+            }
+
+            _failures.Remove(outcome.Id);
+            if (outcome.Seen)
+            {
+                Context.Parent.Tell(new Notice(outcome.Sentence));
+            }
+            else if (!outcome.MayRestart)
+            {
+                _resting.Add(outcome.Id);
+            }
+        }
+
+        Repeat();
+    }
+
+    private void OnAttemptFailed(AttemptFailed failed)
+    {
+        _isAttempting = false;
+        foreach (string id in failed.Candidates)
+        {
+            _failures[id] = _failures.GetValueOrDefault(id) + 1;
+        }
+
+        Context.Parent.Tell(new Notice($"whether containers have to be started after Docker could not be found out: {failed.Reason}"));
+        Repeat();
+    }
+
+    private void Repeat()
+    {
+        if (_failures.Count > 0)
+        {
+            Timers.StartSingleTimer(RetryTimer, new Retry(), _options.Again.After(_failures.Values.Min()));
+        }
+
+        Attempt();
+    }
+
+    /// <summary>They are started one at a time: only then can the plugin tell which one asks for an address, and give it its former one.</summary>
+    private async Task<ImmutableArray<Outcome>> ReviveAsync(ImmutableArray<string> candidates)
+    {
+        ImmutableArray<Outcome>.Builder outcomes = ImmutableArray.CreateBuilder<Outcome>();
+        foreach (string[] some in candidates.Chunk(_options.ContainersMax))
+        {
+            foreach ((string id, EngineContainerDetails? details, EngineException? failure) in await Task.WhenAll(some.Select(InspectAsync)))
+            {
+                outcomes.Add(failure is not null ? NotStarted(id, id, seen: false, failure)
+                    : details is { Running: false } && FailedForTheNetwork(details) ? await StartAsync(details)
+                    : new(id, Failed: false, Seen: false, "") { MayRestart = details is not null && IsRestarted(details) });
+            }
+        }
+
+        return outcomes.ToImmutable();
+    }
+
+    private async Task<(string Id, EngineContainerDetails? Details, EngineException? Failure)> InspectAsync(string id)
+    {
+        try
+        {
+            return (id, await _engine.InspectContainerAsync(id, CancellationToken.None), null);
+        }
+        catch (EngineException failure)
+        {
+            return (id, null, failure);
+        }
+    }
+
+    private async Task<Outcome> StartAsync(EngineContainerDetails container)
+    {
+        try
+        {
+            await _engine.StartContainerAsync(container.Id, CancellationToken.None);
+            return new(
+                container.Id, Failed: false, Seen: true, $"container {container.Name} was started, after Docker's own attempt had failed ({container.StartError})");
+        }
+        catch (EngineException failure)
+        {
+            return NotStarted(container.Id, container.Name, seen: true, failure);
+        }
+    }
+
+    private static Outcome NotStarted(string id, string name, bool seen, EngineException failure) =>
+        new(id, Failed: true, seen, $"container {name} should perhaps be running, but could not be started: {failure.Message}");
+
+    /// <summary>Docker keeps the error of the last failed start; a container that a user stopped, or that simply ended, has none.</summary>
+    private static bool FailedForTheNetwork(EngineContainerDetails container) =>
+        !container.NeverRan
+            && IsRestarted(container)
+            && (container.StartError.Contains("plugin", StringComparison.Ordinal)
+                || container.StartError.Contains(PluginRefusal, StringComparison.Ordinal)
+                || container.StartError.Contains("network", StringComparison.Ordinal)
+                || container.StartError.Contains("endpoint", StringComparison.Ordinal)
+                || container.StartError.Contains(EngineNames.Driver, StringComparison.Ordinal));
+
+    private static bool IsRestarted(EngineContainerDetails container) => container.RestartPolicy is "always" or "unless-stopped" or "on-failure";
+
+    private sealed record Outcome(string Id, bool Failed, bool Seen, string Sentence)
+    {
+        /// <summary>Docker may yet start it again by itself, and fail.</summary>
+        public bool MayRestart { get; init; }
+    }
+
+    private sealed record Attempted(ImmutableArray<Outcome> Outcomes);
+
+    private sealed record AttemptFailed(ImmutableArray<string> Candidates, string Reason);
+
+    private sealed record Retry;
+}

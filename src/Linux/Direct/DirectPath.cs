@@ -1,0 +1,99 @@
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Neighbours;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.Direct;
+
+/// <summary>
+/// An overlay's way to the segment that its host is on: a veth between its bridge and the host's namespace, and the rules there. What the
+/// bridge knows of each MAC decides for that container between this way and VXLAN, which is always ready too.
+/// </summary>
+internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, string network)
+{
+    private readonly string _hostLink = OverlayNames.DirectLinkPrefix + OverlayNames.DigitsOf(network);
+    private readonly string _table = $"netdev {OverlayNames.DirectTable}_{OverlayNames.DigitsOf(network)}";
+    private readonly string _guard = $"inet {OverlayNames.DirectTable}_{OverlayNames.DigitsOf(network)}";
+
+    /// <summary>Takes most packets past the rules in the host's namespace.</summary>
+    public DirectFastPath Fast => new(host, _hostLink);
+
+    /// <summary>Makes all as planned. What cannot be sent directly goes through VXLAN.</summary>
+    /// <exception cref="NetlinkException">The kernel refused to say what it has.</exception>
+    public OverlayOutcome Ensure(OverlayPlan plan)
+    {
+        int vxlan = hidden.Netlink.Links.Get(OverlayNames.Vxlan).Index;
+        ImmutableArray<string>.Builder repairs = ImmutableArray.CreateBuilder<string>();
+        try
+        {
+            int direct = plan.Direct!.LinkName is { } segment ? EnsureWay(plan, segment, repairs) : vxlan;
+            return new OverlayOutcome { Repairs = repairs.ToImmutable() }.Then(Steer(plan, direct, vxlan));
+        }
+        catch (IOException refusal)
+        {
+            return Steer(plan, vxlan, vxlan).Then(new OverlayOutcome
+            {
+                Repairs = repairs.ToImmutable(),
+                Errors = [$"packets cannot be sent without VXLAN, so all go through it: {refusal.Message}"],
+            });
+        }
+    }
+
+    /// <summary>Removes the rules; the link goes with the overlay's others.</summary>
+    public void Delete()
+    {
+        if (hidden.Netlink.Links.Find(OverlayNames.DirectPort) is not null)
+        {
+            Fast.Delete();
+            NftablesTable.Delete(_table, host.Namespace);
+            NftablesTable.Delete(_guard, host.Namespace);
+        }
+    }
+
+    private int EnsureWay(OverlayPlan plan, string segment, ImmutableArray<string>.Builder repairs)
+    {
+        int port = EnsureLink(plan, repairs);
+        Ensure(new(DirectRules.HiddenTable, [], DirectRules.HiddenBody, hidden.Namespace), []);
+        Ensure(new(_guard, [], DirectRules.GuardBody, host.Namespace), DirectRules.GuardElements(plan));
+        Ensure(
+            new(_table, [], DirectRules.Body(_hostLink, segment, plan.Direct!.Mac), host.Namespace, _hostLink, segment), DirectRules.Elements(plan));
+        return port;
+
+        void Ensure(NftablesTable table, Dictionary<string, ImmutableSortedSet<string>> wanted)
+        {
+            HashSet<(string, string)> keys = [.. wanted.SelectMany(set => set.Value, (set, element) => (set.Key, DirectRules.KeyOf(element)))];
+            if (table.Ensure(wanted, (set, element) => plan.KeepUnknownEntries && !keys.Contains((set, DirectRules.KeyOf(element)))) is { } edit)
+            {
+                repairs.Add(edit);
+            }
+        }
+    }
+
+    private int EnsureLink(OverlayPlan plan, ImmutableArray<string>.Builder repairs)
+    {
+        (Link port, _) = new HostLink(host, hidden.Netlink.Links, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, repairs);
+        // The host itself has nothing to say here.
+        host.Namespace.Run(() => InterfaceIpv6.Disable(_hostLink));
+        return port.Index;
+    }
+
+    /// <summary>Has the bridge send each container's frames the way that leads to its host.</summary>
+    private OverlayOutcome Steer(OverlayPlan plan, int direct, int vxlan)
+    {
+        FdbOperations fdb = hidden.Netlink.Fdb;
+        HashSet<IPAddress> reached = [.. plan.Direct!.Hosts.Where(other => other.IsReached).Select(other => other.Vtep)];
+        Dictionary<MacAddress, int> wanted = plan.Remotes.DistinctBy(remote => remote.Mac)
+            .ToDictionary(remote => remote.Mac, remote => reached.Contains(remote.Vtep) ? direct : vxlan);
+        // What somebody else has on another port is pinned there, not here: a container that has just come to this host.
+        HashSet<PortStation> present = [.. new[] { direct, vxlan }.Distinct().SelectMany(fdb.ListPinned)];
+        PortStation[] missing = [.. wanted.Select(pair => new PortStation(pair.Value, pair.Key)).Where(station => !present.Contains(station))];
+        PortStation[] unknown = plan.KeepUnknownEntries ? [] : [.. present.Where(station => !wanted.ContainsKey(station.Mac))];
+        IReadOnlyList<BatchFailure<PortStation>> failures = [.. fdb.Pin(missing), .. fdb.Unpin(unknown)];
+        return new OverlayOutcome
+        {
+            Programmed = missing.Length,
+            Removed = unknown.Length,
+            Errors = [.. failures.Select(failure => failure.Error.Message)],
+        };
+    }
+}

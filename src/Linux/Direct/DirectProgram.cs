@@ -1,0 +1,90 @@
+using MeshNet.Linux.Bpf;
+using MeshNet.Linux.FastPath;
+using static MeshNet.Linux.Bpf.BpfRegister;
+using static MeshNet.Linux.Bpf.BpfSize;
+using static MeshNet.Linux.Bpf.BpfTest;
+using static MeshNet.Linux.FastPath.FrameCode;
+
+namespace MeshNet.Linux.Direct;
+
+/// <summary>
+/// What <see cref="DirectRules"/> do with most packets between an overlay and the segment of its host, in less time: a packet that arrives does
+/// not wait for another turn. What is not known here is left to those rules, which come after it.
+/// </summary>
+internal static class DirectProgram
+{
+    /// <summary>Where IPv6 has the addresses. Those of IPv4 are put there as ::ffff:0:0/96.</summary>
+    private const short Source = Header + 8;
+    private const short Destination = Source + AddressBytes;
+
+    private const int AddressBytes = 16;
+    private const int MacsBytes = 12;
+
+    /// <summary>For the name of a map: another program, or one for other links, has another.</summary>
+    public static string NameOf(int overlayIndex, int segmentIndex) =>
+        FrameCode.NameOf(Write(overlayIndex, segmentIndex, 0, 0));
+
+    /// <param name="overlayIndex">The end of the link to the overlay's bridge.</param>
+    /// <param name="segmentIndex">The host's interface on the segment.</param>
+    /// <param name="own">The descriptor of the map from the addresses of this host's containers to their MACs.</param>
+    /// <param name="peers">The descriptor of the map from other containers' addresses to a <see cref="DirectStation"/> each.</param>
+    public static ulong[] Write(int overlayIndex, int segmentIndex, int own, int peers)
+    {
+        BpfAssembler code = new();
+        LoadHeaders(code, "rules");
+        TellIPv6(code, "rules");
+        code.Jump("addresses");
+        code.Mark("IPv4");
+        code.Load(Bits32, R8, R10, Header + 12);
+        code.Load(Bits32, R9, R10, Header + 16);
+        WriteMapped(code, Source, R8);
+        WriteMapped(code, Destination, R9);
+        code.Mark("addresses");
+        code.Load(Bits32, R0, R6, LinkIndex);
+        code.JumpIf(R0, IsOther, overlayIndex, "arrive");
+        Leave(code, segmentIndex, peers);
+        code.Mark("arrive");
+        Arrive(code, overlayIndex, own, peers);
+        End(code, "rules", Continue);
+        return code.Finish();
+    }
+
+    private static void WriteMapped(BpfAssembler code, short to, BpfRegister address)
+    {
+        code.Store(Bits64, R10, to, 0);
+        code.Set(R0, unchecked((int)0xffff_0000));
+        code.Store(Bits32, R10, (short)(to + 8), R0);
+        code.Store(Bits32, R10, (short)(to + 12), address);
+    }
+
+    /// <summary>A peer's entry begins with the two MACs that the frame has on the cable.</summary>
+    private static void Leave(BpfAssembler code, int segmentIndex, int peers)
+    {
+        LookUp(code, peers, Destination, "rules");
+        code.Copy(R3, R0);
+        StoreBytes(code, null, MacsBytes, "rules");
+        code.Set(R1, segmentIndex);
+        Redirect(code, BpfFunction.Redirect);
+    }
+
+    /// <summary>A container's address is believed only of the host that has the container.</summary>
+    private static void Arrive(BpfAssembler code, int overlayIndex, int own, int peers)
+    {
+        code.Load(Bits32, R0, R6, PacketType);
+        code.JumpIf(R0, IsOther, 0, "rules");
+        LookUp(code, own, Destination, "rules");
+        code.Copy(R7, R0);
+        LookUp(code, peers, Source, "rules");
+        code.Load(Bits32, R1, R0, 0);
+        code.Load(Bits32, R2, R10, SourceMac);
+        code.JumpIf(R1, IsOther, R2, "rules");
+        code.Load(Bits16, R1, R0, 4);
+        code.Load(Bits16, R2, R10, SourceMac + 4);
+        code.JumpIf(R1, IsOther, R2, "rules");
+        CopyBytes(code, Bits16, (R10, Frame), (R7, 0), MacsBytes / 2);
+        CopyBytes(code, Bits16, (R10, SourceMac), (R0, MacsBytes), MacsBytes / 2);
+        StoreBytes(code, Frame, MacsBytes, "rules");
+        code.Set(R1, overlayIndex);
+        Redirect(code, BpfFunction.RedirectPeer);
+    }
+}

@@ -1,0 +1,150 @@
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.Direct;
+
+/// <summary>
+/// The rules that send packets between an overlay's bridge and the segment as they are: on the cable they bear the MACs of the two hosts,
+/// behind it those of the containers again. They pass neither the host's routes nor its firewall, as VXLAN's packets do not, so that nothing
+/// there masquerades or drops them.
+/// </summary>
+internal static class DirectRules
+{
+    /// <summary>In the overlay's namespace.</summary>
+    public const string HiddenTable = $"bridge {OverlayNames.DirectTable}";
+
+    private const string Hosts = "hosts";
+    private const string Peers = "peers";
+    private const string Own = "own";
+    private const string Senders = "senders";
+    private const string Subnets = "subnets";
+
+    /// <summary>IP's versions, which the names of sets and maps end with.</summary>
+    private static readonly int[] s_families = [4, 6];
+
+    /// <summary>
+    /// Containers ask those whose MAC they remember whether they still have it, and the VXLAN device answers for them. So the question has to
+    /// reach that device, and not the way to the segment.
+    /// </summary>
+    public const string HiddenBody = """
+        chain prerouting {
+            type filter hook prerouting priority dstnat; policy accept;
+            arp operation request ether daddr set ff:ff:ff:ff:ff:ff
+            icmpv6 type nd-neighbor-solicit ether daddr set ff:ff:ff:ff:ff:ff
+        }
+
+        """;
+
+    /// <summary>In the host's namespace.</summary>
+    /// <param name="overlay">The end there of the link to the overlay's bridge.</param>
+    /// <param name="segment">The host's interface on the segment.</param>
+    /// <param name="mac">Of that interface.</param>
+    public static string Body(string overlay, string segment, MacAddress mac) => $$"""
+        map {{Hosts}}4 {
+            type ipv4_addr : ether_addr
+        }
+        map {{Hosts}}6 {
+            type ipv6_addr : ether_addr
+        }
+        map {{Peers}}4 {
+            type ipv4_addr : ether_addr
+        }
+        map {{Peers}}6 {
+            type ipv6_addr : ether_addr
+        }
+        map {{Own}}4 {
+            type ipv4_addr : ether_addr
+        }
+        map {{Own}}6 {
+            type ipv6_addr : ether_addr
+        }
+        set {{Senders}}4 {
+            type ether_addr . ipv4_addr
+        }
+        set {{Senders}}6 {
+            type ether_addr . ipv6_addr
+        }
+        chain leave {
+            type filter hook ingress device "{{overlay}}" priority filter; policy drop;
+            ether daddr set ip daddr map @{{Hosts}}4 ether saddr set {{mac}} fwd to "{{segment}}"
+            ether daddr set ip6 daddr map @{{Hosts}}6 ether saddr set {{mac}} fwd to "{{segment}}"
+        }
+        # A container's address is believed only of the host that has the container.
+        chain arrive {
+            type filter hook ingress device "{{segment}}" priority filter; policy accept;
+            meta pkttype != host accept
+            ether saddr . ip saddr @{{Senders}}4 ether daddr set ip daddr map @{{Own}}4 ether saddr set ip saddr map @{{Peers}}4 fwd to "{{overlay}}"
+            ether saddr . ip6 saddr @{{Senders}}6 ether daddr set ip6 daddr map @{{Own}}6 ether saddr set ip6 saddr map @{{Peers}}6 fwd to "{{overlay}}"
+        }
+
+        """;
+
+    /// <summary>
+    /// In the host's namespace too. The others believe this host what it says in the name of its own containers, so it forwards nothing that
+    /// somebody else says in their name to another container. What they say to others themselves, by their way out, passes.
+    /// </summary>
+    public const string GuardBody = $$"""
+        set {{Own}}4 {
+            type ipv4_addr
+        }
+        set {{Own}}6 {
+            type ipv6_addr
+        }
+        set {{Subnets}}4 {
+            type ipv4_addr
+            flags interval
+        }
+        set {{Subnets}}6 {
+            type ipv6_addr
+            flags interval
+        }
+        chain forward {
+            type filter hook forward priority raw; policy accept;
+            ip saddr @{{Own}}4 ip daddr @{{Subnets}}4 drop
+            ip6 saddr @{{Own}}6 ip6 daddr @{{Subnets}}6 drop
+        }
+
+        """;
+
+    /// <summary>The elements of the guard's sets: the addresses of this host's containers, and their subnets.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> GuardElements(OverlayPlan plan)
+    {
+        ILookup<int, SubnetAddress> own = plan.Stations.SelectMany(station => station.Addresses).ToLookup(own => Family(own.Address));
+        return s_families
+            .SelectMany(family => new[]
+            {
+                (Set: $"{Own}{family}", Elements: Texts(own[family].Select(one => $"{one.Address}"))),
+                (Set: $"{Subnets}{family}", Elements: Texts(own[family].Select(one => $"{one.Subnet}"))),
+            })
+            .ToDictionary(set => set.Set, set => set.Elements);
+    }
+
+    /// <summary>The elements, by set and map, that a plan calls for.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(OverlayPlan plan)
+    {
+        Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.Hosts.ToDictionary(host => host.Vtep, host => host.Mac);
+        ILookup<int, (IPAddress Address, MacAddress Mac, MacAddress Host)> peers = plan.Remotes
+            .Where(remote => hosts.ContainsKey(remote.Vtep))
+            .SelectMany(remote => remote.Addresses, (remote, address) => (address, remote.Mac, hosts[remote.Vtep]))
+            .ToLookup(peer => Family(peer.address));
+        ILookup<int, (IPAddress Address, MacAddress Mac)> own = plan.Stations
+            .SelectMany(station => station.Addresses, (station, address) => (address.Address, station.Mac))
+            .ToLookup(one => Family(one.Address));
+        Dictionary<string, ImmutableSortedSet<string>> elements = [];
+        foreach (int family in s_families)
+        {
+            elements[$"{Hosts}{family}"] = Texts(peers[family].Select(peer => $"{peer.Address} : {peer.Host}"));
+            elements[$"{Peers}{family}"] = Texts(peers[family].Select(peer => $"{peer.Address} : {peer.Mac}"));
+            elements[$"{Senders}{family}"] = Texts(peers[family].Select(peer => $"{peer.Host} . {peer.Address}"));
+            elements[$"{Own}{family}"] = Texts(own[family].Select(one => $"{one.Address} : {one.Mac}"));
+        }
+
+        return elements;
+    }
+
+    /// <summary>What a map leads from, of which it has one; all of an element of a set.</summary>
+    public static string KeyOf(string element) => element.Split(" : ", 2)[0];
+
+    private static int Family(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? 6 : 4;
+
+    private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
+}

@@ -1,0 +1,61 @@
+using MeshNet.Linux.Bpf;
+using MeshNet.Linux.FastPath;
+
+namespace MeshNet.Linux.Direct;
+
+/// <summary>One <see cref="DirectProgram"/> in the kernel with its maps. The program bears a network's name, so that each finds its own.</summary>
+internal sealed class DirectTables : IDisposable
+{
+    private const int CapacityMin = 256;
+
+    private DirectTables(BpfProgram program, BpfMap<MappedAddress, FrameMac> own, BpfMap<MappedAddress, DirectStation> peers) =>
+        (Program, Own, Peers) = (program, own, peers);
+
+    public BpfProgram Program { get; }
+
+    /// <summary>The MACs of this host's containers, by their addresses.</summary>
+    public BpfMap<MappedAddress, FrameMac> Own { get; }
+
+    /// <summary>The other hosts' containers.</summary>
+    public BpfMap<MappedAddress, DirectStation> Peers { get; }
+
+    /// <summary>What is attached to a link under this name; null where there is nothing, or not just what we would attach.</summary>
+    public static DirectTables? Adopt(ILinkHook hook, string name, int overlayIndex, int segmentIndex)
+    {
+        DirectTables? found = null;
+        foreach (BpfProgram program in hook.List(overlayIndex))
+        {
+            if (program.Name == name && program.MapIds is [var peers, var own])
+            {
+                BpfMap<MappedAddress, DirectStation> first = BpfMap<MappedAddress, DirectStation>.Open(peers);
+                if (first.Name == DirectProgram.NameOf(overlayIndex, segmentIndex))
+                {
+                    found = new(program, BpfMap<MappedAddress, FrameMac>.Open(own), first);
+                    continue;
+                }
+
+                first.Dispose();
+            }
+
+            program.Dispose();
+        }
+
+        return found;
+    }
+
+    public static DirectTables Make(string name, int overlayIndex, int segmentIndex, int entries)
+    {
+        int capacity = Math.Max(CapacityMin, entries * 2);
+        BpfMap<MappedAddress, DirectStation> peers = BpfMap<MappedAddress, DirectStation>.Create(DirectProgram.NameOf(overlayIndex, segmentIndex), capacity);
+        BpfMap<MappedAddress, FrameMac> own = BpfMap<MappedAddress, FrameMac>.Create("mn_own", capacity);
+        ulong[] code = DirectProgram.Write(overlayIndex, segmentIndex, own.DescriptorNumber, peers.DescriptorNumber);
+        return new(BpfProgram.Load(name, code), own, peers);
+    }
+
+    public void Dispose()
+    {
+        Program.Dispose();
+        Own.Dispose();
+        Peers.Dispose();
+    }
+}

@@ -1,0 +1,228 @@
+using MeshNet.Linux.Bpf;
+using static MeshNet.Linux.Bpf.BpfOperation;
+using static MeshNet.Linux.Bpf.BpfRegister;
+using static MeshNet.Linux.Bpf.BpfSize;
+using static MeshNet.Linux.Bpf.BpfTest;
+using static MeshNet.Linux.Interop.BpfConstants;
+using static MeshNet.Linux.FastPath.FrameCode;
+using static MeshNet.Linux.FastPath.ShortcutCode;
+
+namespace MeshNet.Linux.FastPath;
+
+/// <summary>The parts of <see cref="FastPathProgram"/> for an overlay with a <see cref="Shortcut"/>. Each keeps R6 and R7, and may go to "drop".</summary>
+/// <param name="leases">The descriptor of the map.</param>
+internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int leases)
+{
+    /// <summary>A flow gets one of 2^14 source ports, the entropy that RFC 8086 asks of a UDP tunnel.</summary>
+    public const int FlowBits = 14;
+
+    /// <summary>The hashes that lead to one source port: 2^32 divided by the size of the port range, rounded up.</summary>
+    public const int HashesPerPort = (int)((1L << 32) / (SourcePortMax - SourcePortMin)) + 1;
+
+    private const short NewLease = Peer - ShortcutLease.Bytes;
+    private const short TcpLength = NewLease - 1;
+
+    /// <summary>net.ipv4.ip_local_port_range of a new namespace, from which the VXLAN device takes its source ports.</summary>
+    private const int SourcePortMin = 32768;
+    private const int SourcePortMax = 60999;
+
+    private int Vni => ShortcutPeer.VniOf(link.Vni);
+
+    /// <summary>Lets in by the link only what <see cref="DecapsulationProgram"/> has marked: a veth takes the mark off all that is sent into it.</summary>
+    public void Admit()
+    {
+        Expect(code, Bits32, R1, LinkIndex, link.Port, "admitted");
+        code.Load(Bits32, R0, R1, PacketMark);
+        code.JumpIf32(R0, IsOther, Vni, "drop");
+        code.Set(R0, 0);
+        code.Store(Bits32, R1, PacketMark, R0);
+        code.Mark("admitted");
+    }
+
+    /// <summary>The link is no port of the bridge. What the bridge has to see reaches it as if the VXLAN device had unpacked it.</summary>
+    public void HandToBridge(int vxlan)
+    {
+        Expect(code, Bits32, R6, LinkIndex, link.Port, "at the bridge");
+        code.Set(R1, vxlan);
+        Redirect(code, BpfFunction.Redirect, BPF_F_INGRESS);
+        code.Mark("at the bridge");
+    }
+
+    /// <summary>What comes out of the VXLAN device has passed the host's firewall.</summary>
+    public void NoteArrival(int vxlan)
+    {
+        Expect(code, Bits32, R6, LinkIndex, vxlan, "noted");
+        code.Store(Bits32, R10, Vxlan + 4, Vni);
+        FindLease(code, leases, SourceMac, "noted");
+        RenewLease(code, ShortcutLease.ReceivesUntil);
+        code.Mark("noted");
+    }
+
+    /// <summary>
+    /// Gives a frame for another host a flow hash from which every kernel derives the same source port. Old kernels scale the hash by
+    /// max - min and new ones by max - min + 1 (udp_flow_src_port in net/udp.h). They agree on the lowest hashes of each port, so the hash is
+    /// rounded to one of those. A flow then keeps its ECMP path and its receive queue, whether the VXLAN device or this program encapsulates it.
+    /// </summary>
+    public void RoundHash(int vxlan)
+    {
+        code.JumpIf(R7, IsOther, vxlan, "rounded");
+        code.Copy(R1, R6);
+        code.Call(BpfFunction.Hash);
+        code.Keep32(R0);
+        code.Compute(R0, ShiftRight, 32 - FlowBits);
+        code.Compute(R0, Multiply, HashesPerPort);
+        // The kernel takes a hash of 0 for none.
+        code.Compute(R0, Add, 1);
+        MixHash();
+        code.Copy(R1, R6);
+        code.Copy(R2, R0);
+        code.Call(BpfFunction.SetHash);
+        code.Mark("rounded");
+    }
+
+    /// <summary>Sends a frame to another host where a lease allows it, and otherwise goes on. R9: its IP protocol.</summary>
+    public void Send()
+    {
+        LoadBytes(code, 0, Inner, InnerBytes, "device");
+        code.Store(Bits32, R10, Vxlan, VxlanFlags);
+        code.Store(Bits32, R10, Vxlan + 4, Vni);
+        Measure();
+        FindLease(code, leases, Inner, "unknown");
+        CheckLease(code, "scout", ShortcutLease.SendsUntil);
+        code.Load(Bits32, R0, R8, ShortcutLease.FrameBytesMax);
+        code.JumpIf(R9, IsAbove, R0, "scout");
+        Wrap();
+        code.Mark("unknown");
+        AddLease();
+        code.Mark("scout");
+        TryLink();
+        Scout();
+        code.Mark("device");
+    }
+
+    /// <summary>Leaves in R9 the frame's size, or that of its segments where it is still to be cut up.</summary>
+    private void Measure()
+    {
+        code.Copy(R0, R9);
+        code.Load(Bits32, R9, R6, Length);
+        code.JumpIf(R9, IsAbove, ushort.MaxValue - OuterBytes, "device");
+        code.Load(Bits32, R8, R6, SegmentBytes);
+        code.JumpIf(R8, IsEqual, 0, "measured");
+        code.JumpIf(R0, IsOther, Tcp, "device");
+        code.Set(R9, EthernetBytes + IPv6Bytes);
+        Expect(code, Bits16, R10, InnerIP - 2, IPv4, "TCP");
+        Expect(code, Bits8, R10, InnerIP, 0x45, "device");
+        code.Set(R9, EthernetBytes + IPv4Bytes);
+        code.Mark("TCP");
+        code.Copy(R2, R9);
+        code.Compute(R2, Add, 12);
+        LoadBytes(code, null, TcpLength, 1, "device");
+        code.Load(Bits8, R0, R10, TcpLength);
+        code.Compute(R0, ShiftRight, 4);
+        code.Compute(R0, ShiftLeft, 2);
+        code.Compute(R9, Add, R0);
+        code.Compute(R9, Add, R8);
+        code.Mark("measured");
+    }
+
+    private void Wrap()
+    {
+        CopyBytes(code, Bits64, (R10, Outer - 2), (R8, ShortcutLease.Ethernet - 2), ShortcutLease.HeadersBytes);
+        LoadInnerEcn(code);
+        code.JumpIf(R0, IsEqual, EcnBits, "device");
+        code.Load(Bits8, R1, R10, OuterIP + 1);
+        code.Compute(R1, And, ~EcnBits);
+        code.Compute(R1, Or, R0);
+        code.Store(Bits8, R10, OuterIP + 1, R1);
+        ChooseSourcePort();
+
+        code.Set(R4, EthernetBytes);
+        code.Compute(R4, ShiftLeft, BPF_ADJ_ROOM_ENCAP_L2_SHIFT);
+        code.Compute(R4, Or, BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_NO_CSUM_RESET
+            | BPF_F_ADJ_ROOM_ENCAP_L3_IPV4 | BPF_F_ADJ_ROOM_ENCAP_L4_UDP | BPF_F_ADJ_ROOM_ENCAP_L2_ETH);
+        AdjustRoom(code, OuterBytes);
+        code.JumpIf(R0, IsOther, 0, "device");
+
+        LoadLengthFrom(code, OuterIP);
+        code.Store(Bits16, R10, OuterIP + 2, R0);
+        LoadLengthFrom(code, OuterUdp);
+        code.Store(Bits16, R10, OuterUdp + 4, R0);
+        code.Store(Bits16, R10, OuterUdp + 6, 0);
+        // A router may cut the packet up, and its pieces are known by this number.
+        code.Call(BpfFunction.Random);
+        code.Store(Bits16, R10, OuterIP + 4, R0);
+        code.Store(Bits16, R10, OuterIP + 10, 0);
+        SumOuterIP(code);
+        code.Store(Bits16, R10, OuterIP + 10, R0);
+        StoreBytes(code, Outer, OuterBytes + EthernetBytes, "drop");
+        code.Set(R0, PackedMark);
+        code.Store(Bits32, R6, PacketMark, R0);
+        code.Set(R1, link.Port);
+        Redirect(code, BpfFunction.RedirectPeer);
+    }
+
+    /// <summary>What the kernel does to a hash in R0 before it scales it to a port. Doing it twice gives the hash back.</summary>
+    private void MixHash()
+    {
+        code.Copy(R1, R0);
+        code.Compute(R1, ShiftLeft, 16);
+        code.Compute(R0, Xor, R1);
+        code.Keep32(R0);
+    }
+
+    /// <summary>The port that the VXLAN device derives from the hash of <see cref="RoundHash"/>.</summary>
+    private void ChooseSourcePort()
+    {
+        code.Load(Bits32, R0, R6, PacketHash);
+        MixHash();
+        code.Compute(R0, Multiply, SourcePortMax - SourcePortMin);
+        code.Compute(R0, ShiftRight, 32);
+        code.Compute(R0, Add, SourcePortMin);
+        code.ToBigEndian16(R0);
+        code.Store(Bits16, R10, OuterUdp, R0);
+    }
+
+    private void AddLease()
+    {
+        for (short word = NewLease; word < Peer; word += sizeof(ulong))
+        {
+            code.Store(Bits64, R10, word, 0);
+        }
+
+        code.SetMap(R1, leases);
+        code.PointAtStack(R2, Peer);
+        code.PointAtStack(R3, NewLease);
+        code.Set(R4, BPF_NOEXIST);
+        code.Call(BpfFunction.Update);
+        FindLease(code, leases, Inner, "device");
+    }
+
+    /// <summary>A redirection to a link that is down or gone fails in silence, but a copy does not. Without the link there are no more leases.</summary>
+    private void TryLink()
+    {
+        CheckLease(code, "try", ShortcutLease.LinkWorksUntil);
+        code.Jump("tried");
+        code.Mark("try");
+        code.Store(Bits64, R8, ShortcutLease.Scout, 0);
+        code.Copy(R1, R6);
+        code.Set(R2, link.Port);
+        code.Set(R3, 0);
+        code.Call(BpfFunction.SendCopy);
+        code.JumpIf32(R0, IsOther, 0, "device");
+        RenewLease(code, ShortcutLease.LinkWorksUntil);
+        code.Mark("tried");
+    }
+
+    /// <summary>Tells <see cref="LearningProgram"/> which packet to look for. The device keeps the hash that <see cref="RoundHash"/> has set.</summary>
+    private void Scout()
+    {
+        code.Store(Bits32, R8, ShortcutLease.HostEnd, link.HostEnd);
+        code.Load(Bits32, R0, R6, PacketHash);
+        code.Load(Bits32, R1, R6, Length);
+        code.Compute(R1, Add, R0);
+        code.Keep32(R1);
+        code.Compute(R9, ShiftLeft, 32);
+        code.Compute(R9, Or, R1);
+        code.Store(Bits64, R8, ShortcutLease.Scout, R9);
+    }
+}

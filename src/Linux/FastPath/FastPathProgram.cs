@@ -1,0 +1,190 @@
+using MeshNet.Linux.Bpf;
+using MeshNet.Linux.Firewall;
+using static MeshNet.Linux.Bpf.BpfOperation;
+using static MeshNet.Linux.Bpf.BpfRegister;
+using static MeshNet.Linux.Bpf.BpfSize;
+using static MeshNet.Linux.Bpf.BpfTest;
+using static MeshNet.Linux.FastPath.FrameCode;
+
+namespace MeshNet.Linux.FastPath;
+
+/// <summary>
+/// What the kernel does with a frame that arrives at a port of an overlay's bridge. Where the bridge, <see cref="StationRules"/> and
+/// <see cref="PolicyRules"/> would surely pass it on, it goes straight to the container, or to the VXLAN device, that it is for. All else is left
+/// to them: to be flooded, answered, counted or dropped.
+/// </summary>
+internal static class FastPathProgram
+{
+    private const short Transport = -8;
+    private const short IsTargetClosed = -1;
+
+    /// <summary>Where a <see cref="FastStation"/> is put together: the link, then MAC and EtherType as they are in the frame, then the address.</summary>
+    private const short Station = -92;
+    private const short StationMac = Station + 4;
+    private const short StationAddress = StationMac + 8;
+
+    private const int Icmp6 = 58;
+
+    /// <summary>Where in its header TCP has its flags, and the one that opens a connection (RFC 9293).</summary>
+    private const int TcpFlags = 13;
+    private const int Syn = 0x02;
+
+    /// <summary>Two numbers of ports, as a processor of our kind reads them from a packet: what DHCP servers send.</summary>
+    private const int DhcpOffer = 0x4400_4300;
+    private const int DhcpOffer6 = 0x2202_2302;
+
+    /// <summary>Types of ICMPv6 by which neighbours and routers are found. The VXLAN answers for its neighbours, and some of them are refused.</summary>
+    private const int RouterSolicitation = 133;
+    private const int RouterRedirect = 137;
+
+    /// <summary>For its name: another program, or one for another device, has another.</summary>
+    public static string NameOf(FastPathUplinks uplinks) =>
+        FrameCode.NameOf(Write(uplinks, 0, 0, 0));
+
+    /// <param name="uplinks">The ways to other hosts.</param>
+    /// <param name="targets">The descriptor of the map with a <see cref="FastTarget"/> for each MAC.</param>
+    /// <param name="stations">The descriptor of the map with a <see cref="FastStation"/> for each that may speak.</param>
+    /// <param name="leases">The descriptor of the shortcut's map, if there is one.</param>
+    public static ulong[] Write(FastPathUplinks uplinks, int targets, int stations, int leases)
+    {
+        BpfAssembler code = new();
+        Encapsulation? shortcut = uplinks.Shortcut is { } link ? new(code, link, leases) : null;
+        shortcut?.Admit();
+        LoadHeaders(code, "bridge");
+        LookUp(code, targets, Frame, "bridge");
+        code.Load(Bits32, R7, R0, 0);
+        CopyBytes(code, Bits8, (R10, IsTargetClosed), (R0, sizeof(int)), 1);
+        code.Load(Bits32, R8, R6, LinkIndex);
+        code.JumpIf(R7, IsEqual, R8, "bridge");
+        code.Store(Bits32, R10, Station, R8);
+        shortcut?.RoundHash(uplinks.Vxlan);
+
+        TellIPv6(code, "bridge");
+        ReadIPv6(code);
+        code.Mark("IPv4");
+        ReadIPv4(code);
+        code.Mark("UDP");
+        RefuseDhcp(code);
+        code.Mark("source");
+        code.Load(Bits8, R0, R10, IsTargetClosed);
+        CheckPolicy(code, "target");
+        CheckSource(code, uplinks, stations);
+        Send(code, uplinks, shortcut);
+        code.Mark("bridge");
+        shortcut?.HandToBridge(uplinks.Vxlan);
+        code.Set(R0, Continue);
+        code.Exit();
+        if (shortcut is not null)
+        {
+            End(code, "drop", Drop);
+        }
+
+        return code.Finish();
+    }
+
+    private static void ReadIPv6(BpfAssembler code)
+    {
+        code.Load(Bits64, R0, R10, Header + 8);
+        code.Store(Bits64, R10, StationAddress, R0);
+        code.Load(Bits64, R0, R10, Header + 16);
+        code.Store(Bits64, R10, StationAddress + 8, R0);
+        code.Load(Bits8, R9, R10, Header + 6);
+        code.Set(R8, EthernetBytes + IPv6Bytes);
+        code.JumpIf(R9, IsEqual, Tcp, "source");
+        code.JumpIf(R9, IsEqual, Udp, "UDP");
+        code.JumpIf(R9, IsOther, Icmp6, "bridge");
+        LoadBytes(code, EthernetBytes + IPv6Bytes, Transport, 1, "bridge");
+        code.Load(Bits8, R0, R10, Transport);
+        code.JumpIf(R0, IsBelow, RouterSolicitation, "source");
+        code.JumpIf(R0, IsAbove, RouterRedirect, "source");
+        code.Jump("bridge");
+    }
+
+    private static void ReadIPv4(BpfAssembler code)
+    {
+        code.Load(Bits32, R0, R10, Header + 12);
+        code.Store(Bits64, R10, StationAddress, R0);
+        code.Store(Bits64, R10, StationAddress + 8, 0);
+        code.Load(Bits8, R9, R10, Header + 9);
+        code.JumpIf(R9, IsOther, Udp, "source");
+        // Only the first fragment has ports.
+        code.Load(Bits16, R0, R10, Header + 6);
+        code.Compute(R0, And, 0xff1f);
+        code.JumpIf(R0, IsOther, 0, "source");
+        code.Load(Bits8, R8, R10, Header);
+        code.Compute(R8, And, 0x0f);
+        code.Compute(R8, ShiftLeft, 2);
+        code.Compute(R8, Add, EthernetBytes);
+    }
+
+    /// <summary>Leaves in R8 where the datagram begins.</summary>
+    private static void RefuseDhcp(BpfAssembler code)
+    {
+        code.Copy(R2, R8);
+        LoadBytes(code, null, Transport, 4, "bridge");
+        code.Load(Bits32, R0, R10, Transport);
+        code.JumpIf(R0, IsEqual, DhcpOffer, "bridge");
+        code.JumpIf(R0, IsEqual, DhcpOffer6, "bridge");
+    }
+
+    private static void CheckSource(BpfAssembler code, FastPathUplinks uplinks, int stations)
+    {
+        code.Load(Bits32, R8, R10, Station);
+        code.JumpIf(R8, IsEqual, uplinks.Vxlan, "arrived");
+        code.JumpIf(R8, IsEqual, uplinks.Direct, "arrived");
+        code.JumpIf(R8, IsEqual, uplinks.Shortcut?.Port ?? 0, "arrived");
+        code.Load(Bits64, R0, R10, SourceMac);
+        code.Store(Bits64, R10, StationMac, R0);
+        LookUp(code, stations, Station, "bridge");
+        code.Load(Bits8, R0, R0, 0);
+        CheckPolicy(code, "sender");
+    }
+
+    /// <summary>
+    /// Leaves in R0 whether a container is closed. Its rules judge a TCP connection by the first packet and pass the rest. They have to see everything else,
+    /// also what the container sends: that tells them which answers to let in.
+    /// </summary>
+    private static void CheckPolicy(BpfAssembler code, string whose)
+    {
+        code.JumpIf(R0, IsEqual, 0, $"{whose} agrees");
+        code.JumpIf(R9, IsOther, Tcp, "bridge");
+        code.Set(R2, EthernetBytes + IPv6Bytes + TcpFlags);
+        Expect(code, Bits16, R10, EtherType, IPv4, $"flags for {whose}");
+        // With options, or in a fragment, the flags may be elsewhere.
+        Expect(code, Bits8, R10, Header, 0x45, "bridge");
+        code.Load(Bits16, R0, R10, Header + 6);
+        code.Compute(R0, And, 0xff3f);
+        code.JumpIf(R0, IsOther, 0, "bridge");
+        code.Set(R2, EthernetBytes + IPv4Bytes + TcpFlags);
+        code.Mark($"flags for {whose}");
+        LoadBytes(code, null, Transport, 1, "bridge");
+        code.Load(Bits8, R0, R10, Transport);
+        code.Compute(R0, And, Syn);
+        code.JumpIf(R0, IsOther, 0, "bridge");
+        code.Mark($"{whose} agrees");
+    }
+
+    /// <summary>
+    /// R7 says where to. To the other end of a veth it goes without a wait in a queue, and as if it had been for the port itself, or a container
+    /// would not take it.
+    /// </summary>
+    private static void Send(BpfAssembler code, FastPathUplinks uplinks, Encapsulation? shortcut)
+    {
+        code.JumpIf(R7, IsEqual, uplinks.Vxlan, "VXLAN");
+        code.Jump("veth");
+        code.Mark("arrived");
+        code.JumpIf(R7, IsEqual, uplinks.Vxlan, "bridge");
+        code.JumpIf(R7, IsEqual, uplinks.Direct, "bridge");
+        shortcut?.NoteArrival(uplinks.Vxlan);
+        code.Mark("veth");
+        code.Copy(R1, R6);
+        code.Set(R2, 0);
+        code.Call(BpfFunction.ChangeType);
+        code.Copy(R1, R7);
+        Redirect(code, BpfFunction.RedirectPeer);
+        code.Mark("VXLAN");
+        shortcut?.Send();
+        code.Copy(R1, R7);
+        Redirect(code, BpfFunction.Redirect);
+    }
+}

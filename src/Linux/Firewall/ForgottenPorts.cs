@@ -1,0 +1,19 @@
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>
+/// Ports of an overlay's bridge whose container nobody knows any more: they keep what the packet filter has about them. Every element of
+/// our sets begins with a port's name.
+/// </summary>
+internal sealed class ForgottenPorts(OverlayPlan plan, LinkOperations links)
+{
+    private readonly HashSet<string> _known = [.. plan.Stations.Select(station => station.LinkName)];
+    private readonly Lazy<HashSet<string>> _present = new(() => [.. links.List().Select(link => link.Name)]);
+
+    /// <summary>The port that an element is about.</summary>
+    public static string PortOf(string element) => element.Split(' ', 2)[0];
+
+    public bool Keep(string set, string element) => PortOf(element) is string port && !_known.Contains(port) && _present.Value.Contains(port);
+}

@@ -1,0 +1,26 @@
+using MeshNet.Linux.Direct;
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>The nftables tables of overlays, for <c>meshnet doctor</c>.</summary>
+public static class OverlayTableSamples
+{
+    private const ushort AnyPort = 7948;
+
+    public static ImmutableArray<TableSample> All =>
+    [
+        TableSample.Of("anti-spoofing", StationRules.Table, StationRules.Body, StationRules.Spoofed),
+        TableSample.Of("the VXLAN port's guard", UnderlayRules.Table(AnyPort), UnderlayRules.Body(AnyPort), UnderlayRules.Strangers, UnderlayRules.Containers),
+        .. Optional.Select(sample => sample with { IsOptional = true }),
+    ];
+
+    private static ImmutableArray<TableSample> Optional =>
+    [
+        TableSample.Of("network policy", PolicyRules.Table, PolicyRules.Body("drop")),
+        TableSample.Of("multicast", MulticastRules.Table, MulticastRules.Body, MulticastRules.Limited),
+        TableSample.Of("direct networks", DirectRules.HiddenTable, DirectRules.HiddenBody),
+        TableSample.Of("direct networks", "netdev meshnet_direct", DirectRules.Body(TableSample.InnerLink, TableSample.OuterLink, MacAddress.LocallyAdministered(1))),
+        TableSample.Of("direct networks", "inet meshnet_direct", DirectRules.GuardBody),
+    ];
+}

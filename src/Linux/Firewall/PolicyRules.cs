@@ -1,0 +1,106 @@
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>
+/// The packet filter between an overlay's bridge and those containers that let in only some: what they have not allowed is counted and
+/// dropped. Bridges of many kernels track no connections, so for TCP the first packet of one counts, and for UDP and SCTP a set
+/// remembers what a container has asked. Senders are known by their MACs, which hold for IPv4 and IPv6.
+/// </summary>
+internal static class PolicyRules
+{
+    public const string Table = $"bridge {OverlayNames.PolicyTable}";
+
+    /// <summary>The set of the ports of such containers.</summary>
+    public const string Closed = "closed";
+
+    private const string Peers = "peers";
+    private const string Callers = "callers";
+    private const string Doors = "doors";
+
+    /// <param name="verdict">What becomes of a packet that was not allowed: "drop", or "accept" in a dry run.</param>
+    public static string Body(string verdict) => $$"""
+        set {{Closed}} {
+            type ifname
+        }
+        set {{Peers}} {
+            typeof oifname . ether saddr
+        }
+        set {{Callers}} {
+            typeof oifname . ether saddr . meta l4proto . th dport
+        }
+        set {{Doors}} {
+            typeof oifname . meta l4proto . th dport
+        }
+        # What a container has asked whom: the answer comes from there, to the port that asked.
+        set asked {
+            typeof iifname . ether daddr . meta l4proto . th dport . th sport
+            size 65535
+            flags dynamic,timeout
+            timeout 3m
+        }
+        set refused {
+            typeof oifname . ether saddr . meta l4proto . th dport
+            size 1024
+            flags dynamic,timeout
+            counter
+            timeout 1h
+        }
+        set pinged {
+            typeof oifname . ether saddr
+            size 1024
+            flags dynamic,timeout
+            counter
+            timeout 1h
+        }
+        chain refuse {
+            meta l4proto tcp update @refused { oifname . ether saddr . meta l4proto . th dport }
+            meta l4proto udp update @refused { oifname . ether saddr . meta l4proto . th dport }
+            meta l4proto sctp update @refused { oifname . ether saddr . meta l4proto . th dport }
+            icmp type echo-request update @pinged { oifname . ether saddr }
+            icmpv6 type echo-request update @pinged { oifname . ether saddr }
+            {{verdict}}
+        }
+        chain door {
+            ether type arp accept
+            meta l4proto tcp tcp flags & (syn | ack) != syn accept
+            icmp type != echo-request accept
+            icmpv6 type != echo-request accept
+            # Without its first fragment nobody can make anything of the others.
+            ip frag-off & 0x1fff != 0 accept
+            frag frag-off != 0 accept
+            oifname . ether saddr @{{Peers}} accept
+            oifname . ether saddr . meta l4proto . th dport @{{Callers}} accept
+            oifname . meta l4proto . th dport @{{Doors}} accept
+            oifname . ether saddr . meta l4proto . th sport . th dport @asked accept
+            goto refuse
+        }
+        chain forward {
+            type filter hook forward priority filter; policy accept;
+            iifname @{{Closed}} meta l4proto udp update @asked { iifname . ether daddr . meta l4proto . th dport . th sport }
+            iifname @{{Closed}} meta l4proto sctp update @asked { iifname . ether daddr . meta l4proto . th dport . th sport }
+            oifname @{{Closed}} goto door
+        }
+
+        """;
+
+    /// <summary>The elements, by set, that close the ports of those stations that do not let in everything.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> stations)
+    {
+        ImmutableArray<(string Port, Admission Admission)> admitted =
+            [.. stations.SelectMany(station => station.Admissions ?? [], (station, admission) => (station.LinkName, admission))];
+        return new()
+        {
+            [Closed] = Texts(stations.Where(station => station.Admissions is not null).Select(station => station.LinkName)),
+            [Peers] = Texts(admitted.Where(one => one.Admission.Protocol.Length == 0).Select(one => $"{one.Port} . {one.Admission.From}")),
+            [Callers] = Texts(admitted.Where(one => one.Admission.Protocol.Length > 0 && one.Admission.From != MacAddress.Zero)
+                .Select(one => $"{one.Port} . {one.Admission.From} . {Service(one.Admission)}")),
+            [Doors] = Texts(admitted.Where(one => one.Admission.Protocol.Length > 0 && one.Admission.From == MacAddress.Zero)
+                .Select(one => $"{one.Port} . {Service(one.Admission)}")),
+        };
+    }
+
+    private static string Service(Admission admission) => string.Create(CultureInfo.InvariantCulture, $"{admission.Protocol} . {admission.Port}");
+
+    private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
+}

@@ -1,0 +1,81 @@
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>
+/// The packet filter in front of the VXLAN port, which the kernel itself would leave open to anybody: only packets from members'
+/// underlay addresses are unpacked, and none that a container of this host sends, whatever their path.
+/// </summary>
+internal static class UnderlayRules
+{
+    /// <summary>Two meshes on one host have two ports, so each has a table.</summary>
+    public const string TablePrefix = "meshnet_vxlan_";
+
+    public const string Strangers = "strangers";
+    public const string Containers = "containers";
+    public const string MembersIPv4 = "members4";
+    public const string MembersIPv6 = "members6";
+    public const string OwnIPv4 = "own4";
+    public const string OwnIPv6 = "own6";
+
+    public static string Table(ushort port) => string.Create(CultureInfo.InvariantCulture, $"inet {TablePrefix}{port}");
+
+    public static string Body(ushort port) => string.Create(CultureInfo.InvariantCulture, $$"""
+        set {{MembersIPv4}} {
+            type ipv4_addr
+        }
+        set {{MembersIPv6}} {
+            type ipv6_addr
+        }
+        set {{OwnIPv4}} {
+            type ipv4_addr
+        }
+        set {{OwnIPv6}} {
+            type ipv6_addr
+        }
+        chain refuse_container {
+            counter name {{Containers}} drop
+        }
+        # A container may write a member's address on its packets, but they come from where that member is not. Interfaces without a kind are
+        # network cards: a member with several of them may answer by another.
+        chain path {
+            udp dport {{port}} meta iifkind "bridge" fib saddr . iif oif missing goto refuse_container
+            udp dport {{port}} meta iifkind "veth" fib saddr . iif oif missing goto refuse_container
+            udp dport {{port}} meta iifkind "tun" fib saddr . iif oif missing goto refuse_container
+        }
+        chain prerouting {
+            type filter hook prerouting priority raw; policy accept;
+            udp dport {{port}} jump path
+        }
+        chain members {
+            ip saddr @{{MembersIPv4}} accept
+            ip6 saddr @{{MembersIPv6}} accept
+            counter name {{Strangers}} drop
+        }
+        chain input {
+            type filter hook input priority raw; policy accept;
+            udp dport {{port}} jump members
+        }
+        chain forward {
+            type filter hook forward priority raw; policy accept;
+            udp dport {{port}} ip daddr @{{MembersIPv4}} ip saddr != @{{MembersIPv4}} goto refuse_container
+            udp dport {{port}} ip6 daddr @{{MembersIPv6}} ip6 saddr != @{{MembersIPv6}} goto refuse_container
+        }
+        # What leaves under this host's address is taken for this host's. A rule of the operator's that masquerades everything has our own
+        # packets in it as well.
+        chain postrouting {
+            type filter hook postrouting priority 300; policy accept;
+            udp dport {{port}} ct status snat ct original ip saddr != @{{OwnIPv4}} goto refuse_container
+            udp dport {{port}} ct status snat ct original ip6 saddr != @{{OwnIPv6}} goto refuse_container
+        }
+        # Containers with the host's network have sockets, and the kernel's VXLAN has none. Without VXLAN's flag nothing is unpacked: such are
+        # the packets of `meshnet doctor`.
+        chain sockets {
+            @th,64,8 & 0x8 == 0x0 accept
+            counter name {{Containers}} drop
+        }
+        chain output {
+            type filter hook output priority raw; policy accept;
+            udp dport {{port}} meta skuid 0-4294967295 goto sockets
+        }
+
+        """);
+}

@@ -1,0 +1,127 @@
+using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>Who may send to the VXLAN port of a host, as a table of its packet filter. It stays when the daemon ends.</summary>
+/// <param name="host">The host.</param>
+/// <param name="port">The VXLAN port.</param>
+/// <param name="noteFile">
+/// Remembers which table was made, so that another port's does not stay behind. On a file system that a reboot empties, as it does the tables.
+/// </param>
+public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile)
+{
+    private readonly NftablesTable _table = new(
+        UnderlayRules.Table(port), [UnderlayRules.Strangers, UnderlayRules.Containers], UnderlayRules.Body(port), host.Namespace);
+
+    private readonly Lock _gate = new();
+    private Action? _removed;
+    private NftablesMonitor? _monitor;
+    private bool _isNoted;
+
+    /// <param name="own">This host's underlay address.</param>
+    /// <param name="members">Those of the other members.</param>
+    /// <param name="keepsUnknown">Whoever is let in already stays let in.</param>
+    /// <returns>What was done, in words, or null when nothing had to be.</returns>
+    /// <exception cref="IOException">The packet filter refused, and nothing was changed, or it cannot be watched.</exception>
+    public string? Ensure(IPAddress own, IEnumerable<IPAddress> members, bool keepsUnknown)
+    {
+        ArgumentNullException.ThrowIfNull(own);
+        ArgumentNullException.ThrowIfNull(members);
+        Note();
+        Listen();
+        ILookup<bool, IPAddress> byFamily = members.ToLookup(IsIPv6);
+        Dictionary<string, ImmutableSortedSet<string>> wanted = new()
+        {
+            [UnderlayRules.MembersIPv4] = Texts(byFamily[false]),
+            [UnderlayRules.MembersIPv6] = Texts(byFamily[true]),
+            [UnderlayRules.OwnIPv4] = Texts(IsIPv6(own) ? [] : [own]),
+            [UnderlayRules.OwnIPv6] = Texts(IsIPv6(own) ? [own] : []),
+        };
+        return _table.Ensure(
+            wanted, (set, element) => keepsUnknown && set is UnderlayRules.MembersIPv4 or UnderlayRules.MembersIPv6 && element != own.ToString());
+    }
+
+    /// <summary>Whether what comes from an address is unpacked. Without the table everybody's is.</summary>
+    /// <exception cref="IOException">The packet filter cannot be asked.</exception>
+    public bool LetsIn(IPAddress sender)
+    {
+        ArgumentNullException.ThrowIfNull(sender);
+        return _table.Read() is not { } rules
+            || rules.ElementsOf(IsIPv6(sender) ? UnderlayRules.MembersIPv6 : UnderlayRules.MembersIPv4).Contains(sender.ToString());
+    }
+
+    /// <summary>Packets refused since the table was made: from strangers, and from containers of this host.</summary>
+    /// <exception cref="IOException">The packet filter cannot be asked.</exception>
+    public (long Strangers, long Containers) CountRefused()
+    {
+        TableContents? contents = _table.ReadCounters();
+        return (contents?.PacketsOf(UnderlayRules.Strangers) ?? 0, contents?.PacketsOf(UnderlayRules.Containers) ?? 0);
+    }
+
+    /// <summary>Calls back when something of the table was removed, perhaps by <see cref="Ensure"/> itself. One watch at a time.</summary>
+    /// <param name="removed">Is to call for <see cref="Ensure"/>, which also begins a watch anew that has broken.</param>
+    public IDisposable Watch(Action removed)
+    {
+        lock (_gate)
+        {
+            _removed = removed;
+            Listen();
+        }
+
+        return new Watching(this);
+    }
+
+    private void Listen()
+    {
+        lock (_gate)
+        {
+            if (_removed is null || _monitor is { IsBroken: false })
+            {
+                return;
+            }
+
+            _monitor?.Dispose();
+            _monitor = NftablesMonitor.Open(host.Namespace, table => _table.Name.EndsWith(table, StringComparison.Ordinal), _removed);
+        }
+    }
+
+    private void Unwatch()
+    {
+        lock (_gate)
+        {
+            _removed = null;
+            _monitor?.Dispose();
+            _monitor = null;
+        }
+    }
+
+    private void Note()
+    {
+        if (_isNoted)
+        {
+            return;
+        }
+
+        string former = File.Exists(noteFile) ? File.ReadAllText(noteFile) : "";
+        if (former.Length > 0 && former != _table.Name)
+        {
+            NftablesTable.Delete(former, host.Namespace);
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(noteFile)!);
+        File.WriteAllText(noteFile, _table.Name);
+        _isNoted = true;
+    }
+
+    private static bool IsIPv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
+
+    private static ImmutableSortedSet<string> Texts(IEnumerable<IPAddress> addresses) =>
+        addresses.Select(address => address.ToString()).ToImmutableSortedSet(StringComparer.Ordinal);
+
+    private sealed class Watching(UnderlayTable table) : IDisposable
+    {
+        public void Dispose() => table.Unwatch();
+    }
+}

@@ -1,0 +1,257 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net.NetworkInformation;
+using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Routes;
+
+namespace MeshNet.Linux.WireGuard;
+
+/// <summary>
+/// What encrypted overlays have for an underlay: a namespace of its own, out of which nothing leads but a WireGuard device, whose UDP socket alone
+/// is in the host's. So nothing leaves in clear and nothing in clear comes in, whatever becomes of the device or the daemon. Operations may come from
+/// any thread.
+/// </summary>
+/// <param name="host">The host; this object does not dispose of it.</param>
+/// <param name="wireGuard">What makes the device.</param>
+/// <param name="deviceName">At most 15 bytes. The program's devices need different names even in different namespaces.</param>
+public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string deviceName = TunnelEnd.Device) : IDisposable
+{
+    /// <summary>The WireGuard device, and the file on which its namespace is mounted.</summary>
+    public const string Device = "mnwg0";
+
+    private const int AttemptsMax = 3;
+
+    private readonly string _path = Path.Combine(host.NamespaceDirectory, Device);
+    private readonly Lock _lock = new();
+    private OverlayNamespace? _inside;
+
+    /// <summary>Why this host can have no encrypted overlay, with what to do about it; null when it can.</summary>
+    /// <remarks>A device that is there goes on without the program that made it.</remarks>
+    public string? FindObstacle()
+    {
+        lock (_lock)
+        {
+            return IsMade() ? null : wireGuard.FindObstacle();
+        }
+    }
+
+    /// <summary>Makes or adopts the namespace, without which no encrypted overlay can be. With nothing in it, it leads nowhere.</summary>
+    /// <exception cref="IOException">This host has no WireGuard, or the namespace cannot be made.</exception>
+    internal OverlayNamespace Open()
+    {
+        lock (_lock)
+        {
+            return FindObstacle() is { } obstacle ? throw new IOException(obstacle) : Opened([]);
+        }
+    }
+
+    /// <summary>Makes the device, mends what is not as planned, and leaves what is.</summary>
+    /// <exception cref="IOException">Something was refused. What was done before is kept; call again.</exception>
+    public TunnelOutcome Ensure(TunnelPeers plan)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        lock (_lock)
+        {
+            List<string> edits = [];
+            OverlayNamespace inside = Opened(edits);
+            if (!IsMade())
+            {
+                // The settings may have named the other WireGuard before.
+                if (inside.Netlink.Links.Delete(deviceName))
+                {
+                    edits.Add($"deleted {deviceName}, which was no {wireGuard.Kind} device");
+                }
+
+                wireGuard.Create(host.Namespace, new NewLink { Name = deviceName, Mtu = plan.Mtu, Group = OverlayNames.LinkGroup, Namespace = inside.Namespace });
+                edits.Add($"created {deviceName}");
+            }
+
+            try
+            {
+                WireGuardSecret own = Configure(inside, plan, edits);
+                Address(inside, plan, edits);
+                return new(own.ToPublic(), [.. edits]);
+            }
+            catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
+            {
+                throw new IOException($"UDP port {plan.Port} is taken: see by what with 'ss -lunp', or set another meshnet.overlay.wireguard-port", refusal);
+            }
+        }
+    }
+
+    /// <summary>The device as it is now; null where there is none.</summary>
+    /// <exception cref="IOException">It does not say.</exception>
+    public WireGuardDevice? Read()
+    {
+        lock (_lock)
+        {
+            return IsMade() ? wireGuard.Read(_inside.Namespace, deviceName) : null;
+        }
+    }
+
+    /// <summary>Whether another host answers a ping through the tunnel between the two; null where there is none to it.</summary>
+    /// <param name="vtep">The other host's address.</param>
+    /// <param name="patience">The first packet waits until the two have agreed on keys, and the next attempt at that comes after five seconds.</param>
+    /// <exception cref="IOException">The device does not say whom it has a tunnel to.</exception>
+    public bool? Reaches(IPAddress vtep, TimeSpan patience)
+    {
+        if (Read() is not { } device || !device.Peers.Any(peer => peer.Allowed.Contains(Whole(vtep))))
+        {
+            return null;
+        }
+
+        return _inside!.Namespace.Run(() =>
+        {
+            using Ping ping = new();
+            try
+            {
+                return ping.Send(vtep, (int)patience.TotalMilliseconds).Status == IPStatus.Success;
+            }
+            catch (PingException)
+            {
+                // The device is down.
+                return false;
+            }
+        });
+    }
+
+    /// <summary>Removes it all, and with it the VXLAN devices that had it for an underlay.</summary>
+    /// <returns>False when there was nothing.</returns>
+    /// <exception cref="IOException">It was refused.</exception>
+    public bool Delete()
+    {
+        lock (_lock)
+        {
+            _inside ??= OverlayNamespace.TryOpen(_path);
+            if (_inside is null)
+            {
+                return false;
+            }
+
+            _inside.Netlink.Links.Delete(deviceName);
+            _inside.Dispose();
+            _inside = null;
+            Namespaces.NamespaceFile.Delete(_path);
+            return true;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _inside?.Dispose();
+            _inside = null;
+        }
+    }
+
+    [MemberNotNullWhen(true, nameof(_inside))]
+    private bool IsMade()
+    {
+        _inside ??= OverlayNamespace.TryOpen(_path);
+        return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
+    }
+
+    private OverlayNamespace Opened(List<string> edits)
+    {
+        if (_inside is not null && _inside.Restore())
+        {
+            edits.Add($"mounted namespace {_path} again");
+        }
+
+        _inside ??= OverlayNamespace.TryOpen(_path);
+        if (_inside is null)
+        {
+            _inside = OverlayNamespace.Create(_path);
+            edits.Add($"created namespace {_path}");
+        }
+
+        return _inside;
+    }
+
+    private WireGuardSecret Configure(OverlayNamespace inside, TunnelPeers plan, List<string> edits)
+    {
+        WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
+        WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
+        for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, TimeProvider.System.GetUtcNow()) is { IsEmpty: false } change; attempt++)
+        {
+            // A change is not carried out in one piece, and half a peer would be a silent hole. A peer may also move in between.
+            if (attempt > AttemptsMax)
+            {
+                throw new IOException($"{deviceName} still lacks {change} after it was given it");
+            }
+
+            wireGuard.Apply(inside.Namespace, deviceName, change);
+            if (!change.OnlyFollows(actual))
+            {
+                edits.Add($"gave {deviceName} {change}");
+            }
+
+            actual = wireGuard.Read(inside.Namespace, deviceName);
+        }
+
+        return wanted.Private!;
+    }
+
+    /// <summary>An address of the host's own, and one route: whom a packet is for, WireGuard knows by the peers' addresses.</summary>
+    private void Address(OverlayNamespace inside, TunnelPeers plan, List<string> edits)
+    {
+        RoutingNetlink netlink = inside.Netlink;
+        Link device = netlink.Links.Get(deviceName);
+        InterfaceAddress own = new(device.Index, plan.Own, Whole(plan.Own).PrefixLength);
+        InterfaceAddress[] present = [.. netlink.Addresses.List().Where(address => address.LinkIndex == device.Index && !address.Address.IsIPv6LinkLocal)];
+        if (!present.Contains(own))
+        {
+            netlink.Addresses.Add(own);
+            edits.Add($"gave {deviceName} the address {own}");
+        }
+
+        foreach (InterfaceAddress former in present.Where(address => address != own))
+        {
+            netlink.Addresses.Delete(former);
+            edits.Add($"took the address {former} from {deviceName}");
+            // The program goes on sending from the host's former address until it opens its port anew.
+            wireGuard.Apply(inside.Namespace, deviceName, new(null, plan.Port, [], []));
+        }
+
+        if (!device.IsUp || device.Mtu != plan.Mtu)
+        {
+            LinkChange change = new() { Up = device.IsUp ? null : true, Mtu = device.Mtu == plan.Mtu ? null : plan.Mtu };
+            netlink.Links.Set(device.Index, change);
+            edits.Add($"set {deviceName} {change}");
+        }
+
+        IPNetwork everywhere = new(plan.Own.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0);
+        if (!netlink.Routes.List().Any(route => route.LinkIndex == device.Index && route.Destination == everywhere))
+        {
+            netlink.Routes.Replace(new Route(everywhere) { LinkIndex = device.Index });
+            edits.Add($"led all packets to {deviceName}");
+        }
+    }
+
+    /// <summary>The network that consists of one address.</summary>
+    public static IPNetwork Whole(IPAddress address)
+    {
+        ArgumentNullException.ThrowIfNull(address);
+        return new(address, address.AddressFamily == AddressFamily.InterNetworkV6 ? 128 : 32);
+    }
+}
+
+/// <summary>A host's end of the tunnels as it is to be.</summary>
+/// <param name="Own">The host's own address within them, where other hosts' overlays send.</param>
+/// <param name="Port">The UDP port of its device.</param>
+/// <param name="Mtu">Bytes that the tunnels carry.</param>
+public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableArray<WireGuardPeer> Peers)
+{
+    /// <summary>Peers that are not in the plan stay: a daemon that has just started has not heard from other hosts yet.</summary>
+    public bool KeepsUnknown { get; init; }
+
+    /// <summary>The device gets a new key pair.</summary>
+    public bool RotatesKey { get; init; }
+}
+
+/// <summary>What was found and done.</summary>
+/// <param name="Key">The device's own.</param>
+/// <param name="Edits">In words, without any secret.</param>
+public sealed record TunnelOutcome(WireGuardKey Key, ImmutableArray<string> Edits);

@@ -1,0 +1,71 @@
+using System.Net.Http.Headers;
+using System.Text.Json;
+using MeshNet.Actors.AdminCluster;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
+
+namespace MeshNet.Node.AdminCluster;
+
+/// <summary>Answers other hosts by asking the daemon's own socket, as the command line here does.</summary>
+internal sealed class HostApi : IHostApi, IDisposable
+{
+    /// <summary>Questions at once; a mesh of 1,000 hosts in which everybody asks everybody must not stop the daemon's own work.</summary>
+    private const int AnsweringMax = 32;
+
+    private static readonly Uri Root = new("http://meshnet");
+
+    private readonly HttpClient _http;
+    private int _answering;
+
+    public HostApi(string socketPath) => _http = new HttpClient(OwnSocket.Handler(socketPath))
+    {
+        Timeout = TimeSpan.FromMinutes(1),
+        MaxResponseContentBufferSize = HostAnswer.BodyBytesMax,
+    };
+
+    public async Task<HostAnswer> AskAsync(HostQuestion question, CancellationToken cancellation)
+    {
+        // As the server will read it: dots in a path lead elsewhere.
+        if (!Uri.TryCreate(Root, question.Path, out Uri? address) || address.Host != Root.Host
+            || !AskableRoutes.Contain(question.Method, address.AbsolutePath))
+        {
+            return Refuse(HttpStatusCode.Forbidden, $"{question.Method} {question.Path} cannot be asked from another host: run the command there");
+        }
+
+        try
+        {
+            return Interlocked.Increment(ref _answering) <= AnsweringMax
+                ? await ForwardAsync(question, address, cancellation).ConfigureAwait(false)
+                : Refuse(HttpStatusCode.ServiceUnavailable, $"this host is answering {AnsweringMax} other questions: ask again in a moment");
+        }
+        catch (HttpRequestException error)
+        {
+            return Refuse(HttpStatusCode.BadGateway, $"the daemon's own socket gave no whole answer: {error.Message}");
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return Refuse(HttpStatusCode.GatewayTimeout, $"the daemon's own socket gave no answer within {_http.Timeout.TotalSeconds:0} s: see its log");
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _answering);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<HostAnswer> ForwardAsync(HostQuestion question, Uri address, CancellationToken cancellation)
+    {
+        using HttpRequestMessage request = new(new HttpMethod(question.Method), address);
+        if (question.Body.Length > 0)
+        {
+            request.Content = new ReadOnlyMemoryContent(question.Body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
+        }
+
+        using HttpResponseMessage response = await _http.SendAsync(request, cancellation).ConfigureAwait(false);
+        return new HostAnswer((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false));
+    }
+
+    private static HostAnswer Refuse(HttpStatusCode status, string sentence) =>
+        new((int)status, JsonSerializer.SerializeToUtf8Bytes(new Failure(sentence), ModelJson.Sentences.Failure));
+}

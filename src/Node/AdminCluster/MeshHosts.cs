@@ -1,0 +1,83 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using MeshNet.Node.Api;
+using MeshNet.Node.Lifecycle;
+
+namespace MeshNet.Node.AdminCluster;
+
+/// <summary>Asks the hosts that membership knows. Who is silent, and why, is part of the answer.</summary>
+internal sealed class MeshHosts(MeshPlace place) : IMeshHosts
+{
+    private const int DigitsMin = 4;
+
+    public async IAsyncEnumerable<HostResult> AskAllAsync(
+        HostQuestion question, TimeSpan patience, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        AdminSystem admin = place.Admin();
+        Member[] members = await MembersAsync(cancellation).ConfigureAwait(false);
+        Task<HostResult>[] asked = [.. members.Select(member => AskAsync(admin, member, question, patience, cancellation))];
+        await foreach (Task<HostResult> answered in Task.WhenEach(asked).WithCancellation(cancellation).ConfigureAwait(false))
+        {
+            yield return await answered.ConfigureAwait(false);
+        }
+    }
+
+    public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    {
+        AdminSystem admin = place.Admin();
+        Member member = Find(await MembersAsync(cancellation).ConfigureAwait(false), host);
+        return await AskAsync(admin, member, question, patience, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<Member[]> MembersAsync(CancellationToken cancellation)
+    {
+        MembershipView view = await place.MembersAsync(cancellation).ConfigureAwait(false);
+        return [.. view.Members.Values.Where(member => member.Status != MemberStatus.Left)];
+    }
+
+    private static Member Find(Member[] members, string host)
+    {
+        Member[] found = [.. members.Where(member => member.Name == host)];
+        if (found.Length == 0 && host.Length >= DigitsMin)
+        {
+            found = [.. members.Where(member => member.Id.ToString().StartsWith(host, StringComparison.OrdinalIgnoreCase))];
+        }
+
+        return found switch
+        {
+            [var one] => one,
+            [] => throw ControlException.NotFound($"there is no host {host}: see 'meshnet node ls'"),
+            _ => throw ControlException.Conflict($"{host} matches {string.Join(", ", found.Select(member => member.Id.ToShortString()))}: give more digits of the id"),
+        };
+    }
+
+    private async Task<HostResult> AskAsync(
+        AdminSystem admin, Member member, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    {
+        if (member.Status == MemberStatus.Dead)
+        {
+            return Absent(member);
+        }
+
+        try
+        {
+            return new(member, await admin.AskAsync(member.Id, question, patience, cancellation).ConfigureAwait(false), null);
+        }
+        catch (ActorNotFoundException) when (member.Admin == AdminPlace.None)
+        {
+            // A host that went away a moment ago is suspected by now.
+            Member[] now = await MembersAsync(cancellation).ConfigureAwait(false);
+            return now.All(other => other.Id != member.Id || other.Status != MemberStatus.Alive) ? Absent(member) : new(
+                member,
+                null,
+                $"{member.Name} ({member.Address}) cannot be asked: its meshnet is older than this command, or meshnet.admin.enabled is off there");
+        }
+        catch (Exception late) when (late is ActorNotFoundException or AskTimeoutException)
+        {
+            return new(member, null, $"{member.Name} ({member.Address}) gave no answer within {patience.TotalSeconds:0.###} s: see 'meshnet status' there");
+        }
+    }
+
+    private static HostResult Absent(Member member) =>
+        new(member, null, $"{member.Name} ({member.Address}) does not answer the mesh: see 'meshnet doctor'");
+}

@@ -1,0 +1,131 @@
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Events;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace MeshNet.Node.Api;
+
+/// <summary>
+/// This host's journal: as JSON what it has, as server-sent events (HTML standard, 9.2) also what comes. A reader that was cut off goes on
+/// where it was with <c>Last-Event-ID</c>, as browsers do by themselves. And the journals of all hosts as one stream.
+/// </summary>
+public static class EventRoutes
+{
+    public const string StreamType = "text/event-stream";
+
+    public const string LastEventId = "Last-Event-ID";
+
+    private const string Path = "/meshnet/events";
+    private const string PathOfAll = Path + "/all";
+    private const string SinceKey = "since";
+    private const string AfterKey = "after";
+
+    /// <summary>When nothing happens a stream repeats where it is, so that each side finds out when the other one has gone.</summary>
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
+
+    /// <param name="all">Those of all hosts, not of this one.</param>
+    /// <param name="since">As <see cref="EventStart"/> reads it; null for now.</param>
+    public static string PathSince(bool all, string? since) =>
+        (all ? PathOfAll : Path) + (since is null ? "" : $"?{SinceKey}={Uri.EscapeDataString(since)}");
+
+    public static void Map(IEndpointRouteBuilder routes, IMeshControl control)
+    {
+        RequestDelegate events = context => IsStream(context.Request)
+            ? FollowAsync(context, control.Events)
+            : context.Response.WriteAsJsonAsync(
+                [.. Read(context.Request, control.Events) ?? control.Events.All()], ModelJson.Default.EventRowArray, cancellationToken: context.RequestAborted);
+        routes.MapGet(Path, events).AsStream();
+    }
+
+    public static void MapAll(IEndpointRouteBuilder routes, IMeshControl control)
+    {
+        RequestDelegate events = context => FollowAllAsync(context, control);
+        routes.MapGet(PathOfAll, events).AsStream();
+    }
+
+    private static bool IsStream(HttpRequest request) =>
+        request.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType.Equals(StreamType, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>What the journal has of what was asked for; null when the request does not say from where on.</summary>
+    private static ImmutableArray<EventRow>? Read(HttpRequest request, EventJournal journal)
+    {
+        RequireOnly(request, SinceKey, AfterKey);
+        string last = request.Headers[LastEventId].ToString();
+        return last.Length > 0 ? journal.After(Number(last))
+            : request.Query.ContainsKey(AfterKey) ? journal.After(Number(request.Query[AfterKey].ToString()))
+            : request.Query.ContainsKey(SinceKey) ? journal.Since(request.Query[SinceKey].ToString())
+            : null;
+    }
+
+    private static void RequireOnly(HttpRequest request, params string[] known)
+    {
+        if (request.Query.Keys.FirstOrDefault(key => !known.Contains(key)) is { } unknown)
+        {
+            throw ControlException.BadRequest($"{request.Path} takes no parameter '{unknown}'");
+        }
+    }
+
+    private static ulong Number(string text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
+        ? number
+        : throw ControlException.BadRequest($"'{text}' is not the number of an event");
+
+    private static Task FollowAsync(HttpContext context, EventJournal journal)
+    {
+        // First the number: what is written down meanwhile is then sent, and nothing is left out.
+        ulong last = journal.Last;
+        ImmutableArray<EventRow> events = Read(context.Request, journal) ?? [];
+        return StreamAsync(context, async end =>
+        {
+            while (true)
+            {
+                string text = events.IsEmpty ? $"id: {last}\n\n" : string.Concat(events.Select(row => $"id: {row.Number}\n{Show(row)}"));
+                await WriteAsync(context, text, end).ConfigureAwait(false);
+                last = events.IsEmpty ? last : events[^1].Number;
+                await journal.WaitAsync(last, HeartbeatInterval, end).ConfigureAwait(false);
+                events = journal.After(last);
+            }
+        });
+    }
+
+    private static Task FollowAllAsync(HttpContext context, IMeshControl control)
+    {
+        RequireOnly(context.Request, SinceKey);
+        string? since = context.Request.Query[SinceKey];
+        return StreamAsync(context, async end =>
+        {
+            await foreach (ImmutableArray<EventRow> events in new MeshEvents(control).ReadAsync(since, end).ConfigureAwait(false))
+            {
+                // A comment, which readers skip, shows that the daemon is there.
+                await WriteAsync(context, events.IsEmpty ? ":\n\n" : string.Concat(events.Select(Show)), end).ConfigureAwait(false);
+            }
+        });
+    }
+
+    private static string Show(EventRow row) => $"event: {row.Kind}\ndata: {EventJson.Line(row)}\n\n";
+
+    /// <param name="produce">Writes until it is cancelled.</param>
+    private static async Task StreamAsync(HttpContext context, Func<CancellationToken, Task> produce)
+    {
+        context.Response.ContentType = StreamType;
+        context.Response.Headers.CacheControl = "no-store";
+        CancellationToken stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
+        try
+        {
+            await produce(end.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // The daemon ends, and the stream with it: its reader comes back and goes on where it was.
+        }
+    }
+
+    private static async Task WriteAsync(HttpContext context, string text, CancellationToken cancellation)
+    {
+        await context.Response.WriteAsync(text, cancellation).ConfigureAwait(false);
+        await context.Response.Body.FlushAsync(cancellation).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text.Json;
+using MeshNet.Hocon;
+using MeshNet.Node.Contracts;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.AspNetCore.Routing;
+
+namespace MeshNet.Node.Api;
+
+/// <summary>
+/// Any route that may be asked from afar, of all hosts or of one: <c>/meshnet/all/status</c> gives a line of JSON for each host as its answer comes,
+/// <c>/meshnet/hosts/NAME/status</c> what that host answers. Over TCP they need a <see cref="WritePermission"/>.
+/// </summary>
+public static class HostsRoutes
+{
+    private const string Patience = "patience";
+
+    private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Post];
+    private static readonly TimeSpan PatienceDefault = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(1);
+
+    public static void Map(IEndpointRouteBuilder routes, IMeshHosts hosts)
+    {
+        RequestDelegate all = context => AskAllAsync(context, hosts);
+        RequestDelegate one = context => AskAsync(context, hosts);
+        routes.MapMethods("/meshnet/all/{**path}", Methods, all);
+        routes.MapMethods("/meshnet/hosts/{host}/{**path}", Methods, one);
+    }
+
+    private static async Task AskAllAsync(HttpContext context, IMeshHosts hosts)
+    {
+        (HostQuestion question, TimeSpan patience) = await ReadAsync(context).ConfigureAwait(false);
+        context.Response.ContentType = "application/x-ndjson";
+        await foreach (HostResult result in hosts.AskAllAsync(question, patience, context.RequestAborted).ConfigureAwait(false))
+        {
+            byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(Line(result), LineJson.Sentences.HostLine), (byte)'\n'];
+            await context.Response.Body.WriteAsync(line, context.RequestAborted).ConfigureAwait(false);
+            await context.Response.Body.FlushAsync(context.RequestAborted).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task AskAsync(HttpContext context, IMeshHosts hosts)
+    {
+        (HostQuestion question, TimeSpan patience) = await ReadAsync(context).ConfigureAwait(false);
+        string host = (string?)context.GetRouteValue("host") ?? "";
+        HostResult result = await hosts.AskAsync(host, question, patience, context.RequestAborted).ConfigureAwait(false);
+        HostAnswer answer = result.Answer ?? throw ControlException.Late(result.Error!);
+        context.Response.StatusCode = answer.Status;
+        context.Response.ContentType = "application/json; charset=utf-8";
+        await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted).ConfigureAwait(false);
+    }
+
+    private static async Task<(HostQuestion Question, TimeSpan Patience)> ReadAsync(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        QueryBuilder query = new(request.Query.Where(pair => pair.Key != Patience));
+        using MemoryStream body = new();
+        await request.Body.CopyToAsync(body, context.RequestAborted).ConfigureAwait(false);
+        string path = new PathString($"/meshnet/{context.GetRouteValue("path")}").ToUriComponent();
+        return (new HostQuestion(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()), ReadPatience(request.Query[Patience]));
+    }
+
+    private static TimeSpan ReadPatience(string? text)
+    {
+        if (string.IsNullOrEmpty(text))
+        {
+            return PatienceDefault;
+        }
+
+        try
+        {
+            TimeSpan patience = HoconReader.FromValue(Patience, text, "the query").GetTimeSpan(Patience, allowInfinite: false);
+            return patience > TimeSpan.Zero && patience <= PatienceMax ? patience
+                : throw ControlException.BadRequest($"patience is {text}: give a time up to {PatienceMax.TotalSeconds:0}s, for example 2s");
+        }
+        catch (HoconException error)
+        {
+            throw ControlException.BadRequest(error.Message);
+        }
+    }
+
+    private static HostLine Line(HostResult result)
+    {
+        string node = result.Host.Id.ToString();
+        if (result.Answer is not { } answer)
+        {
+            return new(result.Host.Name, node, null, null, result.Error);
+        }
+
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(answer.Body);
+            return new(result.Host.Name, node, answer.Status, document.RootElement.Clone(), null);
+        }
+        catch (JsonException error)
+        {
+            return new(result.Host.Name, node, answer.Status, null, $"its answer is no JSON ({error.Message}): see the log of its daemon");
+        }
+    }
+}

@@ -1,0 +1,211 @@
+using MeshNet.Node.Api.AkkaManagement;
+using MeshNet.Node.Configuration;
+using MeshNet.Node.Daemon;
+using MeshNet.Node.Metrics;
+using MeshNet.Node.WebPage;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace MeshNet.Node.Api;
+
+/// <summary>
+/// Serves the management API: on the CLI's unix socket, which only root can open, and on a TCP address, the loopback by default, where
+/// everything but reading takes a <see cref="WritePermission"/>.
+/// </summary>
+public sealed class ManagementServer : IAsyncDisposable
+{
+    /// <summary>The largest body that a request may have.</summary>
+    internal const int BodyBytesMax = 1024 * 1024;
+
+    /// <summary>How many of the command line's own answers that never end may be under way.</summary>
+    private const int LocalStreamsMax = 256;
+
+    /// <summary>For requests under way when the daemon ends; then they are broken off.</summary>
+    private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
+
+    private readonly RequestFailures _failures;
+    private readonly MetricsPage _metrics;
+    private readonly Survey _survey;
+    private readonly List<Listener> _listeners = [];
+
+    private ManagementServer(IMeshControl control, RequestFailed failed)
+    {
+        _failures = new(failed);
+        _metrics = new(control);
+        _survey = new(control);
+    }
+
+    /// <summary>Where it listens: a URL for the socket and one for the TCP address.</summary>
+    public IEnumerable<string> Urls => _listeners.SelectMany(listener => listener.Application.Urls);
+
+    /// <summary>All routes: twice those that both the socket and the TCP address serve.</summary>
+    internal IEnumerable<RouteEndpoint> Routes =>
+        _listeners.SelectMany(listener => ((IEndpointRouteBuilder)listener.Application).DataSources).SelectMany(source => source.Endpoints).OfType<RouteEndpoint>();
+
+    /// <exception cref="ControlException">The TCP address cannot be served; nothing is served then.</exception>
+    public static async Task<ManagementServer> StartAsync(string socketPath, ManagementSettings? settings, IMeshControl control, RequestFailed failed)
+    {
+        ManagementServer server = new(control, failed);
+        try
+        {
+            await server.StartAsync(socketPath, settings, control).ConfigureAwait(false);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async Task StartAsync(string socketPath, ManagementSettings? settings, IMeshControl control)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(socketPath)!);
+        File.Delete(socketPath);
+        await ServeAsync(kestrel => kestrel.ListenUnixSocket(socketPath), "", new(requestsPerSecond: null, LocalStreamsMax), application =>
+        {
+            MapReading(application, control);
+            ManagementRoutes.MapWriting(application, control);
+            HostsRoutes.Map(application, control.Hosts);
+            EventRoutes.MapAll(application, control);
+            ClusterCommands.Map(application, control);
+        }).ConfigureAwait(false);
+        File.SetUnixFileMode(socketPath, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        if (settings is not null)
+        {
+            await ServeAsync(settings, control).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Serves the TCP address as well. After a failure it can be tried again.</summary>
+    /// <exception cref="ControlException">It cannot be served now, and why.</exception>
+    public async Task ServeAsync(ManagementSettings settings, IMeshControl control)
+    {
+        HttpsConnectionAdapterOptions? tls = settings.Certificate is { } files ? ServerCertificate.Read(files) : null;
+        try
+        {
+            await ServeAsync(kestrel => Listen(kestrel, settings.Listen, tls), settings.BasePath, new(settings.RequestsPerSecond, settings.StreamsMax), application =>
+            {
+                RequestedHost.Use(application);
+                new WritePermission(settings).Use(application);
+                MapReading(application, control);
+                IEndpointRouteBuilder permitted = WritePermission.Group(application);
+                ManagementRoutes.MapWriting(permitted, control);
+                HostsRoutes.Map(permitted, control.Hosts);
+                EventRoutes.MapAll(permitted, control);
+                if (!settings.IsReadOnly)
+                {
+                    // Akka answers with 405 otherwise.
+                    ClusterCommands.Map(permitted, control);
+                }
+            }).ConfigureAwait(false);
+        }
+        catch (Exception trouble) when (trouble is IOException or SocketException)
+        {
+            throw ControlException.Unavailable(
+                $"the management API cannot be served at {settings.Listen}: {trouble.Message.TrimEnd('.')}. "
+                + "Correct meshnet.management.host and port, or stop what uses the port ('ss -lntp' shows it)",
+                trouble);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (Listener listener in _listeners)
+        {
+            await listener.DisposeAsync().ConfigureAwait(false);
+        }
+
+        _metrics.Dispose();
+        _survey.Dispose();
+    }
+
+    private void MapReading(WebApplication application, IMeshControl control)
+    {
+        IEndpointRouteBuilder reading = ReadRoutes.Group(application);
+        _metrics.Map(reading);
+        ManagementRoutes.MapReading(reading, control);
+        EventRoutes.Map(reading, control);
+        ClusterRoutes.Map(reading, control);
+        _survey.Map(reading);
+        PageRoutes.Map(reading);
+    }
+
+    private static void Listen(KestrelServerOptions kestrel, IPEndPoint address, HttpsConnectionAdapterOptions? tls)
+    {
+        kestrel.Limits.MaxConcurrentConnections = DescriptorBudget.Current.ManagementConnections;
+        kestrel.Listen(address, listener =>
+        {
+            if (tls is not null)
+            {
+                listener.UseHttps(tls);
+            }
+        });
+    }
+
+    private async Task ServeAsync(Action<KestrelServerOptions> listen, string basePath, RequestLimits limits, Action<WebApplication> map)
+    {
+        // Without a content root of its own the host watches the working directory for settings, which takes seconds when that is /.
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.Limits.MaxRequestBodySize = BodyBytesMax;
+            listen(kestrel);
+        });
+        builder.Services.AddRoutingCore();
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownPatience);
+        WebApplication application = builder.Build();
+        _failures.Use(application);
+        if (basePath.Length > 0)
+        {
+            application.Use(next => context => next(Below(basePath, context)));
+        }
+
+        application.UseRouting();
+        limits.Use(application);
+        map(application);
+        Listener listener = new(application, limits);
+        try
+        {
+            await application.StartAsync().ConfigureAwait(false);
+            _listeners.Add(listener);
+        }
+        catch
+        {
+            await listener.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Takes the base path off a request's path.</summary>
+    private static HttpContext Below(string basePath, HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        if (!request.Path.StartsWithSegments(basePath, StringComparison.Ordinal, out PathString rest))
+        {
+            throw ControlException.NotFound($"there is nothing at {request.Path}: every path here begins with {basePath}");
+        }
+
+        (request.PathBase, request.Path) = (basePath, rest);
+        return context;
+    }
+
+    private sealed record Listener(WebApplication Application, RequestLimits Limits) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            // Disposing alone breaks off the answers that are being written.
+            await Application.StopAsync().ConfigureAwait(false);
+            await Application.DisposeAsync().ConfigureAwait(false);
+            await Limits.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+}

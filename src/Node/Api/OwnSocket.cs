@@ -1,0 +1,26 @@
+namespace MeshNet.Node.Api;
+
+/// <summary>The way to a daemon of this host, over its unix socket.</summary>
+internal static class OwnSocket
+{
+    public static SocketsHttpHandler Handler(string path) => new()
+    {
+        ConnectCallback = (_, cancellation) => ConnectAsync(path, cancellation),
+        UseProxy = false,
+    };
+
+    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellation)
+    {
+        Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

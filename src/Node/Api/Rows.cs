@@ -1,0 +1,175 @@
+using MeshNet.Actors.Diagnosis;
+using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Node.Api;
+
+/// <summary>Turns views into what the CLI prints.</summary>
+public static class Rows
+{
+    public static NodeRow[] Nodes(MembershipView members, MeshView view, EpochReport epoch) =>
+    [
+        .. members.Members.Values.Select(member => new NodeRow(
+            member.Id.ToString(),
+            member.Name,
+            epoch.Removals.Any(removal => removal.Node == member.Id) ? "removed" : member.Status.ToString().ToLowerInvariant(),
+            member.Address.ToString(),
+            view.Nodes.TryGetValue(member.Id, out NodeRecord? record) ? record.Vtep.ToString() : "",
+            record?.Version ?? "",
+            view.Networks.Values.Sum(network => network.Endpoints.Values.Count(endpoint => endpoint.Owner == member.Id)),
+            member.Id == members.Self,
+            epoch.Voters.Contains(member.Id))),
+    ];
+
+    public static EpochRow Epoch(EpochReport epoch) => new(
+        epoch.Number,
+        epoch.Voters.Count,
+        [
+            .. epoch.Removals.OrderBy(removal => removal.Epoch).Select(removal => new RemovalRow(
+                removal.Node.ToString(), removal.Name, removal.Epoch, removal.By, removal.Heir, removal.Settled, removal.WaitsFor)),
+        ]);
+
+    public static KeyStatus Key(KeyReport report) => new(
+        report.Key.ToString(),
+        report.MadeBy,
+        (long)report.Since.TotalSeconds,
+        report.Trouble ?? "",
+        [.. report.Hosts.Select(host => new HostKeyRow(host.Node.ToString(), host.Name, host.Reachable, Words(host.Progress)))]);
+
+    private static string Words(KeyProgress progress) => progress switch
+    {
+        KeyProgress.Switched => HostKeyRow.Uses,
+        KeyProgress.Installed => HostKeyRow.Has,
+        KeyProgress.Lacking => HostKeyRow.Lacks,
+        _ => HostKeyRow.LeftOut,
+    };
+
+    public static PathRow[] Paths(PathReports paths) =>
+    [
+        .. paths.Reports.Select(path => new PathRow(
+            path.Peer.ToString(),
+            path.Stream,
+            path.DatagramIn,
+            path.DatagramOut,
+            path.VxlanIn,
+            path.VxlanOut,
+            (long?)path.Clock?.Ahead.TotalMilliseconds,
+            (long?)path.Clock?.Uncertainty.TotalMilliseconds)),
+    ];
+
+    public static NetworkRow[] Networks(MeshView view) =>
+    [
+        .. view.Networks.Values.OrderBy(network => network.Record.Name, StringComparer.Ordinal).Select(network => new NetworkRow(
+            network.Id.ToString(),
+            network.Record.Name,
+            network.Record.HasIpv4 ? network.Record.Subnet.ToString() : "",
+            network.Record.Vni,
+            network.Endpoints.Count,
+            network.Record.Internal,
+            State(network),
+            NameOf(view, network.Creator))
+        {
+            FurtherSubnets = [.. network.Record.Ipv4Texts.Skip(1)],
+            IPv6Subnet = network.Record.Ipv6?.ToString() ?? "",
+        }),
+    ];
+
+    public static EndpointRow[] Endpoints(MeshView view) =>
+    [
+        .. from network in view.Networks.Values
+           from endpoint in network.Endpoints.Values
+           orderby network.Record.Name, endpoint.Address
+           select new EndpointRow(
+               endpoint.Id.ToString(),
+               network.Record.Name,
+               endpoint.Name,
+               network.Record.HasIpv4 ? Ipv4.ToText(endpoint.Address) : "",
+               endpoint.Mac.ToString(),
+               NameOf(view, endpoint.Owner),
+               endpoint.Record.ContainerId,
+               endpoint.Record.Health.ToString().ToLowerInvariant())
+           {
+               IPv6Address = network.Record.Ipv6Of(endpoint.Address)?.ToString() ?? "",
+               NodeDead = endpoint.IsOnDeadHost,
+           },
+    ];
+
+    public static BlockRow[] Blocks(AddressSpaceReport report) =>
+    [
+        .. report.Blocks.Select(block => new BlockRow(
+            report.Ipv6?.PartAt(block.Block).ToString() ?? block.Block.ToString(),
+            block.OwnerName,
+            block.Block.Size,
+            block.Used,
+            block.Resting,
+            block.Version,
+            block.Reserved)),
+    ];
+
+    public static NetworkInspection[] Inspect(MeshView view, string nameOrId)
+    {
+        NetworkView network = view.Networks.Values.FirstOrDefault(found =>
+                !found.Closing && !found.NameLoses && NameComparer.AreOne(found.Record.Name, nameOrId))
+            ?? view.Networks.Values.FirstOrDefault(found => nameOrId.Length >= 8 && found.Id.ToString().StartsWith(nameOrId, StringComparison.Ordinal))
+            ?? throw ControlException.NotFound($"network {nameOrId} not found: see 'meshnet network ls'");
+        NetworkRecord record = network.Record;
+        return
+        [
+            new(
+                record.Name,
+                network.Id.ToString(),
+                Scope: "global",
+                Driver: "meshnet",
+                EnableIPv6: record.Ipv6 is not null,
+                new InspectionIpam(
+                    "meshnet",
+                    ImmutableSortedDictionary<string, string>.Empty,
+                    [.. Subnets(record)]),
+                record.Internal,
+                Attachable: true,
+                Ingress: false,
+                Containers(view, network),
+                record.Options,
+                record.Labels,
+                new InspectedMesh(record.Vni, NameOf(view, network.Creator), State(network), network.IsEncrypted)),
+        ];
+    }
+
+    private static IEnumerable<InspectionSubnet> Subnets(NetworkRecord record)
+    {
+        foreach (NetworkSubnet part in record.HasIpv4 ? record.Parts : [])
+        {
+            yield return new(part.Subnet.ToString(), Ipv4.ToText(part.Gateway), record.AuxiliaryIn(part.Subnet));
+        }
+
+        if (record.Ipv6 is { } ipv6)
+        {
+            yield return new(ipv6.ToString(), $"{record.Ipv6Of(record.Gateway)}", ImmutableSortedDictionary<string, string>.Empty);
+        }
+    }
+
+    private static ImmutableSortedDictionary<string, InspectedContainer> Containers(MeshView view, NetworkView network) =>
+        network.Endpoints.Values.ToImmutableSortedDictionary(
+            endpoint => endpoint.Record.ContainerId.Length > 0 ? endpoint.Record.ContainerId : $"ep-{endpoint.Id}",
+            endpoint => new InspectedContainer(
+                endpoint.Name,
+                endpoint.Id.ToString(),
+                endpoint.Mac.ToString(),
+                network.Record.HasIpv4
+                    ? string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{Ipv4.ToText(endpoint.Address)}/{(network.Record.Ipv4Subnets.Holding(endpoint.Address) ?? network.Record.Subnet).PrefixLength}")
+                    : "",
+                network.Record.Ipv6TextOf(endpoint.Address),
+                NameOf(view, endpoint.Owner),
+                view.Nodes.TryGetValue(endpoint.Owner, out NodeRecord? node) ? node.Vtep.ToString() : "")
+            {
+                NodeDead = endpoint.IsOnDeadHost,
+            },
+            StringComparer.Ordinal);
+
+    private static string State(NetworkView network) => network.Closing ? "closing" : network.NameLoses ? "name taken" : "open";
+
+    private static string NameOf(MeshView view, NodeId node) =>
+        view.Nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : node.ToShortString();
+}

@@ -1,0 +1,32 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MeshNet.Node.Configuration;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace MeshNet.Node.Api;
+
+/// <summary>Reads what the management API proves itself with.</summary>
+internal static class ServerCertificate
+{
+    /// <exception cref="ControlException">A file cannot be read, or the two do not belong together.</exception>
+    public static HttpsConnectionAdapterOptions Read(CertificateFiles files)
+    {
+        try
+        {
+            X509Certificate2Collection chain = [];
+            chain.ImportFromPemFile(files.Certificate);
+            return new()
+            {
+                ServerCertificate = X509Certificate2.CreateFromPemFile(files.Certificate, files.Key),
+                ServerCertificateChain = chain,
+            };
+        }
+        catch (Exception trouble) when (trouble is CryptographicException or IOException or UnauthorizedAccessException)
+        {
+            throw ControlException.Unavailable(
+                $"the management API cannot be served with certificate {files.Certificate} and key {files.Key}: {trouble.Message.TrimEnd('.')}. "
+                + "Both are PEM files, the first with the certificate and those it was issued by, the second with its unencrypted private key",
+                trouble);
+        }
+    }
+}

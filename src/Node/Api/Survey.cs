@@ -1,0 +1,107 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Trace;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace MeshNet.Node.Api;
+
+/// <summary>
+/// What the <see cref="Page.PageRoutes">page</see> asks all hosts. Whoever may read may ask it: nothing is changed, no secret is told, and many
+/// readers together make the hosts no more work than one.
+/// </summary>
+internal sealed class Survey(IMeshControl control) : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    /// <summary>A host takes two seconds to try its ways.</summary>
+    private static readonly TimeSpan PatienceForWays = TimeSpan.FromSeconds(5);
+
+    private readonly SharedAnswers<ProblemRow[]> _problems = new(TimeSpan.FromSeconds(4));
+    private readonly SharedAnswers<PathRow[]> _ways = new(TimeSpan.FromSeconds(50));
+
+    /// <summary>Whoever has mended something wants to see what became of it.</summary>
+    private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        ManagementRoutes.Get(routes, "/meshnet/survey/problems", ModelJson.Default.ProblemRowArray, context =>
+            _problems.GetAsync("", () => ProblemsAsync(context.RequestAborted), context.RequestAborted));
+        ManagementRoutes.Get(routes, "/meshnet/survey/ways/{host}", ModelJson.Default.PathRowArray, context =>
+        {
+            string host = ManagementRoutes.Value(context, "host");
+            return _ways.GetAsync(host, () => WaysAsync(host, context.RequestAborted), context.RequestAborted);
+        });
+        ManagementRoutes.Get(routes, "/meshnet/survey/trace/{from}/{to}", ModelJson.Default.TraceReport, context =>
+        {
+            (string from, string to) = (ManagementRoutes.Value(context, "from"), ManagementRoutes.Value(context, "to"));
+            return _traces.GetAsync($"{from}/{to}", () => TraceAsync(from, to, context.RequestAborted), context.RequestAborted);
+        });
+    }
+
+    public void Dispose()
+    {
+        _problems.Dispose();
+        _ways.Dispose();
+        _traces.Dispose();
+    }
+
+    /// <summary>What many hosts say is said once, and first.</summary>
+    private async Task<ProblemRow[]> ProblemsAsync(CancellationToken cancellation)
+    {
+        List<(string Text, string Host)> found = [];
+        await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), Patience, cancellation).ConfigureAwait(false))
+        {
+            (StatusReport? status, string error) = Read(result, ModelJson.Default.StatusReport);
+            // Of one that has gone, the others tell.
+            IEnumerable<string> texts = status is not null ? status.Problems : result.Host.Status == MemberStatus.Alive ? [error] : [];
+            found.AddRange(texts.Select(text => (text, result.Host.Name)));
+        }
+
+        return
+        [
+            .. found.GroupBy(problem => problem.Text, problem => problem.Host)
+                .Select(said => new ProblemRow(said.Key, [.. said.Distinct().Order(StringComparer.Ordinal)]))
+                .OrderByDescending(problem => problem.Hosts.Length)
+                .ThenBy(problem => problem.Text, StringComparer.Ordinal),
+        ];
+    }
+
+    private async Task<PathRow[]> WaysAsync(string host, CancellationToken cancellation)
+    {
+        HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get("/meshnet/paths"), PatienceForWays, cancellation).ConfigureAwait(false);
+        return Read(result, ModelJson.Default.PathRowArray).Answer ?? [];
+    }
+
+    private async Task<TraceReport> TraceAsync(string from, string to, CancellationToken cancellation)
+    {
+        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+        return await TraceRun.FollowAsync(TraceSearch.Find(view, from, to).Show(view), async (own, peer) =>
+        {
+            HostQuestion question = HostQuestion.Get($"/meshnet/{TraceRun.PathOfHalf(own, peer)}");
+            HostResult result = await control.Hosts.AskAsync(own.Node, question, TraceRun.Patience, cancellation).ConfigureAwait(false);
+            (TraceHalf? half, string error) = Read(result, ModelJson.Default.TraceHalf);
+            return new TraceAnswer(own.Node, half, error);
+        }).ConfigureAwait(false);
+    }
+
+    /// <returns>The answer, or why there is none.</returns>
+    private static (T? Answer, string Error) Read<T>(HostResult result, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return result.Answer switch
+            {
+                null => (null, result.Error ?? ""),
+                { Status: StatusCodes.Status200OK } answer => (JsonSerializer.Deserialize(answer.Body.Span, type), ""),
+                { } refusal => (null, JsonSerializer.Deserialize(refusal.Body.Span, ModelJson.Default.Failure)?.Error ?? ""),
+            };
+        }
+        catch (JsonException error)
+        {
+            return (null, $"its answer cannot be read: {error.Message}. Bring all hosts to one version of meshnet");
+        }
+    }
+}

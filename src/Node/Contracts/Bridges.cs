@@ -1,0 +1,8 @@
+namespace MeshNet.Node.Contracts;
+
+/// <summary>One line of <c>meshnet bridge ls</c>.</summary>
+/// <param name="Trouble">Why this host does not reach its containers; empty where it does.</param>
+public sealed record BridgeRow(string Name, string Host, string Subnet, string Trouble);
+
+/// <summary>Which bridge of this host to export.</summary>
+public sealed record BridgeRequest(string Name);

@@ -1,0 +1,66 @@
+using System.Text;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Node.Dns;
+
+/// <summary>The resolv.conf that Docker mounts into a container. Written in place: the mount shows the file, not its name.</summary>
+internal static class ContainerResolverFile
+{
+    private const int BytesMax = 64 * 1024;
+
+    private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
+
+    /// <summary>The servers that the file names besides us. It is only read, and may be anything that a container can mount.</summary>
+    /// <exception cref="IOException">There is no such file, or it is too large.</exception>
+    public static IReadOnlyList<IPAddress> OtherServers(string path)
+    {
+        // Pipes and devices have no length, and opening one may block.
+        FileInfo file = new(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path);
+        if (file.Length == 0)
+        {
+            return [];
+        }
+
+        using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        return [.. ResolverFile.NameServers(ResolverFile.Restore(Read(stream))).Where(server => !server.Equals(Resolver))];
+    }
+
+    public static void Redirect(string path) => Edit(path, text => ResolverFile.Redirect(text, Resolver));
+
+    public static void Restore(string path) => Edit(path, ResolverFile.Restore);
+
+    private static void Edit(string path, Func<string, string> edit)
+    {
+        // A path into a container's own tree may lead anywhere on the host by a link that the container made.
+        FileInfo file = new(path);
+        if (file.LinkTarget is not null || path.StartsWith("/proc/", StringComparison.Ordinal))
+        {
+            throw new IOException(
+                $"rewrite resolver file {path}: it is a link or inside a container's file system; it must be Docker's ResolvConfPath");
+        }
+
+        using FileStream stream = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        string text = Read(stream);
+        string edited = edit(text);
+        if (edited == text)
+        {
+            return;
+        }
+
+        stream.Position = 0;
+        stream.Write(Encoding.UTF8.GetBytes(edited));
+        stream.SetLength(stream.Position);
+    }
+
+    private static string Read(FileStream stream)
+    {
+        if (stream.Length > BytesMax)
+        {
+            throw new IOException($"read resolver file {stream.Name}: {stream.Length} bytes are more than {BytesMax}");
+        }
+
+        byte[] bytes = new byte[stream.Length];
+        stream.ReadExactly(bytes);
+        return Encoding.UTF8.GetString(bytes);
+    }
+}

@@ -1,0 +1,277 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Linux.Host;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Node.Dns;
+
+/// <summary>The name server of one sandbox.</summary>
+internal sealed class NameServer : INameServer
+{
+    /// <summary>Heartbeats between two checks of the sandbox's file; a check costs ten times as much as a heartbeat.</summary>
+    private const int BeatsPerLook = 5;
+
+    /// <summary>Checks that may miss the file before the sandbox counts as gone.</summary>
+    private const int AbsencesMax = 2;
+
+    /// <summary>How long a server that is suspended waits for the answers to queries that it has forwarded.</summary>
+    private static readonly TimeSpan s_drainTimeout = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Whom the C library asks in a container that has no /etc/resolv.conf, or no server in it: Podman makes none without a network.</summary>
+    private static readonly IPAddress[] s_withoutFile = [IPAddress.Loopback];
+
+    private readonly NameSandbox _sandbox;
+    private readonly NetworkNamespace _namespace;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _lock = new();
+    private readonly EngineForwarder? _engine;
+    private readonly SocketHandover? _handover;
+    private readonly SandboxSockets _sockets;
+    private readonly SandboxRules _rules;
+    private readonly VirtualAddressRules _virtual;
+    private readonly SandboxResolver _resolver;
+    private readonly DatagramService _datagrams;
+
+    /// <summary>Somebody else can answer the container's queries while we are away.</summary>
+    private readonly bool _hasFallback;
+    private readonly string? _bypass;
+    private Task _repair = Task.CompletedTask;
+    private int _beats;
+    private int _absences;
+    private long _repairs;
+    private volatile string? _trouble;
+    private bool _closed;
+    private Task? _disposal;
+
+    private NameServer(NetworkNamespace @namespace, NameSandbox sandbox, IReadOnlyList<IPAddress> otherServers, NameTable table, SharedParts shared)
+    {
+        (NameServerSettings settings, NameCounters counters, IForwarder upstreams, Places connections, _, _handover) = shared;
+        _sandbox = sandbox;
+        _namespace = @namespace;
+        _engine = sandbox.EngineResolver ? new EngineForwarder(@namespace) : null;
+        _sockets = _handover?.Take(@namespace.Inode) ?? SandboxSockets.Open(@namespace);
+        ILookup<bool, IPAddress> byIsIpv4 = otherServers.ToLookup(server => server.AddressFamily == AddressFamily.InterNetwork);
+        _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, byIsIpv4[true], settings.FailOpen);
+        _hasFallback = sandbox.EngineResolver || byIsIpv4[true].Any(server => !IPAddress.IsLoopback(server));
+        _bypass = sandbox.IsResolverFileForeign && byIsIpv4[false].FirstOrDefault() is { } ipv6
+            ? $"the container mounts {sandbox.ResolverFile}, whose IPv6 name server {ipv6} does not know the mesh's names: mount a file with IPv4 servers only"
+            : null;
+        _virtual = new VirtualAddressRules(@namespace);
+        KeptRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
+        _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token);
+        _datagrams = new(_sockets.Datagrams, _resolver, counters, _stopping.Token);
+        StreamService streams = new(_sockets.Listener, _resolver, settings, counters, connections, _stopping.Token);
+        WatchAsync(_datagrams.Ended, streams.RunAsync()).ObserveLoop("a container's DNS server");
+    }
+
+    public string Path => _sandbox.Path;
+
+    public string? Trouble => _trouble ?? _virtual.Trouble ?? _bypass;
+
+    /// <summary>The container's resolv.conf, if we may write to it.</summary>
+    private string? OwnResolverFile => _sandbox.IsResolverFileForeign ? null : _sandbox.ResolverFile;
+
+    public long Repairs => Interlocked.Read(ref _repairs);
+
+    public Task Ended => _ended.Task;
+
+    /// <summary>Starts a server, which owns the namespace's handle from then on. Takes some milliseconds.</summary>
+    /// <exception cref="IOException">The kernel refused; everything is closed again.</exception>
+    public static NameServer Start(NetworkNamespace @namespace, NameSandbox sandbox, NameTable table, SharedParts shared)
+    {
+        IReadOnlyList<IPAddress> named = sandbox.ResolverFile is { } file ? ContainerResolverFile.OtherServers(file) : [];
+        bool namesUs = sandbox.EngineResolver || sandbox is { ResolverFile: not null, IsResolverFileForeign: false };
+        IReadOnlyList<IPAddress> otherServers = namesUs || named.Count > 0 ? named : s_withoutFile;
+        NameServer server = new(@namespace, sandbox, otherServers, table, shared);
+        bool installed = false;
+        try
+        {
+            server._datagrams.Begin(shared.Loop);
+            server._rules.Install();
+            installed = true;
+            server._virtual.Follow(table.VirtualAddresses);
+            if (server.OwnResolverFile is { } own)
+            {
+                ContainerResolverFile.Redirect(own);
+            }
+
+            return server;
+        }
+        catch
+        {
+            server.Close(installed ? server.Undo : null);
+            throw;
+        }
+    }
+
+    public bool IsClosed
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _closed;
+            }
+        }
+    }
+
+    public void Publish(NameTable table)
+    {
+        _resolver.Publish(table);
+        _virtual.Follow(table.VirtualAddresses);
+    }
+
+    public ValueTask DisposeAsync() => new(CloseAsync(Undo));
+
+    public Task SuspendAsync() => CloseAsync(Suspend);
+
+    /// <summary>Keeps the rules alive, restores them where they are gone, and ends the server when the sandbox is gone.</summary>
+    public void Beat()
+    {
+        if (IsClosed)
+        {
+            return;
+        }
+
+        if (++_beats % BeatsPerLook == 0 && IsGone())
+        {
+            // The sockets would keep the namespace and all its links for ever.
+            Close(lastStep: null);
+            _ended.TrySetResult();
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_closed || !_repair.IsCompleted)
+            {
+                return;
+            }
+
+            _virtual.Tend();
+            switch (_rules.Beat())
+            {
+                case BeatOutcome.InPlace:
+                    _trouble = null;
+                    break;
+                case BeatOutcome.Missing:
+                    _repair = OwnThread.RunAsync(Repair);
+                    break;
+                case BeatOutcome.Unsent:
+                    _trouble = $"the heartbeat could not be sent in {_sandbox.Path}: check that its loopback is up";
+                    break;
+            }
+        }
+    }
+
+    private bool IsGone()
+    {
+        _absences = SandboxNamespace.IsStill(_sandbox.Path, _namespace.Inode) ? 0 : _absences + 1;
+        return _absences == AbsencesMax;
+    }
+
+    private void Repair()
+    {
+        try
+        {
+            _rules.Install();
+            Interlocked.Increment(ref _repairs);
+        }
+        catch (Exception exception) when (exception is IOException or ObjectDisposedException)
+        {
+            // Tried again at the next heartbeat.
+            _trouble = $"the rules in {_sandbox.Path} were gone and could not be restored: {exception.Message}";
+        }
+    }
+
+    private async Task WatchAsync(params Task[] services)
+    {
+        try
+        {
+            await (await Task.WhenAny(services).ConfigureAwait(false)).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            if (IsClosed)
+            {
+                return;
+            }
+
+            Close(Suspend);
+            _ended.TrySetException(exception);
+        }
+    }
+
+    private Task CloseAsync(Action lastStep)
+    {
+        lock (_lock)
+        {
+            return _disposal ??= OwnThread.RunAsync(() => Close(lastStep));
+        }
+    }
+
+    /// <param name="lastStep">What is done in a sandbox that lives on, before our sockets close.</param>
+    private void Close(Action? lastStep)
+    {
+        lock (_lock)
+        {
+            if (_closed)
+            {
+                return;
+            }
+
+            _closed = true;
+        }
+
+        try
+        {
+            _repair.Wait();
+            _virtual.Wait();
+            lastStep?.Invoke();
+        }
+        finally
+        {
+            _stopping.Cancel();
+            _stopping.Dispose();
+            _datagrams.Dispose();
+            _sockets.Dispose();
+            _rules.Dispose();
+            _engine?.Dispose();
+            _namespace.Dispose();
+        }
+    }
+
+    private void Undo()
+    {
+        _rules.Remove();
+        RestoreResolverFile();
+    }
+
+    /// <summary>
+    /// Queries go on to our port while the next daemon has the socket. They do so too where nobody else would answer: one that is lost is
+    /// repeated, and one that is refused is not.
+    /// </summary>
+    private void Suspend()
+    {
+        _datagrams.Drain(s_drainTimeout);
+        bool areRulesThere = _rules.Beat() != BeatOutcome.Missing;
+        bool isHandedOver = _handover?.Give(_namespace.Inode, _sockets) == true;
+        if (_hasFallback)
+        {
+            RestoreResolverFile();
+            if (areRulesThere && !isHandedOver)
+            {
+                _rules.FailOpen();
+            }
+        }
+    }
+
+    private void RestoreResolverFile()
+    {
+        if (OwnResolverFile is { } file && File.Exists(file))
+        {
+            ContainerResolverFile.Restore(file);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using MeshNet.Actors.Dns;
+using MeshNet.Linux.Host;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Node.Dns;
+
+/// <summary>The name servers of all sandboxes of this host, and the one timer that sends their heartbeats.</summary>
+public sealed class NameServers : INameServers, IAsyncDisposable
+{
+    /// <summary>Servers that start or stop at one time, a thread each: taking over old rules makes the kernel wait some 15 ms.</summary>
+    private const int ThreadsMax = 16;
+
+    private readonly NameServerSettings _settings;
+    private readonly NameCounters _counters = new();
+    private readonly UpstreamForwarder _upstreams;
+    private readonly SharedParts _shared;
+    private readonly DatagramLoop _loop = new();
+    private readonly SemaphoreSlim _starts = new(ThreadsMax);
+    private readonly ConcurrentDictionary<NameServer, byte> _servers = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ulong _ownInode;
+    private readonly Task _beats;
+
+    public NameServers(NameServerSettings settings)
+        : this(settings, handover: null)
+    {
+    }
+
+    internal NameServers(NameServerSettings settings, SocketHandover? handover)
+    {
+        _settings = settings;
+        _upstreams = new UpstreamForwarder(settings);
+        _shared = new(settings, _counters, _upstreams, new(settings.ConnectionsMax), _loop, handover);
+        using (NetworkNamespace own = NetworkNamespace.OpenCurrent())
+        {
+            _ownInode = own.Inode;
+        }
+
+        _beats = Task.Run(BeatAsync);
+        _beats.ObserveLoop("the heartbeat of the DNS servers");
+    }
+
+    /// <summary>Whom to ask for names of the outside from now on; none: those of the host's resolver file.</summary>
+    public void Use(IReadOnlyList<IPEndPoint> upstreams) => _upstreams.Use(upstreams);
+
+    public NameCounts Counts => _counters.Counts;
+
+    public async Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(sandbox);
+        NetworkNamespace opened =
+            await SandboxNamespace.OpenAsync(sandbox.Path, _settings.SandboxAppears, cancellation).ConfigureAwait(false);
+        try
+        {
+            if (opened.Inode == _ownInode)
+            {
+                throw new IOException($"serve names in {sandbox.Path}: that is the host's own network namespace, which meshnet does not serve");
+            }
+
+            await _starts.WaitAsync(cancellation).ConfigureAwait(false);
+            try
+            {
+                // A server that left the sandbox a moment ago may still be cleaning up, and would remove the new rules with its own.
+                foreach (NameServer former in _servers.Keys.Where(server => server.Path == sandbox.Path))
+                {
+                    await former.SuspendAsync().ConfigureAwait(false);
+                }
+
+                NameServer server = await OwnThread.RunAsync(() => NameServer.Start(opened, sandbox, table, _shared)).ConfigureAwait(false);
+                _servers.TryAdd(server, 0);
+                if (_stopping.IsCancellationRequested)
+                {
+                    await server.SuspendAsync().ConfigureAwait(false);
+                }
+
+                return server;
+            }
+            finally
+            {
+                _starts.Release();
+            }
+        }
+        catch
+        {
+            opened.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Suspends every server: Docker's resolver has its sandbox at once, without waiting for the rules to expire.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _beats.ConfigureAwait(false);
+        ParallelOptions atOnce = new() { MaxDegreeOfParallelism = ThreadsMax };
+        await Parallel.ForEachAsync(_servers.Keys, atOnce, (server, _) => new(server.SuspendAsync())).ConfigureAwait(false);
+        _loop.Dispose();
+        _stopping.Dispose();
+        _starts.Dispose();
+    }
+
+    private async Task BeatAsync()
+    {
+        using PeriodicTimer timer = new(_settings.AliveInterval);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
+            {
+                foreach (NameServer server in _servers.Keys)
+                {
+                    server.Beat();
+                    if (server.IsClosed)
+                    {
+                        _servers.TryRemove(server, out _);
+                    }
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // Disposed: the sandboxes are left by DisposeAsync.
+        }
+    }
+}

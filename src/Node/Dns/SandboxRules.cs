@@ -1,0 +1,158 @@
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Node.Dns;
+
+/// <summary>
+/// The rules that bring a sandbox's name queries to us, ahead of Docker's own rules: those to 127.0.0.11, and those to the other
+/// servers that the container's resolver file names. They hold only while the one element of a set lives (it is "ip", true of every
+/// packet), so that a daemon which is gone does not take the container's names with it (ADR 41): each heartbeat is a
+/// datagram that another of the rules turns into a new life for the element, and then drops. The kernel tells its sender of the
+/// drop, which shows that the rules are there.
+/// <para>
+/// Our flows are tracked in a conntrack zone that is named by our port. NAT decides once for each flow, so without a zone a program that
+/// keeps one socket (HAProxy, nginx) would stay with whoever had its first query: Docker's resolver, or a daemon that is gone.
+/// </para>
+/// <para>
+/// The resolvers that answer in our absence do not know the other hosts' containers, so their NXDOMAIN must not reach the container. At
+/// first it is dropped, and the client's retry reaches the next daemon. Later it becomes SERVFAIL.
+/// </para>
+/// </summary>
+internal sealed class SandboxRules : IDisposable
+{
+    /// <summary>The same name in every sandbox; nobody else's.</summary>
+    public const string Table = "meshnet";
+
+    /// <summary>The discard service's port, where Docker's resolver never listens.</summary>
+    private const int BeatPort = 9;
+
+    /// <summary>For so long after the last heartbeat the next daemon is expected. The C library retries after 5 s and gives up after 10 s.</summary>
+    private const string RestartTimeout = "8s";
+
+    /// <summary>After so long without a heartbeat the rules do nothing at all: the container may have outlived its mesh.</summary>
+    private const string AbandonTimeout = "1d";
+
+    private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
+
+    private readonly NetworkNamespace _sandbox;
+    private readonly string _rules;
+    private readonly Socket _datagrams;
+    private readonly SocketAsyncEventArgs _beat = new();
+    private bool _sending;
+
+    /// <param name="datagrams">Where we take queries by UDP; heartbeats are sent from it.</param>
+    /// <param name="otherServers">Whose queries come to us as well.</param>
+    public SandboxRules(
+        NetworkNamespace sandbox, Socket datagrams, Socket listener, IEnumerable<IPAddress> otherServers, TimeSpan failOpen)
+    {
+        _sandbox = sandbox;
+        _datagrams = datagrams;
+        _rules = Rules((IPEndPoint)datagrams.LocalEndPoint!, (IPEndPoint)listener.LocalEndPoint!, otherServers, failOpen);
+        _beat.SetBuffer(new byte[1]);
+        _beat.RemoteEndPoint = new IPEndPoint(Resolver, BeatPort);
+        _beat.Completed += (_, _) => Volatile.Write(ref _sending, false);
+    }
+
+    /// <summary>Puts the rules in place of whatever is in the table, in one transaction.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public void Install()
+    {
+        string removal = "";
+        try
+        {
+            // By itself: libnftables 0.9.8 crashes when one transaction makes an empty table and then defines a set in it.
+            NftablesRunner.Run($"create table ip {Table}\n", _sandbox);
+        }
+        catch (NftablesException)
+        {
+            // There is one already. Trying first is worth it: a transaction that deletes anything takes ten times as long.
+            removal = $"add table ip {Table}\ndelete table ip {Table}\n";
+        }
+
+        NftablesRunner.Run(removal + _rules, _sandbox);
+    }
+
+    public void Remove() => NftablesRunner.Run($"add table ip {Table}\ndelete table ip {Table}\n", _sandbox);
+
+    /// <summary>Lets the other resolvers answer at once, as they would after the last heartbeat has expired.</summary>
+    public void FailOpen() => NftablesRunner.Run($"flush set ip {Table} alive\n", _sandbox);
+
+    public BeatOutcome Beat()
+    {
+        if (Volatile.Read(ref _sending))
+        {
+            return BeatOutcome.Unsent;
+        }
+
+        // A send of this kind reports its error without an exception, which hundreds of sandboxes would throw every second.
+        Volatile.Write(ref _sending, true);
+        if (_datagrams.SendToAsync(_beat))
+        {
+            return BeatOutcome.Unsent;
+        }
+
+        Volatile.Write(ref _sending, false);
+        return _beat.SocketError switch
+        {
+            SocketError.AccessDenied => BeatOutcome.InPlace,
+            SocketError.Success => BeatOutcome.Missing,
+            _ => BeatOutcome.Unsent,
+        };
+    }
+
+    public void Dispose() => _beat.Dispose();
+
+    internal static string Rules(IPEndPoint datagrams, IPEndPoint streams, IEnumerable<IPAddress> otherServers, TimeSpan failOpen)
+    {
+        string servers = $"{{ {string.Join(", ", otherServers.Prepend(Resolver).Distinct())} }}";
+        string life = string.Create(CultureInfo.InvariantCulture, $"{(long)failOpen.TotalMilliseconds}ms");
+        (string Set, string Life)[] timers = [("alive", life), ("expected", RestartTimeout), ("served", AbandonTimeout)];
+        string renewals = string.Join(' ', timers.Select(timer => $"update @{timer.Set} {{ meta protocol timeout {timer.Life} }}"));
+        (IPAddress own, int zone) = (datagrams.Address, datagrams.Port);
+        return $$"""
+            table ip {{Table}} {
+            {{string.Concat(timers.Select(timer => Timer(timer.Set, timer.Life)))}}
+                chain beats {
+                    type filter hook output priority -300; policy accept;
+                    ip saddr {{own}} udp sport {{datagrams.Port}} udp dport {{BeatPort}} {{renewals}} drop
+                    # A closed port of ours is not reported: the client would give up, where it should ask again.
+                    ip saddr {{own}} icmp type destination-unreachable drop
+                    ip saddr {{own}} tcp sport {{streams.Port}} tcp flags & (rst | ack) == rst | ack tcp sequence 0 drop
+                    ip saddr {{own}} udp sport {{datagrams.Port}} ct zone set {{zone}}
+                    ip saddr {{own}} tcp sport {{streams.Port}} ct zone set {{zone}}
+                    meta protocol @alive ip daddr {{servers}} udp dport 53 ct zone set {{zone}}
+                    meta protocol @alive ip daddr {{servers}} tcp dport 53 ct zone set {{zone}}
+                }
+                chain queries {
+                    type nat hook output priority -110; policy accept;
+                    ct zone {{zone}} udp dport 53 dnat to {{datagrams}}
+                    ct zone {{zone}} tcp dport 53 dnat to {{streams}}
+                }
+                # The fourth byte of a DNS message ends with the response code. On the loopback no checksum is verified, and a TCP segment
+                # begins with a message and its length.
+                chain foreign {
+                    udp sport 53 @th,88,8 & 0xf == 3 meta protocol @expected drop
+                    udp sport 53 @th,88,8 & 0xf == 3 @th,88,8 set 0x82 udp checksum set 0
+                    iif lo tcp sport 53 tcp doff 5 @th,200,8 & 0xf == 3 @th,200,8 set 0x82
+                    iif lo tcp sport 53 tcp doff 8 @th,296,8 & 0xf == 3 @th,296,8 set 0x82
+                }
+                chain replies {
+                    type filter hook input priority -110; policy accept;
+                    ip saddr {{servers}} ct zone != {{zone}} meta protocol @served goto foreign
+                }
+            }
+
+            """;
+    }
+
+    private static string Timer(string set, string life) => $$"""
+        set {{set}} {
+            type ether_type
+            size 16
+            flags dynamic,timeout
+            timeout {{life}}
+            elements = { ip }
+        }
+
+        """;
+}

@@ -1,0 +1,79 @@
+using MeshNet.Linux.Host;
+using MeshNet.Node.Daemon;
+
+namespace MeshNet.Node.Dns;
+
+/// <summary>
+/// Passes the sandboxes' DNS sockets from one daemon to the next through systemd's file descriptor store. Queries that arrive during a restart
+/// wait in the socket and are answered late. The store holds a socket only between two daemons, because it keeps its network namespace alive.
+/// </summary>
+internal sealed class SocketHandover : IDisposable
+{
+    private const string Prefix = "dns-";
+
+    /// <summary>What no sandbox has claimed by then belongs to a container that has ended.</summary>
+    private static readonly TimeSpan s_claimTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly ServiceManager _manager;
+    private readonly Dictionary<string, Socket[]> _inherited;
+    private readonly Lock _lock = new();
+    private readonly ITimer _expiry;
+    private volatile bool _isStopping;
+
+    /// <param name="inherited">All descriptors that this process was started with.</param>
+    public SocketHandover(ServiceManager manager, IEnumerable<(int Descriptor, string Name)> inherited, TimeProvider time)
+    {
+        _manager = manager;
+        _inherited = inherited.Where(one => one.Name.StartsWith(Prefix, StringComparison.Ordinal)).GroupBy(one => one.Name)
+            .ToDictionary(group => group.Key, group => group.Select(one => DescriptorPassing.Adopt(one.Descriptor)).ToArray());
+        foreach (string name in _inherited.Keys)
+        {
+            manager.Unstore(name);
+        }
+
+        _expiry = time.CreateTimer(_ => CloseUnclaimed(), null, s_claimTimeout, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>The daemon is stopping: servers that are suspended from now on leave their sockets to the next one.</summary>
+    public void Begin() => _isStopping = true;
+
+    /// <param name="inode">Of the sandbox's network namespace; it is not reused while the sockets live.</param>
+    /// <returns>Whether the sockets were passed on.</returns>
+    public bool Give(ulong inode, SandboxSockets sockets) => _isStopping && _manager.Store(NameOf(inode), sockets.Datagrams, sockets.Listener);
+
+    /// <summary>The sockets that the last daemon had in a sandbox; null where it has left none, or a full store took only one.</summary>
+    public SandboxSockets? Take(ulong inode)
+    {
+        lock (_lock)
+        {
+            if (_inherited.GetValueOrDefault(NameOf(inode)) is not [var one, var other])
+            {
+                return null;
+            }
+
+            _inherited.Remove(NameOf(inode));
+            return one.SocketType == SocketType.Dgram ? new(one, other) : new(other, one);
+        }
+    }
+
+    public void Dispose()
+    {
+        _expiry.Dispose();
+        CloseUnclaimed();
+    }
+
+    private static string NameOf(ulong inode) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{inode}");
+
+    private void CloseUnclaimed()
+    {
+        lock (_lock)
+        {
+            foreach (Socket socket in _inherited.Values.SelectMany(sockets => sockets))
+            {
+                socket.Dispose();
+            }
+
+            _inherited.Clear();
+        }
+    }
+}

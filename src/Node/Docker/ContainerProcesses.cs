@@ -1,0 +1,56 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Linux.Interop;
+using MeshNet.Linux.Processes;
+
+namespace MeshNet.Node.Docker;
+
+/// <summary>The engine's containers while they start: containerd's directories tell of them, and the kernel holds them.</summary>
+/// <param name="processes">Finds their processes.</param>
+/// <param name="patience">How long one is held at most; zero: none is.</param>
+/// <param name="containerdStates">containerd's state directories.</param>
+public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan patience, IReadOnlyList<string> containerdStates) : IContainerProcesses
+{
+    /// <summary>Those of the engine whose daemon this is.</summary>
+    public static ContainerProcesses OfThisHost(TimeSpan patience) =>
+        new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), patience, BundleWatch.States);
+
+    public IDisposable WatchStarts(Action<string> starting, Action<string> unwatched) =>
+        BundleWatch.Open(containerdStates, starting, unwatched);
+
+    public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) =>
+        StopNoteWatch.Open(engineRoot, signalled, unwatched);
+
+    public void CorrectHosts(string engineRoot, string containerId)
+    {
+        string path = $"{engineRoot}/containers/{containerId}/hosts";
+        // A container that is gone needs none.
+        if (File.Exists(path))
+        {
+            ContainerHostsFile.Correct(path);
+        }
+    }
+
+    public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) => processes.FindAsync(containerId, cancellationToken);
+
+    public Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken) =>
+        processes.FindMountedAsync(containerIds, cancellationToken);
+
+    public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
+    {
+        int process = await processes.FindAsync(containerId, cancellationToken).ConfigureAwait(false);
+        if (process == 0 || patience == TimeSpan.Zero)
+        {
+            return new(process);
+        }
+
+        try
+        {
+            ProcessHold hold = await ProcessHold.TakeAsync(process, patience).ConfigureAwait(false);
+            return new(process, Hold: hold, HasGoneOn: () => hold.HasExpired);
+        }
+        catch (SystemCallException refused)
+        {
+            return new(process, Error: refused.Message);
+        }
+    }
+}

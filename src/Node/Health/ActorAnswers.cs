@@ -1,0 +1,64 @@
+using MeshNet.Actors;
+using MeshNet.Actors.Bridges;
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Ingress;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Transport;
+using MeshNet.Actors.Tunnel;
+using MeshNet.Node.ActorRuntime;
+using MeshNet.Protocol.Membership;
+
+namespace MeshNet.Node.Health;
+
+/// <summary>What each actor says about itself; null where it said nothing in time, which <see cref="Missing"/> tells.</summary>
+public sealed record ActorAnswers(
+    MeshView? View,
+    GossipStatus? Gossip,
+    EpochReport? Epoch,
+    KeyReport? Key,
+    MembershipView? Members,
+    SwimStatus? Swim,
+    TransportStatus? Transport,
+    DriverStatus? Driver,
+    GatewayStatus? Gateway,
+    NamesStatus? Names,
+    DockerStatus? Docker,
+    IngressStatus? Ingress,
+    BridgesStatus? Bridges,
+    TunnelStatus? Tunnel,
+    ImmutableArray<string> Missing)
+{
+    public static async Task<ActorAnswers> GatherAsync(MeshNodeParts parts, TimeSpan patience, CancellationToken cancellation)
+    {
+        Inquiry inquiry = new(patience, cancellation);
+        MeshActors actors = parts.Actors;
+        Task<MeshView?> view = inquiry.AskAsync<MeshView>("the mesh's view", actors.Mesh, GetMeshView.Instance);
+        Task<GossipStatus?> gossip = inquiry.AskAsync<GossipStatus>("the gossip", actors.Mesh, new GetGossipStatus());
+        Task<EpochReport?> epoch = inquiry.AskAsync<EpochReport>("the record of removals", actors.Mesh, GetEpoch.Instance);
+        Task<KeyReport?> key = inquiry.AskAsync<KeyReport>("the record of keys", actors.Mesh, GetKeyReport.Instance);
+        Task<MembershipView?> members = inquiry.AskAsync<MembershipView>("the membership", parts.Membership, new GetMembershipView());
+        Task<SwimStatus?> swim = inquiry.AskAsync<SwimStatus>("the membership's probes", parts.Membership, new GetMembershipStatus());
+        Task<TransportStatus?> transport = inquiry.AskAsync<TransportStatus>("the transport", parts.Transport, new GetTransportStatus());
+        Task<DriverStatus?> driver = inquiry.AskAsync<DriverStatus>("the driver", actors.Driver, new GetDriverStatus());
+        Task<GatewayStatus?> gateway = inquiry.AskAsync<GatewayStatus>("the gateway bridge", actors.Gateway, new GetGatewayStatus());
+        Task<NamesStatus?> names = inquiry.AskAsync<NamesStatus>("the name service", actors.Names, new GetNamesStatus());
+        Task<DockerStatus?> docker = inquiry.AskAsync<DockerStatus>("the watch over docker", parts.DockerEvents, new GetDockerStatus());
+        Task<IngressStatus?> ingress = inquiry.AskAsync<IngressStatus>("the ports of services", parts.Ingress, new GetIngressStatus());
+        Task<BridgesStatus?> bridges = inquiry.AskAsync<BridgesStatus>("the exported bridges", parts.Bridges, new GetBridges());
+        Task<TunnelStatus?> tunnel = inquiry.AskAsync<TunnelStatus>("the tunnel of encrypted networks", parts.Tunnel, new GetTunnel());
+        await Task.WhenAll(view, gossip, epoch, key, members, swim, transport, driver, gateway, names, docker, ingress, bridges, tunnel).ConfigureAwait(false);
+        return new(
+            await view.ConfigureAwait(false), await gossip.ConfigureAwait(false), await epoch.ConfigureAwait(false),
+            await key.ConfigureAwait(false), await members.ConfigureAwait(false), await swim.ConfigureAwait(false), await transport.ConfigureAwait(false),
+            await driver.ConfigureAwait(false), await gateway.ConfigureAwait(false), await names.ConfigureAwait(false),
+            await docker.ConfigureAwait(false),
+            await ingress.ConfigureAwait(false),
+            await bridges.ConfigureAwait(false),
+            await tunnel.ConfigureAwait(false),
+            inquiry.Missing);
+    }
+}

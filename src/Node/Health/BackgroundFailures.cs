@@ -1,0 +1,31 @@
+using Akka.Event;
+using MeshNet.Linux.Host;
+
+namespace MeshNet.Node.Health;
+
+/// <summary>Logs the failures of <see cref="BackgroundTasks"/>, and makes a problem of a loop that has ended.</summary>
+public sealed class BackgroundFailures : IDisposable
+{
+    private readonly ILoggingAdapter _log;
+    private volatile string? _problem;
+
+    public BackgroundFailures(ILoggingAdapter log)
+    {
+        _log = log;
+        BackgroundTasks.Failed += OnFailed;
+    }
+
+    /// <summary>About the last loop that failed; null while none has.</summary>
+    public string? Problem => _problem;
+
+    public void Dispose() => BackgroundTasks.Failed -= OnFailed;
+
+    private void OnFailed(BackgroundFailure failure)
+    {
+        _log.Error(failure.Cause, "{0} failed because of a bug", failure.What);
+        if (failure.IsLoop)
+        {
+            _problem = $"{failure.What} has stopped because of a bug ({failure.Cause.Message}): run 'systemctl restart meshnet', and report the log";
+        }
+    }
+}

@@ -1,0 +1,14 @@
+using System.Diagnostics;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Daemon;
+
+namespace MeshNet.Node.Health;
+
+/// <summary>How long this daemon has run, and what it takes.</summary>
+internal sealed class VitalSigns
+{
+    private readonly long _began = Stopwatch.GetTimestamp();
+
+    public VitalsRow Take() => new(
+        ProductVersion.Text, (long)Stopwatch.GetElapsedTime(_began).TotalSeconds, Environment.WorkingSet, TimeProvider.System.GetUtcNow());
+}

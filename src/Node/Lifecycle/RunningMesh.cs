@@ -1,0 +1,217 @@
+using System.Security.Cryptography;
+using Akka.Actor;
+using Akka.Event;
+using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Identity;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Transport;
+using MeshNet.Node.AdminCluster;
+using MeshNet.Node.Api;
+using MeshNet.Node.Configuration;
+using MeshNet.Node.Daemon;
+using MeshNet.Node.Events;
+using MeshNet.Node.Health;
+using MeshNet.Node.Metrics;
+using MeshNet.Node.Underlay;
+using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Ownership;
+
+namespace MeshNet.Node.Lifecycle;
+
+/// <summary>What a node is started from.</summary>
+/// <param name="Machine">This machine.</param>
+/// <param name="Node">Makes the guardian of a node's actors.</param>
+public sealed record MeshGround(
+    ActorSystem System,
+    MeshNetSettings Settings,
+    IDurableStore Store,
+    NodeIdentityStore Identities,
+    MachineIdentity Machine,
+    IMeshEdges Edges,
+    Func<MeshNodeSetup, Props> Node)
+{
+    public DaemonTimes Times { get; init; } = new();
+
+    /// <summary>What has happened on this host.</summary>
+    public required EventJournal Events { get; init; }
+
+    /// <summary>Starts the admin system of a node; null where there is none.</summary>
+    public Func<NodeId, MeshNodeParts, AdminSystem>? Admin { get; init; }
+
+    /// <summary>The settings in force, and what came of changed ones.</summary>
+    public required SettingsReload Reload { get; init; }
+
+    public required ManagementPort Port { get; init; }
+
+    /// <summary>Null where nobody collects them.</summary>
+    public BackgroundFailures? Failures { get; init; }
+}
+
+/// <summary>How long the daemon waits for what.</summary>
+public sealed record DaemonTimes
+{
+    /// <summary>For a node's actors to start, and at the end to stop.</summary>
+    public TimeSpan Start { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>For one answer of an actor, which may have to ask other hosts.</summary>
+    public TimeSpan Answer { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>For the mesh's state to arrive after a join.</summary>
+    public TimeSpan Sync { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>For each step of taking back a join that did not end well.</summary>
+    public TimeSpan TakeBack { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>For one actor's report on itself: well below the patience of whoever looks for what is stuck.</summary>
+    public TimeSpan Status { get; init; } = TimeSpan.FromSeconds(2);
+}
+
+/// <summary>The actors of this node in its mesh, with the sockets and kernel handles that they use.</summary>
+public sealed class RunningMesh : IAsyncDisposable
+{
+    private static long s_lives;
+
+    private readonly Opened _opened;
+    private readonly UnderlayWatch _watch;
+
+    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, IActorRef paths, AdminSystem? admin, Opened opened)
+    {
+        Identity = identity;
+        _watch = watch;
+        Parts = parts;
+        Paths = paths;
+        Admin = admin;
+        _opened = opened;
+    }
+
+    public StartedIdentity Identity { get; }
+
+    public UnderlayLink Underlay => _watch.Current;
+
+    /// <summary>Why the others may not reach this host, or not for long.</summary>
+    public ImmutableArray<string> UnderlayProblems => _watch.Problems;
+
+    public MeshNodeParts Parts { get; }
+
+    /// <summary>Tests the paths to the other hosts.</summary>
+    public IActorRef Paths { get; }
+
+    /// <summary>Speaks with the other hosts' own; null where the settings switch it off.</summary>
+    public AdminSystem? Admin { get; }
+
+    /// <summary>Opens the sockets, raises and syncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
+    /// <exception cref="Transport.PortException">The gossip port is in use.</exception>
+    /// <exception cref="StoreException">The identity cannot be used here, or the disk takes nothing.</exception>
+    public static async Task<RunningMesh> StartAsync(MeshGround ground, CancellationToken cancellation)
+    {
+        Opened opened = new(ground.System.Log);
+        try
+        {
+            return await StartAsync(ground, opened, cancellation).ConfigureAwait(false);
+        }
+        catch
+        {
+            await opened.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Stops the actors and closes the sockets. The data path stays (I3).</summary>
+    public ValueTask DisposeAsync() => _opened.DisposeAsync();
+
+    private static async Task<RunningMesh> StartAsync(MeshGround ground, Opened opened, CancellationToken cancellation)
+    {
+        NodeRows rows = new(ground.Store);
+        LastUnderlay? last = rows.Underlay;
+        UnderlayLink underlay = ground.Edges.ResumeUnderlay(rows.Advertise, last)
+            ?? throw new ControlException(
+                503,
+                $"this host has no address to be reached at{(last is null ? "" : $"; the last one was {last.Address} on {last.LinkName}")}: give it one "
+                + "('ip address' shows what it has), or set meshnet.advertise to the right one");
+        if (last is not null && !underlay.Own.Equals(last.Address))
+        {
+            ground.System.Log.Warning("this host is reached at {0} on {1} now, and was at {2}", underlay.Address, underlay.LinkName, last.Address);
+        }
+
+        if (last?.PathMtu is { } narrow)
+        {
+            // The mesh must not send more until the paths have been measured anew.
+            underlay = underlay.Narrowed(narrow);
+        }
+
+        MeshNodeEdges edges = ground.Edges.Open(underlay, ground.Store, text => ground.System.EventStream.Publish(new Notice(text)), opened);
+        cancellation.ThrowIfCancellationRequested();
+        StartedIdentity identity = ground.Identities.Start(
+            ground.Machine, 1 + (uint)RandomNumberGenerator.GetInt32(NodeIdentityStore.StepMax));
+        Keyring keys = Keyring.Load(ground.Store.Read, identity.Node.Secret);
+        ground.Identities.Renew(identity.Node, keys.Newest.Secret);
+        MeshNodeSetup setup = Setup(ground.Settings, identity, keys, rows, underlay, edges);
+        opened.Add(setup.Transport);
+        // A name of its own for each life: an actor that ends gives its name back a moment after it has said that it ended.
+        long life = Interlocked.Increment(ref s_lives);
+        IActorRef guardian = Start(ground, ground.Node(setup), $"mesh-{life}", opened);
+        MeshNodeParts parts = await PartsAsync(guardian, ground.Times.Start, cancellation).ConfigureAwait(false);
+        UnderlayWatch watch = opened.Add(new UnderlayWatch(ground.Edges, rows, parts, setup.Record, underlay, ground.System.Log));
+        IPortProbe probe = ground.Edges.Probe(() => watch.Current.Own);
+        IActorRef paths = Start(ground, PathActor.Props(parts.Transport, probe), $"paths-{life}", opened);
+        AdminSystem? admin = ground.Admin?.Invoke(identity.Node.Id, parts);
+        if (admin is not null)
+        {
+            opened.Add(admin);
+        }
+
+        return new RunningMesh(identity, watch, parts, paths, admin, opened);
+    }
+
+    private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan patience, CancellationToken cancellation)
+    {
+        using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<MeshNodeParts> parts = guardian.AskAsync<MeshNodeParts>(
+            "the node that is starting", new GetMeshNodeParts(), patience, done.Token);
+        Task ended = guardian.WatchAsync(done.Token);
+        bool starts = await Task.WhenAny(parts, ended).ConfigureAwait(false) == parts;
+        await done.CancelAsync().ConfigureAwait(false);
+        return starts || cancellation.IsCancellationRequested
+            ? await parts.ConfigureAwait(false)
+            : throw new ControlException(500, "the actors of a node could not be started: the daemon's log has the cause");
+    }
+
+    private static IActorRef Start(MeshGround ground, Props props, string name, Opened opened)
+    {
+        IActorRef actor = ground.System.ActorOf(props, name);
+        opened.Add(name, async () =>
+        {
+            if (!await actor.GracefulStop(ground.Times.Start).ConfigureAwait(false))
+            {
+                throw new TimeoutException($"it did not end within {ground.Times.Start.TotalSeconds:0} s");
+            }
+        });
+        return actor;
+    }
+
+    private static MeshNodeSetup Setup(
+        MeshNetSettings settings, StartedIdentity identity, Keyring keys, NodeRows rows, UnderlayLink underlay, MeshNodeEdges edges)
+    {
+        ulong startNonce = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+        NodeIdentity node = identity.Node;
+        return new MeshNodeSetup(
+            new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce) { IsJoining = rows.IsErasable && !rows.Founds },
+            rows.Founds,
+            new NodeRecord(node.Name, underlay.Address.Address, underlay.Mtu, ProductVersion.Text) { Mac = underlay.Mac },
+            node.Secret,
+            new TransportSession(new TransportSettings(node.Cluster, keys, node.Id, startNonce, settings.GossipPort)),
+            settings.Membership,
+            settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
+            settings.Driver,
+            settings.GatewayBridge.Bridges,
+            new DockerEventsOptions(),
+            _ => new CryptoRandom(),
+            edges)
+        {
+            Spread = Instruments.Converged,
+        };
+    }
+}

@@ -1,0 +1,59 @@
+using Akka.Event;
+
+namespace MeshNet.Node.Logging;
+
+/// <summary>Where all actor systems of this process log to, a line for each event. Its level can change at any time.</summary>
+internal sealed class DaemonLog : IDisposable
+{
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+
+    private readonly LogLayout _layout;
+    private readonly TextWriter _output;
+    private readonly LogLimit _limit = new();
+    private readonly Timer _periods;
+    private volatile LogLevel _level;
+
+    /// <param name="output">Writes a whole line at once, whichever thread it comes from.</param>
+    public DaemonLog(LogLevel level, LogLayout layout, TextWriter output)
+    {
+        _level = level;
+        _layout = layout;
+        _output = output;
+        _periods = new Timer(_ => EndPeriod(), null, Period, Period);
+    }
+
+    /// <summary>From this level up events are written.</summary>
+    public LogLevel Level
+    {
+        get => _level;
+        set => _level = value;
+    }
+
+    public static DaemonLog OnStandardError(LogLevel level, LogFormat format = LogFormat.Text) =>
+        new(level, LogLayout.OfStandardError(format), Console.Error);
+
+    public void Write(LogEvent logged)
+    {
+        LogLevel level = LogLevels.Of(logged);
+        // Who asks for debug wants every line.
+        if (level >= _level && (level == LogLevel.DebugLevel || _limit.Takes(logged)))
+        {
+            _output.WriteLine(_layout.Write(logged));
+        }
+    }
+
+    /// <summary>Says how many lines were left out.</summary>
+    public void Dispose()
+    {
+        _periods.Dispose();
+        EndPeriod();
+    }
+
+    internal void EndPeriod()
+    {
+        foreach ((LogEvent last, long count) in _limit.EndPeriod())
+        {
+            _output.WriteLine(_layout.Write(last, count));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+namespace MeshNet.Protocol.Dns;
+
+/// <summary>Who is called what on one network, and who has which address. Made from an earlier one, it costs what has changed since. Immutable.</summary>
+public sealed class NameIndex
+{
+    public static readonly NameIndex Empty =
+        new(EndpointView.None, ImmutableSortedDictionary.Create<NameText, Namesakes>(NameText.Order), new(endpoint => endpoint.Address));
+
+    private readonly SharedDictionary<EndpointId, EndpointView> _endpoints;
+    private readonly ImmutableSortedDictionary<NameText, Namesakes> _names;
+    private readonly SharedDictionary<uint, EndpointView> _holders;
+
+    private NameIndex(
+        SharedDictionary<EndpointId, EndpointView> endpoints,
+        ImmutableSortedDictionary<NameText, Namesakes> names,
+        SharedDictionary<uint, EndpointView> holders) => (_endpoints, _names, _holders) = (endpoints, names, holders);
+
+    /// <param name="name">In lower case.</param>
+    public Namesakes this[NameText name] => _names.GetValueOrDefault(name, Namesakes.None);
+
+    public EndpointView? HolderOf(uint address) => _holders.GetValueOrDefault(address);
+
+    /// <summary>All that an endpoint is called, well or not; the one that a pointer shows first.</summary>
+    public static IEnumerable<string> CalledBy(EndpointView endpoint)
+    {
+        EndpointRecord record = endpoint.Record;
+        IEnumerable<string> names = endpoint.NameLoses ? [] : [record.Name];
+        return names.Concat(record.Aliases).Append(EndpointRecord.ShortId(record.ContainerId)).Where(name => name.Length > 0);
+    }
+
+    /// <summary>The same in lower case, each once.</summary>
+    public static IEnumerable<string> NamesOf(EndpointView endpoint) => CalledBy(endpoint).Select(NameComparer.Fold).Distinct(StringComparer.Ordinal);
+
+    /// <summary>The index of other endpoints, best those of the same network a little later.</summary>
+    public NameIndex Next(SharedDictionary<EndpointId, EndpointView> endpoints)
+    {
+        ImmutableSortedDictionary<NameText, Namesakes>.Builder names = _names.ToBuilder();
+        SharedDictionary<uint, EndpointView> holders = _holders;
+        foreach ((_, EndpointView? old, EndpointView? now) in endpoints.ChangesSince(_endpoints))
+        {
+            foreach (string name in old is null ? [] : NamesOf(old))
+            {
+                Put(names, name, names[name].Without(old!));
+            }
+
+            foreach (string name in now is null ? [] : NamesOf(now))
+            {
+                Put(names, name, names.GetValueOrDefault(name, Namesakes.None).With(now!));
+            }
+
+            if (old is not null && holders.GetValueOrDefault(old.Address)?.Id == old.Id)
+            {
+                holders = holders.Remove(old.Address);
+            }
+
+            if (now is { HasAddress: true })
+            {
+                holders = holders.Put(now);
+            }
+        }
+
+        return new(endpoints, names.ToImmutable(), holders);
+    }
+
+    private static void Put(ImmutableSortedDictionary<NameText, Namesakes>.Builder names, string name, Namesakes namesakes)
+    {
+        if (namesakes.Endpoints.IsEmpty)
+        {
+            names.Remove(name);
+        }
+        else
+        {
+            names[name] = namesakes;
+        }
+    }
+}
+
+/// <summary>The endpoints that answer to one name.</summary>
+/// <param name="endpoints">In the order of their ids.</param>
+public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
+{
+    public static readonly Namesakes None = new();
+
+    public ImmutableArray<EndpointView> Endpoints => endpoints;
+
+    /// <summary>A single container is given whatever its state; of several only those most likely to answer (libnetwork#2137).</summary>
+    public ImmutableArray<uint> Addresses => Answer.Addresses;
+
+    /// <summary>None of them runs yet.</summary>
+    public bool AreJoining => Answer.AreJoining;
+
+    /// <summary>Found out when somebody asks, by any thread, and at worst twice.</summary>
+    private Found Answer => field ??= Find();
+
+    public Namesakes With(EndpointView endpoint) => new(endpoints.Insert(PlaceOf(endpoint), endpoint));
+
+    /// <param name="endpoint">One of them.</param>
+    public Namesakes Without(EndpointView endpoint) => new(endpoints.RemoveAt(PlaceOf(endpoint)));
+
+    /// <summary>Of two that claim one address only the one that has it answers (R10).</summary>
+    private Found Find()
+    {
+        EndpointView[] best = [.. endpoints.Where(endpoint => endpoint.HasAddress).GroupBy(RankOf).MinBy(group => group.Key) ?? Enumerable.Empty<EndpointView>()];
+        return new([.. best.Select(endpoint => endpoint.Address)], best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining));
+    }
+
+    /// <summary>The smallest is the best.</summary>
+    private static (bool IsOnDeadHost, int Health) RankOf(EndpointView endpoint) => (endpoint.IsOnDeadHost, endpoint.Record.Health switch
+    {
+        EndpointHealth.None or EndpointHealth.Healthy => 0,
+        EndpointHealth.Paused => 2,
+        _ => 1,
+    });
+
+    /// <summary>Where it is, or belongs.</summary>
+    private int PlaceOf(EndpointView endpoint)
+    {
+        int low = 0;
+        int high = endpoints.Length;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = endpoints[middle].Id < endpoint.Id ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    private sealed record Found(ImmutableArray<uint> Addresses, bool AreJoining);
+}

@@ -1,0 +1,108 @@
+namespace MeshNet.Protocol.Dns;
+
+/// <summary>What a sandbox can ask by name: the containers of its networks. Immutable, for any thread.</summary>
+public sealed class NameTable
+{
+    public static readonly NameTable Empty = new([]);
+
+    private readonly ImmutableArray<NetworkNames> _networks;
+    private readonly ImmutableSortedDictionary<NameText, string> _links;
+
+    /// <summary>The networks are searched in the order of their names, whatever order the sandbox joined them in.</summary>
+    /// <param name="links">Names that are known in this sandbox alone; of two links with one alias the last counts.</param>
+    public NameTable(IEnumerable<NetworkNames> networks, IEnumerable<NameLink>? links = null)
+    {
+        _networks = [.. networks.OrderBy(network => network.Name, StringComparer.Ordinal).ThenBy(network => network.Id)];
+        _links = ImmutableSortedDictionary.Create<NameText, string>(NameText.Order)
+            .SetItems((links ?? []).Select(link => KeyValuePair.Create((NameText)NameComparer.Fold(link.Alias), NameComparer.Fold(link.Name))));
+    }
+
+    /// <summary>Whether outside names may be asked for the sandbox: one with only internal networks must not (CVE-2024-29018).</summary>
+    public bool AllowsOutside => _networks.Any(network => !network.Internal);
+
+    /// <summary>Whether the address belongs to one of the sandbox's networks.</summary>
+    public bool Holds(uint address) => _networks.Any(network => network.Holds(address));
+
+    /// <summary>What the sandbox can connect to and no container has.</summary>
+    public ImmutableArray<VirtualAddress> VirtualAddresses => [.. _networks.SelectMany(network => network.VirtualAddresses)];
+
+    /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
+    public static NameTable Build(MeshView view, IEnumerable<NetworkId> networks) =>
+        new(networks.Distinct()
+            .Select(network => view.Networks.GetValueOrDefault(network))
+            .OfType<NetworkView>()
+            .Select(network => new NetworkNames(network)));
+
+    public NameAnswer Find(in DnsQuestion question)
+    {
+        if (question.Class is not (DnsClass.Internet or DnsClass.Any))
+        {
+            // There is nothing of another class here, and nobody else is asked about a name of ours, whatever the class.
+            return Find(question with { Class = DnsClass.Internet }).Kind is NameAnswerKind.Unknown ? NameAnswer.Unknown : NameAnswer.NoData;
+        }
+
+        if (ReverseName.Read(question.Name.Span) is { } address)
+        {
+            return FindHolder(address, question.Type);
+        }
+
+        // Of a name that is ours, other types are never passed on: somebody else's AAAA would lead past the overlay.
+        if (Locate(question.Name) is { } place)
+        {
+            return question.Type is DnsType.A || (question.Type is DnsType.Any && place.Network.Record.HasIpv4) ? place.Network.Answer(place.Name)
+                : question.Type is DnsType.Aaaa or DnsType.Any ? place.Network.AnswerIpv6(place.Name)
+                : NameAnswer.NoData;
+        }
+
+        if (ServiceName.TryParse(question.Name, out ServiceName service) && Locate(service.Host) is { } host)
+        {
+            return question.Type is DnsType.Srv or DnsType.Any ? host.Network.Serving(host.Name, service) : NameAnswer.NoData;
+        }
+
+        return NameAnswer.Unknown;
+    }
+
+    private NameAnswer FindHolder(ReverseName address, DnsType type)
+    {
+        bool ours = false;
+        foreach (NetworkNames network in _networks)
+        {
+            ours |= network.Holds(address);
+            if (!network.TryFindHolder(address, out string name))
+            {
+                continue;
+            }
+
+            // A container whose name is not known yet, or that DNS cannot carry: the address is in use, and nobody outside knows more of it.
+            return type is DnsType.Ptr or DnsType.Any && name.Length > 0 ? NameAnswer.PointingTo(name) : NameAnswer.NoData;
+        }
+
+        return ours ? NameAnswer.NoSuchName : NameAnswer.Unknown;
+    }
+
+    /// <summary>The whole name in every network, then <c>name.network</c> split at each dot from the right (both may hold dots).</summary>
+    private (NetworkNames Network, NameText Name)? Locate(NameText asked)
+    {
+        NameText name = _links.TryGetValue(asked, out string? linked) ? linked : asked;
+        foreach (NetworkNames network in _networks)
+        {
+            if (!network.Find(name).IsEmpty)
+            {
+                return (network, name);
+            }
+        }
+
+        for (int dot = name.Span.LastIndexOf('.'); dot > 0; dot = name.Span[..dot].LastIndexOf('.'))
+        {
+            foreach (NetworkNames network in _networks)
+            {
+                if (network.Name == name[(dot + 1)..] && !network.Find(name[..dot]).IsEmpty)
+                {
+                    return (network, name[..dot]);
+                }
+            }
+        }
+
+        return null;
+    }
+}

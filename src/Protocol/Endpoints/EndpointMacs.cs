@@ -1,0 +1,27 @@
+namespace MeshNet.Protocol.Endpoints;
+
+/// <summary>Whose a MAC is, and which one a new endpoint gets.</summary>
+internal static class EndpointMacs
+{
+    /// <summary>The endpoint that has the MAC, on any host.</summary>
+    private static EndpointView? HolderOf(MeshContext context, NetworkId network, MacAddress mac) =>
+        context.Table.Endpoints(network).With(mac).FirstOrDefault();
+
+    /// <summary>Why an endpoint cannot have the MAC that a user chose for it; null when it can, or nothing was chosen.</summary>
+    public static string? Refusal(MeshContext context, NetworkId network, MacAddress? wanted) =>
+        wanted is not { } mac ? null
+        : HolderOf(context, network, mac) is { } holder ? $"MAC address {mac} is in use by {holder.Name} on {context.Table.NameOf(holder.Owner)}"
+        : context.Table.Network(network) is { } known && mac == DerivedMac.Of(network, known.Record.Gateway)
+            ? $"MAC address {mac} is that of the network's gateway: choose another"
+        : null;
+
+    /// <summary>What the address gives, unless a user has chosen just that for a container with another address.</summary>
+    /// <param name="created">This host's endpoints that have no record yet.</param>
+    public static MacAddress For(MeshContext context, IEnumerable<OwnEndpoint> created, NetworkId network, uint address)
+    {
+        MacAddress derived = DerivedMac.Of(network, address);
+        bool isTaken = (HolderOf(context, network, derived) is { } holder && holder.Address != address)
+            || created.Any(other => other.Network == network && other.Record.Mac == derived && other.Record.Address != address);
+        return isTaken ? MacAddress.LocallyAdministered(context.Random.NextUInt64()) : derived;
+    }
+}

@@ -1,0 +1,347 @@
+using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Ipam;
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Ownership;
+
+namespace MeshNet.Protocol.Endpoints;
+
+/// <summary>The endpoints of this host: created with a reserved address, replicated from their Join on, and ended.</summary>
+public sealed class EndpointService(MeshContext context, NetworkService networks, AddressService addresses)
+{
+    private readonly SortedDictionary<EndpointId, OwnEndpoint> _created = [];
+    private readonly SortedDictionary<EndpointId, TimeSpan> _madeAt = [];
+
+    /// <summary>The network of each endpoint that has had a record in our log: its key there, without a look through all of them.</summary>
+    private readonly SortedDictionary<EndpointId, NetworkId> _networkOf = [];
+    private ulong _allocations;
+
+    public void Load(OwnEndpoint endpoint) => _created[endpoint.Id] = endpoint;
+
+    /// <summary>An endpoint of our own log, at start.</summary>
+    public void Load(RecordKey key) => _networkOf[key.EndpointId] = key.NetworkId;
+
+    /// <summary>Endpoints of ours on a network, created or joined.</summary>
+    public bool HasAny(NetworkId network) =>
+        _created.Values.Any(endpoint => endpoint.Network == network)
+        || context.Journal.Log.OfKind(RecordKind.Endpoint, network).Any();
+
+    public void Create(long request, BindAddress asked)
+    {
+        if (Find(asked.Endpoint) is { } known)
+        {
+            Confirm(request, known);
+        }
+        else if (networks.Find(asked.EngineNetworkId) is not { } binding || context.Books.Find(binding.Network) is not { } book)
+        {
+            context.Outbox.Refuse(request, "this network was removed from the mesh: remove it here too with 'docker network rm', then create it again");
+        }
+        else if (context.Table.Network(binding.Network) is { Closing: true } closing)
+        {
+            context.Outbox.Refuse(request, $"network {closing.Record.Name} is being removed: use another");
+        }
+        else if ((asked.Address ?? PlaceOf(binding.Network, asked.Ipv6)) is not { } address)
+        {
+            context.Outbox.Refuse(request, $"'{asked.Ipv6}' is no address of this network: leave out --ip6");
+        }
+        else if (book.State(address) is not { Phase: AddressPhase.Reserved }
+            && context.Settings.Sabotage != Sabotage.CreateWithoutReservation)
+        {
+            context.Outbox.Refuse(request, book.IsSpecial(address)
+                ? addresses.DescribeUse(binding.Network, address)
+                : $"the reservation of address {Ipv4.ToText(address)} on this host has expired: try again");
+        }
+        else if ((Ipv6Refusal(binding.Network, address, asked.Ipv6) ?? EndpointMacs.Refusal(context, binding.Network, asked.Mac)) is { } refusal)
+        {
+            context.Outbox.Refuse(request, refusal);
+        }
+        else
+        {
+            OwnEndpoint endpoint = Make(asked.Endpoint, binding.Network, book, address, asked.Mac);
+            _created[endpoint.Id] = endpoint;
+            context.Outbox.WriteForHost(Buckets.Endpoint, Key(endpoint.Id), endpoint.Encode());
+            Confirm(request, endpoint);
+        }
+    }
+
+    public void Join(long request, JoinEndpoint asked)
+    {
+        if (Find(asked.Endpoint) is not { } endpoint)
+        {
+            context.Outbox.Refuse(request, "meshnet does not know this endpoint, because it was created before meshnet's store was lost: try again");
+        }
+        else if (EndpointNames.Refusal(context, endpoint.Network, endpoint.Id, asked.Name) is { } refusal)
+        {
+            context.Outbox.Refuse(request, refusal);
+        }
+        else
+        {
+            EndpointRecord record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId };
+            if (record.Aliases.IsEmpty && asked.ContainerId.Length > 0)
+            {
+                // What every container answers to. The rest follows when its start is described.
+                record = record with { Aliases = [EndpointRecord.ShortId(asked.ContainerId)], Health = EndpointHealth.Joining };
+            }
+
+            Publish(endpoint with { Record = record });
+            Confirm(request, endpoint);
+        }
+    }
+
+    public void Describe(long request, DescribeEndpoint asked)
+    {
+        if (Find(asked.Endpoint) is { } endpoint)
+        {
+            EndpointRecord record = endpoint.Record;
+            ulong lamport = asked.Name == record.Name ? record.Lamport
+                : EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, asked.Name) ?? context.NextLamport();
+            record = record with
+            {
+                Name = asked.Name,
+                Lamport = lamport,
+                ContainerId = asked.ContainerId,
+                Aliases = asked.Aliases,
+                Health = asked.Health,
+                Ports = asked.Ports,
+                Allow = asked.Allow,
+            };
+            Publish(endpoint with
+            {
+                Record = record with
+                {
+                    Ingress = IngressService.Claim(
+                        context.Table.Network(endpoint.Network), endpoint.Id, record, asked.Ingress, context.NextLamport),
+                },
+            });
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    /// <summary>Takes the multicast groups that endpoints of this host listen to.</summary>
+    public void Describe(long request, DescribeListening asked)
+    {
+        if (asked.Groups.IsEmpty || !HasAny(asked.Network))
+        {
+            StopListening(asked.Network);
+        }
+        else
+        {
+            context.Journal.Put(RecordKey.Listening(asked.Network), new ListeningRecord([.. asked.Groups.Take(ListeningRecord.GroupsMax)]).Encode());
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    /// <summary>Takes the ports that this host has opened for services.</summary>
+    public void Describe(long request, DescribeIngress asked)
+    {
+        context.Journal.Put(RecordKey.Ingress, new IngressRecord(asked.Open).Encode());
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    public void Delete(long request, DeleteEndpoint asked)
+    {
+        if (Find(asked.Endpoint) is { } endpoint)
+        {
+            End(endpoint);
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    public void Attach(long request, AttachContainer asked)
+    {
+        if (Find(asked.Endpoint) is { } known)
+        {
+            Confirm(request, known);
+            return;
+        }
+
+        if (context.Table.OpenByName(asked.NetworkName) is not { } network)
+        {
+            context.Outbox.Refuse(
+                request,
+                ShellCommand.Of($"network {asked.NetworkName} not found: see 'meshnet network ls', or make it with ")
+                    + ShellCommand.Of($"'docker network create -d meshnet --ipam-driver meshnet {asked.NetworkName}'"));
+            return;
+        }
+
+        if ((EndpointNames.Refusal(context, network.Id, asked.Endpoint, asked.Name) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
+        {
+            context.Outbox.Refuse(request, refusal);
+            return;
+        }
+
+        AddressBook book = context.Books.Open(network.Id, network.Record, context.Now);
+        addresses.Reserve(network.Id, book, asked.Address, new(asked.ContainerId, ByLabel: true), (address, reason) =>
+        {
+            if (address is not { } granted)
+            {
+                context.Outbox.Refuse(request, reason);
+                return;
+            }
+
+            OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, book, granted, asked.Mac);
+            endpoint = endpoint with
+            {
+                Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases },
+            };
+            Publish(endpoint);
+            Confirm(request, endpoint);
+        });
+    }
+
+    /// <summary>Ends all endpoints of this host: it was removed from the mesh.</summary>
+    public void EndAll()
+    {
+        foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
+        {
+            End(endpoint);
+        }
+    }
+
+    /// <summary>Ends what the engine no longer has, and lets reservations lapse that nothing uses (R4).</summary>
+    public void Reconcile(ReconcileEngine listing)
+    {
+        foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
+        {
+            if (!listing.Endpoints.Contains(endpoint.Id) && _madeAt.GetValueOrDefault(endpoint.Id) < listing.ListedAt)
+            {
+                End(endpoint);
+            }
+        }
+
+        KeepGuests(listing);
+        HashSet<uint> inUse = [.. listing.Addresses];
+        foreach ((_, AddressBook book) in context.Books.All)
+        {
+            uint[] lapsed =
+            [
+                .. book.States
+                    .Where(pair => pair.Value.Phase == AddressPhase.Reserved && pair.Value.Until <= listing.ListedAt && !inUse.Contains(pair.Key))
+                    .Select(pair => pair.Key),
+            ];
+            foreach (uint address in lapsed)
+            {
+                book.Hold(address, context.Now);
+            }
+
+            if (listing.Containers is { } containers)
+            {
+                book.ForgetAllBut(containers);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Addresses that other drivers' containers have and that this host does not remember, because its store was lost or their reservation has
+    /// lapsed meanwhile.
+    /// </summary>
+    private void KeepGuests(ReconcileEngine listing)
+    {
+        foreach (NetworkView guest in context.Table.Networks.Where(network => network.IsGuest && networks.IsBound(network.Id)))
+        {
+            AddressBook book = context.Books.Open(guest.Id, guest.Record, context.Now);
+            foreach (uint address in listing.Addresses.Where(book.IsVacant))
+            {
+                AddressState? state = book.State(address);
+                bool isReleasedSince = state is { Phase: AddressPhase.Held } && state.Until > listing.ListedAt + context.Settings.HoldTime;
+                if (!isReleasedSince)
+                {
+                    book.Reserve(address, context.Now, state?.Container ?? "");
+                }
+            }
+        }
+    }
+
+    private OwnEndpoint Make(EndpointId id, NetworkId network, AddressBook book, uint address, MacAddress? mac)
+    {
+        FreeSpace space = context.Ledger.Space(SpaceId.Of(network));
+        ulong version = space.Covering(Block.Single(address)) is { } block ? space.Owned[block] : 0;
+        MacAddress chosen = mac ?? EndpointMacs.For(context, _created.Values, network, address);
+        book.Bind(address, id);
+        _madeAt[id] = context.Now;
+        EndpointRecord record = new(
+            "", context.NextLamport(), address, chosen, version, ++_allocations, "", [], EndpointHealth.None);
+        return new(id, network, record);
+    }
+
+    private void Publish(OwnEndpoint endpoint)
+    {
+        if (_created.Remove(endpoint.Id))
+        {
+            context.Outbox.WriteForHost(Buckets.Endpoint, Key(endpoint.Id), null);
+        }
+
+        context.Books.Find(endpoint.Network)?.Forget(endpoint.Record.ContainerId);
+        _networkOf[endpoint.Id] = endpoint.Network;
+        context.Journal.Put(RecordKey.Endpoint(endpoint.Network, endpoint.Id), endpoint.Record.Encode());
+    }
+
+    private void End(OwnEndpoint endpoint)
+    {
+        if (_created.Remove(endpoint.Id))
+        {
+            context.Outbox.WriteForHost(Buckets.Endpoint, Key(endpoint.Id), null);
+        }
+
+        _madeAt.Remove(endpoint.Id);
+        _networkOf.Remove(endpoint.Id);
+        context.Journal.Delete(RecordKey.Endpoint(endpoint.Network, endpoint.Id));
+        if (!HasAny(endpoint.Network))
+        {
+            StopListening(endpoint.Network);
+        }
+
+        if (context.Books.Find(endpoint.Network) is { } book
+            && book.State(endpoint.Record.Address) is { Phase: AddressPhase.Bound } state
+            && state.Endpoint == endpoint.Id)
+        {
+            book.Hold(endpoint.Record.Address, context.Now, endpoint.Record.ContainerId, endpoint.Record.Name);
+        }
+    }
+
+    private void StopListening(NetworkId network)
+    {
+        if (context.Journal.Value(RecordKey.Listening(network)) is not null)
+        {
+            context.Journal.Delete(RecordKey.Listening(network));
+        }
+    }
+
+    private OwnEndpoint? Find(EndpointId id) =>
+        _created.GetValueOrDefault(id) ?? (_networkOf.TryGetValue(id, out NetworkId network) ? Joined(network, id) : null);
+
+    private OwnEndpoint? Joined(NetworkId network, EndpointId id) =>
+        context.Journal.Value(RecordKey.Endpoint(network, id)) is { } value ? new(id, network, EndpointRecord.Decode(value)) : null;
+
+    private IEnumerable<OwnEndpoint> Joined() =>
+        context.Journal.Log.OfKind(RecordKind.Endpoint)
+            .Select(entry => new OwnEndpoint(entry.Key.EndpointId, entry.Key.NetworkId, EndpointRecord.Decode(entry.Value!)));
+
+    /// <summary>The place of an IPv6 address; null if it is not on the network.</summary>
+    private uint? PlaceOf(NetworkId id, IPAddress? address) =>
+        address is not null && context.Table.Network(id)?.Record is { Ipv6: { } subnet } record && subnet.TryFind(address, record.Ipv4Subnets, out uint place) ? place : null;
+
+    private string? Ipv6Refusal(NetworkId id, uint address, IPAddress? ipv6) =>
+        ipv6 is not null && context.Table.Network(id) is { } network ? Ipv6Addresses.Mismatch(network.Record, address, ipv6) : null;
+
+    private void Confirm(long request, OwnEndpoint endpoint) =>
+        context.Outbox.Reply(request, new EndpointBound(endpoint.Network, endpoint.Id, endpoint.Record.Address, endpoint.Record.Mac)
+        {
+            Ipv6 = context.Table.Network(endpoint.Network)?.Record.Ipv6TextOf(endpoint.Record.Address) ?? "",
+        });
+
+    private EndpointRecord Named(OwnEndpoint endpoint, string name) => name == endpoint.Record.Name ? endpoint.Record : endpoint.Record with
+    {
+        Name = name,
+        Lamport = EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, name) ?? endpoint.Record.Lamport,
+    };
+
+    private static byte[] Key(EndpointId id)
+    {
+        WireWriter writer = new(16);
+        writer.Endpoint(id);
+        return writer.ToArray();
+    }
+}

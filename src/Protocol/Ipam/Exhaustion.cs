@@ -1,0 +1,62 @@
+using MeshNet.Protocol.Ownership;
+
+namespace MeshNet.Protocol.Ipam;
+
+/// <summary>Says where the addresses of a network are when none can be had.</summary>
+internal sealed class Exhaustion(MeshContext context)
+{
+    public string Describe(NetworkId id, AddressBook book)
+    {
+        EndpointView[] endpoints = [.. context.Table.Network(id)?.Endpoints.Values ?? []];
+        SortedSet<uint> known = [.. endpoints.Select(endpoint => endpoint.Address)];
+        int starting = book.States.Count(pair =>
+            pair.Value.Phase == AddressPhase.Reserved || (pair.Value.Phase == AddressPhase.Bound && !known.Contains(pair.Key)));
+        known.UnionWith(book.Special);
+        List<string> parts = [$"{endpoints.Length} {(endpoints.Length == 1 ? "is" : "are")} in use{PerHost(endpoints)}"];
+        if (starting > 0)
+        {
+            parts.Add($"{starting} reserved on {context.Table.NameOf(context.Self)}, which asks");
+        }
+
+        if (book.FixedVacant > 0)
+        {
+            parts.Add($"{book.FixedVacant} kept as the --ip of containers that do not run");
+        }
+
+        int auxiliary = context.Table.Network(id)?.Record.Excluded.Count() ?? 0;
+        if (auxiliary > 0)
+        {
+            parts.Add($"{auxiliary} reserved by --aux-address");
+        }
+
+        parts.AddRange(Elsewhere(id, known));
+        ulong addresses = book.Ranges.Aggregate((ulong)auxiliary, (sum, range) => sum + range.Size - (ulong)book.Special.Count(range.Contains));
+        return $"of its {addresses} addresses, {string.Join(", ", parts)}";
+    }
+
+    private string PerHost(EndpointView[] endpoints)
+    {
+        string[] hosts =
+        [
+            .. endpoints.GroupBy(endpoint => endpoint.Owner).OrderByDescending(group => group.Count()).ThenBy(group => group.Key)
+                .Select(group => $"{group.Count()} on {context.Table.NameOf(group.Key)}"),
+        ];
+        return hosts.Length == 0 ? "" : $" ({string.Join(", ", hosts)})";
+    }
+
+    /// <summary>What others own without a container that this host knows of.</summary>
+    /// <param name="known">Those of containers, and those that no container gets.</param>
+    private IEnumerable<string> Elsewhere(NetworkId id, SortedSet<uint> known)
+    {
+        SortedDictionary<NodeId, ulong> held = [];
+        foreach ((Block block, NodeId owner, _) in context.Owners.Claims(SpaceId.Of(id)).Where(claim => claim.Owner != context.Self))
+        {
+            held[owner] = held.GetValueOrDefault(owner) + block.Size - (ulong)known.GetViewBetween(block.Start, block.Last).Count;
+        }
+
+        foreach ((NodeId owner, ulong count) in held.Where(pair => pair.Value > 0))
+        {
+            yield return $"{count} held by {context.Table.NameOf(owner)}{(context.Seeker.Peers.Contains(owner) ? "" : ", which cannot be reached")}";
+        }
+    }
+}

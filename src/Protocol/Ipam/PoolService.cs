@@ -1,0 +1,271 @@
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Ownership;
+
+namespace MeshNet.Protocol.Ipam;
+
+/// <summary>Docker's pools: provisional until a network binds them, and harmless to release (R14, R15).</summary>
+public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors)
+{
+    private readonly SortedDictionary<NetworkId, (ProvisionalPool Pool, TimeSpan MadeAt)> _pools = [];
+
+    public void Load(ProvisionalPool pool)
+    {
+        _pools[pool.Id] = (pool, context.Now);
+        subnets.Load(pool.Subnets);
+        AddressBook book = context.Books.Open(pool.Id, pool.Subnet, pool.Gateway, context.Now);
+        book.Range = pool.Range ?? pool.Subnet;
+        book.Extend(pool.Further);
+    }
+
+    public void Request(long request, RequestPool asked)
+    {
+        if (!asked.Options.IsEmpty)
+        {
+            context.Outbox.Refuse(request, $"--ipam-opt {asked.Options.Keys.First()} is not possible: meshnet's IPAM driver has no options, leave it out");
+            return;
+        }
+
+        if (asked.V6 && asked.SubPool.Length > 0)
+        {
+            context.Outbox.Refuse(
+                request, $"--ip-range {asked.SubPool} is not possible: IPv6 addresses go with IPv4 addresses, so give a range of those, or leave it out");
+            return;
+        }
+
+        if (asked.V6)
+        {
+            ipv6.Request(request, asked);
+            return;
+        }
+
+        if (FindRange(asked.Pool, asked.SubPool, out Block? range) is { } wrong)
+        {
+            context.Outbox.Refuse(request, wrong);
+            return;
+        }
+
+        if (Block.TryParse(asked.Pool, out Block wanted) && mirrors.Find(wanted) is { } mirrored)
+        {
+            Grant(request, mirrored.Id, wanted, mirrored.Record.Parts.First(part => part.Subnet == wanted).Gateway);
+            return;
+        }
+
+        if (wanted.PrefixLength > 0 && context.Table.Guest(wanted) is { } guest)
+        {
+            Grant(request, guest.Id, wanted, guest.Record.Gateway);
+            return;
+        }
+
+        Make(asked.Pool, (pool, reason) =>
+        {
+            if (pool is null)
+            {
+                context.Outbox.Refuse(request, reason);
+            }
+            else
+            {
+                Limit(pool, range);
+                Grant(request, pool.Id, pool.Subnet, pool.Gateway);
+            }
+        });
+    }
+
+    /// <summary>Reads the part of a subnet that containers get addresses from unless they ask for one.</summary>
+    /// <param name="text">CIDR notation, or empty for all of it.</param>
+    /// <returns>Null, or what is wrong, as a sentence.</returns>
+    public static string? FindRange(string subnetText, string text, out Block? range)
+    {
+        range = null;
+        if (text.Length == 0)
+        {
+            return null;
+        }
+
+        if (!Block.TryParse(text, out Block part))
+        {
+            return $"--ip-range {text} is not a part of an IPv4 subnet in CIDR notation: write it like 10.50.0.64/26";
+        }
+
+        if (!Block.TryParse(subnetText, out Block subnet) || !subnet.Contains(part))
+        {
+            return $"--ip-range {part} is not in {(subnetText.Length == 0 ? "a subnet of yours: add --subnet" : subnetText)}";
+        }
+
+        range = part == subnet ? null : part;
+        return null;
+    }
+
+    /// <summary>Gives a pool its range.</summary>
+    public ProvisionalPool Limit(ProvisionalPool pool, Block? range)
+    {
+        if (range is not { } part)
+        {
+            return pool;
+        }
+
+        context.Books.Find(pool.Id)!.Range = part;
+        ProvisionalPool limited = pool with { Range = part };
+        Keep(limited);
+        return limited;
+    }
+
+    /// <summary>Makes a pool with a random id, which becomes its network's, and owns all of its addresses at birth.</summary>
+    public void Make(string subnetText, Action<ProvisionalPool?, string> done)
+    {
+        if (Block.TryParse(subnetText, out Block wanted) && _pools.Values.SelectMany(made => made.Pool.Subnets.All).Where(wanted.Overlaps).ToArray() is [var other, ..])
+        {
+            done(null, $"subnet {wanted} overlaps {other}, for which this host is creating a network right now");
+            return;
+        }
+
+        subnets.Obtain(subnetText, (subnet, reason) =>
+        {
+            if (subnet is not { } block)
+            {
+                done(null, reason);
+                return;
+            }
+
+            done(Found(block, block.Start + 1), "");
+        });
+    }
+
+    /// <summary>Makes one of several subnets, which have the order of their addresses however they were typed.</summary>
+    /// <param name="range">Limits the subnet that it is in.</param>
+    public void MakeAll(ImmutableArray<string> subnetTexts, Block? range, Action<ProvisionalPool?, string> done) => MakeNext(
+        [.. subnetTexts.OrderBy(text => Block.TryParse(text, out Block subnet) ? subnet : default)], [], range, done);
+
+    private void MakeNext(
+        ImmutableArray<string> subnetTexts, ImmutableArray<ProvisionalPool> made, Block? range, Action<ProvisionalPool?, string> done) =>
+        Make(subnetTexts[made.Length], (pool, reason) =>
+        {
+            if (pool is null)
+            {
+                foreach (ProvisionalPool other in made)
+                {
+                    Drop(other);
+                }
+
+                done(null, reason);
+                return;
+            }
+
+            ImmutableArray<ProvisionalPool> all = [.. made, Limit(pool, range is { } part && pool.Subnet.Contains(part) ? part : null)];
+            if (all.Length < subnetTexts.Length)
+            {
+                MakeNext(subnetTexts, all, range, done);
+                return;
+            }
+
+            ProvisionalPool whole = WithAll(all[0], [.. all.Skip(1).Select(other => new NetworkSubnet(other.Subnet, other.Gateway))]);
+            Join(whole);
+            done(whole, "");
+        });
+
+    /// <summary>Makes one of what nobody else can have: the block of <see cref="Make"/>, or the places of an IPv6 subnet.</summary>
+    public ProvisionalPool Found(Block block, uint gateway)
+    {
+        ProvisionalPool pool = new(new NetworkId(context.Random.NextUInt128()), block, gateway, context.Settings.AutomaticPool.Contains(block));
+        context.Ledger.Found(SpaceId.Of(pool.Id), block);
+        context.Books.Open(pool.Id, block, pool.Gateway, context.Now);
+        Keep(pool);
+        return pool;
+    }
+
+    public void Release(long request, ReleasePool asked)
+    {
+        bool isName = PoolName.TryParse(asked.PoolId, out PoolName name);
+        if (isName && _pools.TryGetValue(name.Network, out (ProvisionalPool Pool, TimeSpan MadeAt) made))
+        {
+            Drop(made.Pool);
+        }
+        else if (context.Settings.Sabotage == Sabotage.LateReleaseCounts)
+        {
+            context.Books.Close(name.Network);
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    /// <summary>Nothing is known yet about who has asked for the pool.</summary>
+    public bool IsProvisional(string poolId) => PoolName.TryParse(poolId, out PoolName name) && Find(name.Network) is not null;
+
+    public ProvisionalPool? Find(NetworkId id) =>
+        _pools.TryGetValue(id, out (ProvisionalPool Pool, TimeSpan MadeAt) made) ? made.Pool : null;
+
+    public ProvisionalPool? FindBySubnet(Block subnet) => _pools.Values.FirstOrDefault(made => made.Pool.Subnet == subnet).Pool;
+
+    /// <summary>The pool as it will be when the others are part of it that Docker has asked for, one for each further subnet of the network.</summary>
+    /// <param name="further">With the gateways that Docker settled on; each has the range that its pool was asked for with.</param>
+    public ProvisionalPool WithAll(ProvisionalPool pool, ImmutableArray<NetworkSubnet> further) => pool.Further.Length == further.Length
+        ? pool
+        : pool with { Further = [.. further.Select(part => part with { Range = FindBySubnet(part.Subnet)?.Range })] };
+
+    /// <summary>Makes that so: a network's addresses are one space.</summary>
+    public void Join(ProvisionalPool whole)
+    {
+        if (whole.Further.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (ProvisionalPool other in whole.Further.Select(part => FindBySubnet(part.Subnet)).OfType<ProvisionalPool>())
+        {
+            Bind(other);
+            context.Books.Close(other.Id);
+            context.Ledger.Found(SpaceId.Of(whole.Id), other.Subnet);
+        }
+
+        context.Books.Find(whole.Id)!.Extend(whole.Further);
+        Keep(whole);
+    }
+
+    public void MoveGateway(ProvisionalPool pool, uint gateway)
+    {
+        context.Books.Find(pool.Id)!.MoveGateway(gateway);
+        Keep(pool with { Gateway = gateway });
+    }
+
+    /// <summary>A network takes the pool over.</summary>
+    public void Bind(ProvisionalPool pool)
+    {
+        _pools.Remove(pool.Id);
+        context.Outbox.Write(Buckets.Pool, Key(pool.Id), null);
+    }
+
+    public void Drop(ProvisionalPool pool)
+    {
+        Bind(pool);
+        context.Books.Close(pool.Id);
+        subnets.GiveBack(pool.Subnets);
+    }
+
+    /// <summary>Docker forgets pools it was granted; those that nothing has bound in time go back (R15).</summary>
+    public void DropStale()
+    {
+        foreach ((ProvisionalPool pool, TimeSpan madeAt) in _pools.Values.ToArray())
+        {
+            if (context.Now - madeAt >= context.Settings.ReservationTimeout && context.Settings.Sabotage != Sabotage.LeakPools)
+            {
+                Drop(pool);
+            }
+        }
+    }
+
+    public static byte[] Key(NetworkId id)
+    {
+        WireWriter writer = new(16);
+        writer.Network(id);
+        return writer.ToArray();
+    }
+
+    private void Keep(ProvisionalPool pool)
+    {
+        TimeSpan madeAt = _pools.TryGetValue(pool.Id, out (ProvisionalPool Pool, TimeSpan MadeAt) made) ? made.MadeAt : context.Now;
+        _pools[pool.Id] = (pool, madeAt);
+        context.Outbox.Write(Buckets.Pool, Key(pool.Id), pool.Encode());
+    }
+
+    private void Grant(long request, NetworkId id, Block subnet, uint gateway) =>
+        context.Outbox.Reply(request, new PoolGranted(new PoolName(id, subnet).ToString(), subnet, gateway));
+}

@@ -1,0 +1,43 @@
+using MeshNet.Protocol.Replication;
+
+namespace MeshNet.Protocol.Ipam;
+
+/// <summary>
+/// The ends of endpoints, on any host, that this node has heard of lately: from them a report can say which addresses rest there.
+/// They decide nothing.
+/// </summary>
+public sealed class RecentReleases
+{
+    private const int ReleasesMax = 65_536;
+
+    private readonly SortedDictionary<(NetworkId Network, uint Address), TimeSpan> _at = [];
+    private readonly Queue<((NetworkId Network, uint Address) Released, TimeSpan At)> _order = new();
+
+    /// <param name="memory">For how long anybody asks.</param>
+    public void Apply(RecordChange change, TimeSpan now, TimeSpan memory)
+    {
+        if (change.Key.Kind != RecordKind.Endpoint || change.Old is not { } old || change.New is not null)
+        {
+            return;
+        }
+
+        (NetworkId Network, uint Address) released = (change.Key.NetworkId, EndpointRecord.Decode(old).Address);
+        _at[released] = now;
+        _order.Enqueue((released, now));
+        while (_order.Count > ReleasesMax || _order.Peek().At < now - memory)
+        {
+            ((NetworkId Network, uint Address) former, TimeSpan at) = _order.Dequeue();
+            if (_at.TryGetValue(former, out TimeSpan last) && last == at)
+            {
+                _at.Remove(former);
+            }
+        }
+    }
+
+    /// <summary>The addresses of all networks that were released since a moment.</summary>
+    public IEnumerable<(NetworkId Network, uint Address)> Since(TimeSpan moment) => _at.Where(pair => pair.Value > moment).Select(pair => pair.Key);
+
+    /// <summary>The addresses of a network that were released since a moment.</summary>
+    public IEnumerable<uint> Since(NetworkId network, TimeSpan moment) =>
+        _at.Where(pair => pair.Key.Network == network && pair.Value > moment).Select(pair => pair.Key.Address);
+}

@@ -1,0 +1,322 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
+
+namespace MeshNet.Actors.Tests.Docker;
+
+public sealed class DescribeTests : EngineTestKit
+{
+    private static readonly NetworkId Demo = Mesh.Net(7);
+    private static readonly string EngineDemo = Mesh.EngineId('a');
+    private static readonly string Web = Mesh.EngineId('c');
+    private static readonly string EngineEndpointId = Mesh.EngineId('e');
+    private static readonly EndpointId Endpoint = EndpointId.Parse(EngineEndpointId);
+
+    public DescribeTests()
+    {
+        Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo", Demo) with
+        {
+            Attachments = [new(EngineEndpointId, Web, "web", "10.50.0.2")],
+        });
+        View = Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo).WithEndpoint(Demo, Endpoint, Web, "web");
+    }
+
+    [Fact]
+    public void A_start_tells_name_aliases_and_short_id()
+    {
+        Start();
+        Inspectable(aliases: ["www", "cccccccccccc", "WEB"]);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        DescribeEndpoint described = Assert.Single(Questions<DescribeEndpoint>());
+        Assert.Equal((Endpoint, "web", Web, EndpointHealth.Healthy), (described.Endpoint, described.Name, described.ContainerId, described.Health));
+        Assert.Equal(["www", "cccccccccccc"], described.Aliases.AsEnumerable());
+    }
+
+    [Theory]
+    [InlineData(EngineEventKind.ContainerRenamed)]
+    [InlineData(EngineEventKind.ContainerHealthChanged)]
+    [InlineData(EngineEventKind.NetworkConnected)]
+    public void Other_events_have_the_container_described_anew(EngineEventKind kind)
+    {
+        Start();
+        Inspectable();
+        Do(() => Engine.Emit(kind, EngineDemo, "meshnet", Web));
+        Assert.Single(Questions<DescribeEndpoint>());
+    }
+
+    [Fact]
+    public void A_container_on_a_network_of_ours_finds_its_own_name()
+    {
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, EngineDemo, "bridge", Web));
+        Assert.DoesNotContain("hosts /var/lib/docker c", Engine.Calls);
+        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, EngineDemo, "meshnet", Web));
+        Assert.Contains("hosts /var/lib/docker c", Engine.Calls);
+    }
+
+    [Fact]
+    public void What_the_mesh_knows_already_is_not_told_again()
+    {
+        Start();
+        Inspectable();
+        EndpointView known = View.Networks[Demo].Endpoints[Endpoint];
+        EndpointRecord record = known.Record with { Aliases = ["cccccccccccc"], Health = EndpointHealth.Healthy };
+        View = View.With(View.Networks[Demo] with { Endpoints = View.Networks[Demo].Endpoints.Put(known with { Record = record }) });
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Contains($"inspect {Web[0]}", Engine.Calls);
+        Assert.Empty(Questions<DescribeEndpoint>());
+    }
+
+    [Fact]
+    public void Many_events_while_the_container_is_locked_are_one_more_inspection()
+    {
+        Start();
+        Inspectable();
+        Engine.Hold($"inspect {Web[0]}");
+        for (int number = 0; number < 10; number++)
+        {
+            Do(() => Engine.Emit(EngineEventKind.ContainerHealthChanged, containerId: Web));
+        }
+
+        Do(() => Engine.Release($"inspect {Web[0]}"));
+        Assert.Equal(2, Engine.Calls.Count(call => call == $"inspect {Web[0]}"));
+    }
+
+    [Fact]
+    public void An_inspection_that_fails_is_repeated()
+    {
+        Start();
+        Inspectable();
+        Engine.Refusals[$"inspect {Web[0]}"] = "Docker did not answer within 2 s";
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Engine.Refusals.Clear();
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Single(Questions<DescribeEndpoint>());
+    }
+
+    [Fact]
+    public void An_inspection_that_keeps_failing_is_given_up_with_a_word()
+    {
+        Start();
+        Engine.Refusals[$"inspect {Web[0]}"] = "Docker did not answer within 2 s";
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.Equal(6, Engine.Calls.Count(call => call == $"inspect {Web[0]}"));
+        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s", Assert.Single(Status.Notices));
+    }
+
+    [Fact]
+    public void At_the_start_every_running_container_of_ours_is_described_also_when_the_mesh_comes_later()
+    {
+        Inspectable();
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo") with { Networks = [EngineDemo] });
+        Engine.Containers.Add(Mesh.Container('d', "other", mode: "bridge") with { Networks = [Mesh.EngineId('b')] });
+        Answers[typeof(GetMeshView)] = _ => null;
+        Start();
+        Assert.Empty(Questions<DescribeEndpoint>());
+        View = View with { Revision = 99 };
+        Assert.Single(Questions<DescribeEndpoint>());
+        Assert.DoesNotContain("inspect d", Engine.Calls);
+    }
+
+    [Fact]
+    public void A_rename_that_no_event_told_of_shows_in_the_next_list()
+    {
+        Start();
+        Inspectable();
+        Engine.Networks[0] = Engine.Networks[0] with { Attachments = [new(EngineEndpointId, Web, "shop", "10.50.0.2")] };
+        Advance(TimeSpan.FromSeconds(30));
+        Assert.Single(Questions<DescribeEndpoint>());
+    }
+
+    [Fact]
+    public void A_container_that_the_mesh_never_gets_to_know_is_said_at_the_second_list()
+    {
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));
+        View = Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo);
+        Start();
+        Assert.Empty(Status.Notices);
+        Advance(TimeSpan.FromSeconds(31));
+        Assert.Contains("docker restart web", Assert.Single(Status.Notices), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_labelled_containers_health_and_new_name_are_told()
+    {
+        EndpointId endpoint = LabelEndpoint.Of(Web, "demo");
+        View = View.WithEndpoint(Demo, endpoint, Web, "web");
+        Engine.Details[Web] = Mesh.Details('c', "shop", health: EndpointHealth.Unhealthy) with
+        {
+            Labels = Mesh.Labels(("meshnet.network", "demo"), ("meshnet.aliases", "www")),
+        };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerHealthChanged, containerId: Web));
+        DescribeEndpoint described = Assert.Single(Questions<DescribeEndpoint>());
+        Assert.Equal((endpoint, "shop", EndpointHealth.Unhealthy), (described.Endpoint, described.Name, described.Health));
+        Assert.Equal(["www", "cccccccccccc"], described.Aliases.AsEnumerable());
+    }
+
+    [Fact]
+    public void Services_are_names_on_a_network_of_docker_and_on_one_of_a_label()
+    {
+        EndpointId labelled = LabelEndpoint.Of(Web, "other");
+        View = View.With(Mesh.Network(Mesh.Net(8), "other")).WithEndpoint(Mesh.Net(8), labelled, Web, "web");
+        Inspectable(aliases: ["www"]);
+        Engine.Details[Web] = Engine.Details[Web] with
+        {
+            Labels = Mesh.Labels(("meshnet.network", "other"), ("meshnet.service", "shop, front")),
+        };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal(
+            [(Endpoint, "www shop front cccccccccccc"), (labelled, "shop front cccccccccccc")],
+            Questions<DescribeEndpoint>().Select(described => (described.Endpoint, string.Join(' ', described.Aliases))));
+    }
+
+    [Fact]
+    public void Exposed_ports_are_told_as_ranges()
+    {
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with
+        {
+            ExposedPorts = ["8081/tcp", "80/tcp", "8080/tcp", "53/udp", "8082/tcp", "8082/udp"],
+        };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal(
+            [new("tcp", 80, 80), new("tcp", 8080, 8082), new("udp", 53, 53), new("udp", 8082, 8082)],
+            Assert.Single(Questions<DescribeEndpoint>()).Ports.AsEnumerable());
+    }
+
+    [Fact]
+    public void More_ports_than_a_record_takes_are_said()
+    {
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { ExposedPorts = [.. Enumerable.Range(1, 65).Select(port => $"{2 * port}/tcp")] };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal(64, Assert.Single(Questions<DescribeEndpoint>()).Ports.Length);
+        Assert.Contains("exposes 65 ranges of ports", Assert.Single(Status.Notices), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_a_container_lets_in_is_told_and_so_is_what_cannot_be_read()
+    {
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { Labels = Engine.Details[Web].Labels.SetItem("meshnet.allow", "from:shop tcp/80, everybody") };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal([new("shop", "tcp", 80)], Assert.Single(Questions<DescribeEndpoint>()).Allow!.Value.AsEnumerable());
+        Assert.Contains("the label meshnet.allow has 'everybody'", Assert.Single(Status.Notices), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_label_of_ports_that_cannot_be_had_is_told_although_it_changes_nothing()
+    {
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { Labels = Engine.Details[Web].Labels.SetItem("meshnet.ingress", "80:8080, http") };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal([new("tcp", 80, 8080)], Assert.Single(Questions<DescribeEndpoint>()).Ingress.AsEnumerable());
+        Assert.Contains("the label meshnet.ingress has 'http'", Assert.Single(Status.Notices), StringComparison.Ordinal);
+
+        string alone = Mesh.EngineId('d');
+        Engine.Details[alone] = Mesh.Details('d', "alone") with { Labels = Mesh.Labels(("meshnet.ingress", "80")) };
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: alone));
+        Assert.Contains("container alone: the label meshnet.ingress does nothing", Status.Notices[^1], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(15, true)]
+    [InlineData(9, true)]
+    [InlineData(3, true)]
+    [InlineData(1, false)]
+    public void A_signal_that_ends_a_container_takes_it_out_of_shared_names(int signal, bool expected)
+    {
+        ShareName();
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { StopSignal = 3 };
+        Start();
+        Do(() => Engine.EmitSignal(Web, signal));
+        Assert.Equal(expected ? [EndpointHealth.Stopping] : [], Healths());
+    }
+
+    [Fact]
+    public void The_end_of_a_container_that_shares_no_name_is_not_told_before()
+    {
+        Inspectable();
+        Start();
+        Do(() => Engine.NoteSignal(Web));
+        Do(() => Engine.EmitSignal(Web, 15));
+        Assert.Empty(Healths());
+    }
+
+    [Fact]
+    public void A_container_leaves_shared_names_before_its_signal_and_comes_back_if_that_was_another()
+    {
+        ShareName();
+        Inspectable();
+        Start();
+        Do(() => Engine.NoteSignal(Web));
+        Assert.Equal([EndpointHealth.Stopping], Healths());
+        Do(() => Engine.EmitSignal(Web, 1));
+        Do(() => Engine.NoteSignal(Web));
+        Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy], Healths());
+        Do(() => Engine.EmitSignal(Web, 15));
+        Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy, EndpointHealth.Stopping], Healths());
+    }
+
+    [Fact]
+    public void A_container_that_is_stopping_still_lets_in_only_whom_it_did()
+    {
+        ShareName();
+        EndpointView known = View.Networks[Demo].Endpoints[Endpoint];
+        EndpointRecord record = known.Record with { Allow = [new("shop", "tcp", 80)] };
+        View = View.With(View.Networks[Demo] with { Endpoints = View.Networks[Demo].Endpoints.Put(known with { Record = record }) });
+        Start();
+        Do(() => Engine.EmitSignal(Web, 15));
+        Assert.Equal(record.Allow!.Value.AsEnumerable(), Assert.Single(Questions<DescribeEndpoint>()).Allow!.Value);
+    }
+
+    [Fact]
+    public void A_signal_that_is_noted_and_never_sent_changes_nothing_for_long()
+    {
+        ShareName();
+        Inspectable();
+        Start();
+        Do(() => Engine.NoteSignal(Web));
+        Advance(TimeSpan.FromSeconds(6));
+        Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy], Healths());
+    }
+
+    [Fact]
+    public void A_container_that_is_stopping_stays_so_whatever_its_health_check_says_until_it_starts_again()
+    {
+        ShareName();
+        Inspectable();
+        Start();
+        Do(() => Engine.EmitSignal(Web, 15));
+        Do(() => Engine.Emit(EngineEventKind.ContainerHealthChanged, containerId: Web));
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Stopping, EndpointHealth.Healthy], Healths());
+    }
+
+    [Fact]
+    public void A_container_that_goes_on_in_spite_of_the_signal_is_taken_back()
+    {
+        ShareName();
+        Inspectable();
+        Start();
+        Do(() => Engine.EmitSignal(Web, 15));
+        Advance(TimeSpan.FromMinutes(6));
+        Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy], Healths().Distinct());
+    }
+
+    /// <summary>A container of another host answers to the same name.</summary>
+    private void ShareName() => View = View.WithEndpoint(Demo, new EndpointId(5), Mesh.EngineId('d'), "WEB", owner: new NodeId(99));
+
+    private IEnumerable<EndpointHealth> Healths() => Questions<DescribeEndpoint>().Select(described => described.Health);
+
+    private void Inspectable(params string[] aliases) =>
+        Engine.Details[Web] = Mesh.Details('c', "web", health: EndpointHealth.Healthy, endpoints: new EngineEndpoint(EngineDemo, EngineEndpointId, [.. aliases]));
+}

@@ -1,0 +1,147 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
+
+namespace MeshNet.Actors.Tests.Docker;
+
+/// <summary>What a labelled container has at its first instruction, however the engine orders the steps of its start.</summary>
+public sealed class LabelStartTests : EngineTestKit
+{
+    private static readonly NetworkId Demo = Mesh.Net(7);
+    private static readonly string Web = Mesh.EngineId('c');
+    private static readonly EndpointId Endpoint = LabelEndpoint.Of(Web, "demo");
+    private static readonly EngineContainer Created = Mesh.Container('c', "web", running: false, labels: [("meshnet.network", "demo")]);
+
+    public LabelStartTests()
+    {
+        View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
+        Engine.Containers.Add(Created);
+        Engine.Processes[Web] = 41;
+        Engine.Details[Web] = Mesh.Details('c', "web", 41);
+    }
+
+    [Theory]
+    [InlineData(typeof(AttachContainer))]
+    [InlineData(typeof(AttachLink))]
+    [InlineData(typeof(ConnectGatewayBridge))]
+    [InlineData(typeof(ServeSandbox))]
+    public void Its_process_stands_still_until_all_is_there(Type lastAsked)
+    {
+        Answers[lastAsked] = _ => null;
+        Start();
+        Do(() => Engine.Begin(Web));
+        Assert.Contains(Asked, question => question.GetType() == lastAsked);
+        Assert.Equal([Web], Engine.StandStill);
+    }
+
+    /// <summary>The engine answers only after the start, and the start waits for the process.</summary>
+    [Fact]
+    public void Its_process_goes_on_before_the_engine_is_asked()
+    {
+        Engine.Hold($"inspect {Web[0]}");
+        Start();
+        Do(() => Engine.Begin(Web));
+        Assert.Single(Questions<ServeSandbox>());
+        Assert.Contains($"inspect {Web[0]}", Engine.Calls);
+        Assert.Empty(Engine.StandStill);
+    }
+
+    [Theory]
+    [InlineData(typeof(AttachContainer))]
+    [InlineData(typeof(AttachLink))]
+    public void What_is_refused_lets_it_go_on(Type refused)
+    {
+        Answers[refused] = _ => new Refused("network demo is full");
+        Start();
+        Do(() => Engine.Begin(Web));
+        Assert.Contains(Asked, question => question.GetType() == refused);
+        Assert.Empty(Engine.StandStill);
+    }
+
+    [Fact]
+    public void An_end_in_the_middle_lets_it_go_on()
+    {
+        Answers[typeof(AttachLink)] = _ => null;
+        Start();
+        Do(() => Engine.Begin(Web));
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Assert.Empty(Engine.StandStill);
+    }
+
+    [Fact]
+    public void A_restart_during_the_release_is_held_from_its_begin()
+    {
+        Start();
+        Do(() => Engine.Begin(Web));
+        View = View.WithEndpoint(Demo, Endpoint, Web, "web");
+        Answers[typeof(DeleteEndpoint)] = _ => null;
+        Asked.Clear();
+        Engine.Emit(EngineEventKind.ContainerDied, containerId: Web);
+        Do(() => Engine.Begin(Web));
+        Assert.Empty(Questions<AttachContainer>());
+        Assert.Equal([Web], Engine.StandStill);
+
+        Advance(TimeSpan.FromSeconds(11));
+        Assert.Single(Questions<AttachContainer>());
+        Assert.Empty(Engine.StandStill);
+        Assert.Equal("attached", Assert.Single(Status.Containers).State);
+    }
+
+    /// <summary>A late word of the start that it already knows must not stop a container that runs.</summary>
+    [Fact]
+    public void An_attached_container_is_not_held()
+    {
+        Start();
+        Do(() => Engine.Begin(Web));
+        Asked.Clear();
+        Do(() => Engine.Begin(Web));
+        Assert.Empty(Asked);
+        Assert.Empty(Engine.StandStill);
+    }
+
+    [Fact]
+    public void A_start_of_a_known_container_asks_the_engine_nothing_before_the_container_is_attached()
+    {
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerCreated, containerId: Web));
+        Engine.Calls.Clear();
+        Answers[typeof(ServeSandbox)] = _ => null;
+        Do(() => Engine.Begin(Web));
+        Assert.Single(Questions<ServeSandbox>());
+        Assert.DoesNotContain($"find {Web}", Engine.Calls);
+    }
+
+    [Fact]
+    public void A_start_of_a_container_that_is_known_to_have_no_label_asks_the_engine_nothing()
+    {
+        Engine.Containers[0] = Mesh.Container('c', "web", running: false);
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerCreated, containerId: Web));
+        Engine.Calls.Clear();
+        Do(() => Engine.Begin(Web));
+        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, Mesh.EngineId('0'), "null", Web));
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.DoesNotContain($"find {Web}", Engine.Calls);
+    }
+
+    [Fact]
+    public void Where_it_cannot_be_held_that_is_said_and_it_is_attached_all_the_same()
+    {
+        Engine.HoldError = "hold process 41: Operation not permitted (EPERM)";
+        Start();
+        Do(() => Engine.Begin(Web));
+        Assert.Equal("attached", Assert.Single(Status.Containers).State);
+        string notice = Assert.Single(Status.Notices);
+        Assert.Contains("container web", notice, StringComparison.Ordinal);
+        Assert.Contains("EPERM", notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Where_it_went_on_before_its_network_was_there_that_is_said()
+    {
+        Engine.HoldExpires = true;
+        Start();
+        Do(() => Engine.Begin(Web));
+        Assert.Equal("attached", Assert.Single(Status.Containers).State);
+        Assert.Contains("driver.start-patience", Assert.Single(Status.Notices), StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,238 @@
+using MeshNet.Actors.Docker;
+
+namespace MeshNet.Actors.Tests.Docker;
+
+public sealed class LabelsActorTests : LabelsTestKit
+{
+    [Fact]
+    public void A_starting_container_is_attached_before_the_engine_tells_its_process()
+    {
+        Start();
+        Starting(process: 41);
+        Engine.Hold($"inspect {Web[0]}");
+        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, Mesh.EngineId('0'), "null", Web));
+
+        AttachContainer attach = Assert.Single(Questions<AttachContainer>());
+        Assert.Equal(("demo", Endpoint, "web", Web, 0x0A320002u), (attach.NetworkName, attach.Endpoint, attach.Name, attach.ContainerId, attach.Address));
+        Assert.Equal(["www", "cccccccccccc"], attach.Aliases.AsEnumerable());
+        Assert.Equal(
+            [
+                new AttachLink(Demo, new(Endpoint, 0x0A320002, MacAddress.Zero), 41),
+                new ConnectGatewayBridge(Endpoint, Web, 41, []),
+                new ServeSandbox(Endpoint, Demo, "/proc/41/ns/net", false, $"/var/lib/docker/containers/{Web}/resolv.conf"),
+            ],
+            Asked.SkipWhile(question => question is not AttachLink));
+    }
+
+    /// <summary>It makes no resolver file for a container without a network, and has no network "none" that it could be connected to.</summary>
+    [Fact]
+    public void A_container_that_podman_starts_is_attached_before_it_runs()
+    {
+        Engine.Version = "Podman 5.8.2";
+        Start();
+        Starting(process: 41);
+        Engine.Hold($"inspect {Web[0]}");
+        Do(() => Engine.Emit(EngineEventKind.ContainerPrepared, containerId: Web));
+        Assert.Equal(new ServeSandbox(Endpoint, Demo, "/proc/41/ns/net", false), Assert.Single(Questions<ServeSandbox>()));
+    }
+
+    [Fact]
+    public void The_ports_follow_with_the_engines_word()
+    {
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 41) with { Ports = [new("80/tcp", "", "8080")] };
+        Connect();
+
+        ConnectGatewayBridge[] requests = Questions<ConnectGatewayBridge>();
+        Assert.Equal(2, requests.Length);
+        Assert.Empty(requests[0].Ports);
+        Assert.Equal(new PublishedPort("tcp", null, 8080, 80), Assert.Single(requests[1].Ports));
+        Assert.Equal(("web", "demo", "10.50.0.2", "attached", ""), Line());
+    }
+
+    [Fact]
+    public void Where_no_process_is_found_early_the_engine_is_asked()
+    {
+        Start();
+        Starting(process: 0);
+        Engine.Details[Web] = Mesh.Details('c', "web", 77) with { ResolverFile = "/elsewhere/resolv.conf" };
+        Connect();
+        Assert.Equal(77, Assert.Single(Questions<AttachLink>()).ProcessId);
+        Assert.Equal("/elsewhere/resolv.conf", Assert.Single(Questions<ServeSandbox>()).ResolverFile);
+    }
+
+    [Theory]
+    [InlineData("/etc/resolv.conf", true)]
+    [InlineData("/var/lib/docker/containers/another/resolv.conf", true)]
+    [InlineData("/run/containers/storage/overlay-containers/ID/userdata/resolv.conf", false)]
+    public void Only_a_resolver_file_that_the_engine_made_for_the_container_may_be_written(string path, bool isForeign)
+    {
+        string file = path.Replace("ID", Web, StringComparison.Ordinal);
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 41) with { ResolverFile = file };
+        Connect();
+
+        Assert.Equal((file, isForeign), Questions<ServeSandbox>().Select(serve => (serve.ResolverFile, serve.IsResolverFileForeign)).Last());
+    }
+
+    [Fact]
+    public void A_process_that_was_gone_again_is_replaced_by_the_engines()
+    {
+        Answers[typeof(AttachLink)] = question => ((AttachLink)question).ProcessId == 41
+            ? new Refused("the container's process 41 is gone")
+            : new LinkReady(Endpoint, "mn1");
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 42);
+        Connect();
+        Assert.Equal([41, 42], Questions<AttachLink>().Select(attach => attach.ProcessId));
+        Assert.Equal("attached", Line().State);
+    }
+
+    [Fact]
+    public void A_container_without_the_label_is_left_alone()
+    {
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web"));
+        Connect();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Empty(Questions<AttachContainer>());
+        Assert.Empty(Status.Containers);
+    }
+
+    [Fact]
+    public void A_label_that_cannot_be_followed_is_said_and_nothing_is_done()
+    {
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "host", labels: [("meshnet.network", "demo")]));
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.Empty(Questions<AttachContainer>());
+        Assert.Equal("failed", Line().State);
+        Assert.Contains("use --network none or a network", Assert.Single(Status.Notices), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void That_starts_are_no_longer_seen_is_said()
+    {
+        Start();
+        Do(() => Engine.HideStarts("watch /run/containerd: No space left on device (ENOSPC)"));
+        Assert.EndsWith(
+            "may run a moment without their network: watch /run/containerd: No space left on device (ENOSPC)",
+            Assert.Single(Status.Notices),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Beside_a_network_of_docker_s_it_is_attached_once_it_runs_with_docker_s_resolver_behind()
+    {
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "backend", labels: [("meshnet.network", "demo"), ("meshnet.publish", "8080:80")]));
+        Engine.Details[Web] = Mesh.Details('c', "web", 77) with { SandboxPath = "/run/docker/netns/77", Ports = [new("90/tcp", "", "9090")] };
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        Assert.Equal(77, Assert.Single(Questions<AttachLink>()).ProcessId);
+        // What was asked of Docker is published by Docker.
+        Assert.Equal(new PublishedPort("tcp", null, 8080, 80), Assert.Single(Assert.Single(Questions<ConnectGatewayBridge>()).Ports));
+        Assert.Equal(new ServeSandbox(Endpoint, Demo, "/run/docker/netns/77", true, null), Assert.Single(Questions<ServeSandbox>()));
+        Assert.Equal("attached", Line().State);
+    }
+
+    [Fact]
+    public void On_several_networks_what_one_refuses_leaves_it_the_others()
+    {
+        NetworkId other = Mesh.Net(8);
+        View = View.With(Mesh.Network(other, "other", "10.60.0.0/24"));
+        Answers[typeof(AttachContainer)] = question => ((AttachContainer)question) is { NetworkName: "other" } attach
+            ? new EndpointBound(other, attach.Endpoint, attach.Address ?? 0, attach.Mac ?? MacAddress.Zero)
+            : new Refused("network demo has no free address");
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web", labels: [
+            ("meshnet.network", "demo,other"), ("meshnet.ip", "10.60.0.9"), ("meshnet.mac", "02:42:ac:11:00:02,02:42:ac:11:00:03")]));
+        Engine.Details[Web] = Mesh.Details('c', "web", 77);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        AttachContainer[] asked = Questions<AttachContainer>();
+        Assert.Equal([null, 0x0A3C0009u], asked.Select(attach => attach.Address));
+        Assert.Equal(["02:42:ac:11:00:02", "02:42:ac:11:00:03"], asked.Select(attach => attach.Mac.ToString()));
+        Assert.Equal(other, Assert.Single(Questions<AttachLink>()).Network);
+        Assert.Equal(("web", "demo,other", "10.60.0.9", "failed", "container web: network demo has no free address"), Line());
+    }
+
+    [Fact]
+    public void A_port_that_is_taken_costs_the_port_and_not_the_way_out()
+    {
+        Answers[typeof(ConnectGatewayBridge)] = question => ((ConnectGatewayBridge)question).Ports.IsEmpty
+            ? Acknowledged.Instance
+            : new Refused("the container cannot reach the outside: host port 8080/tcp is taken");
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web", labels: [("meshnet.network", "demo"), ("meshnet.publish", "8080:80")]));
+        Engine.Details[Web] = Mesh.Details('c', "web", 77);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        Assert.Equal([1, 0], Questions<ConnectGatewayBridge>().Select(request => request.Ports.Length));
+        Assert.Single(Questions<ServeSandbox>());
+        Assert.Contains("its ports are not published: host port 8080/tcp is taken: free the port, or 'docker rm -f web'", Line().Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_unknown_label_is_a_problem_of_a_container_that_is_attached()
+    {
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web", labels: [("meshnet.network", "demo"), ("meshnet.alais", "www")]));
+        Engine.Details[Web] = Mesh.Details('c', "web", 77);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        Assert.Equal("attached", Line().State);
+        Assert.Contains("did you mean meshnet.alias?", Line().Error, StringComparison.Ordinal);
+        Assert.Contains(Status.Notices, notice => notice.Contains("meshnet.alais", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_network_that_comes_later_is_joined_when_it_comes()
+    {
+        View = Mesh.Empty;
+        Answers[typeof(AttachContainer)] = _ => new Refused("network demo not found: see 'meshnet network ls'");
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 41);
+        Connect();
+        Assert.Equal(
+            ("failed", "container web: network demo not found: see 'meshnet network ls'"), (Line().State, Line().Error));
+
+        Answers.Clear();
+        View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
+        Assert.Equal("attached", Line().State);
+    }
+
+    [Fact]
+    public void What_is_refused_is_tried_again_more_and_more_rarely()
+    {
+        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full");
+        Start(new() { Again = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)) });
+        Starting(process: 41);
+        Connect();
+        Advance(TimeSpan.FromSeconds(16));
+        // At 0, 1, 3, 7 and 15 seconds.
+        Assert.Equal(5, Questions<AttachContainer>().Length);
+        Assert.Single(Status.Notices);
+    }
+
+    [Fact]
+    public void A_way_out_that_cannot_be_had_leaves_the_overlay_and_is_tried_again()
+    {
+        Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken by container shop");
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 41);
+        Connect();
+        Assert.Single(Questions<ServeSandbox>());
+        Assert.Equal("container web: port 8080 is taken by container shop", Line().Error);
+
+        Answers.Clear();
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(("attached", ""), (Line().State, Line().Error));
+    }
+}

@@ -1,0 +1,134 @@
+namespace MeshNet.Actors.Tests.Docker;
+
+public sealed class ReviveTests : EngineTestKit
+{
+    private const string PluginMissing = "failed to create endpoint web on network demo: plugin \"meshnet\" not found";
+
+    public ReviveTests() => Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
+
+    [Theory]
+    [InlineData("always", "demo", PluginMissing, true)]
+    [InlineData("unless-stopped", "demo", PluginMissing, true)]
+    [InlineData("no", "demo", PluginMissing, false)]
+    [InlineData("on-failure", "demo", PluginMissing, true)]
+    [InlineData("on-failure", "demo", "", false)]
+    [InlineData("always", "demo", "remote: address 10.50.0.9 is in use by db on node1", true)]
+    [InlineData("always", "bridge", PluginMissing, false)]
+    [InlineData("always", "demo", "", false)]
+    [InlineData("always", "demo", "OCI runtime create failed: exec: \"nothing\": executable file not found in $PATH", false)]
+    public void Only_what_should_run_and_failed_for_the_network_is_started(string policy, string mode, string error, bool started)
+    {
+        Stopped(policy, mode, error);
+        Start();
+        Assert.Equal(started, Engine.Calls.Contains("start c"));
+        Assert.Equal(started, Status.Notices.Any(notice => notice.StartsWith("container web was started", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_start_that_fails_again_is_repeated_until_it_succeeds_with_longer_and_longer_pauses()
+    {
+        Stopped("always", "demo", PluginMissing);
+        Engine.Refusals["start c"] = "remote: network demo is full";
+        Start();
+        Advance(TimeSpan.FromMinutes(10));
+        Assert.InRange(Engine.Calls.Count(call => call == "start c"), 15, 30);
+        Assert.Equal("container web should perhaps be running, but could not be started: remote: network demo is full", Assert.Single(Status.Notices));
+
+        Engine.Refusals.Clear();
+        int before = Engine.Calls.Count(call => call == "start c");
+        Advance(TimeSpan.FromSeconds(30));
+        Assert.True(Engine.Calls.Count(call => call == "start c") > before);
+        Assert.Contains(Status.Notices, notice => notice.StartsWith("container web was started", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void One_whose_restart_failed_while_all_daemons_lived_is_started_at_the_next_list()
+    {
+        Start();
+        Stopped("always", "demo", "remote: network demo (10.50.0.0/30) has no free address: every owner was asked and has none");
+        Advance(TimeSpan.FromSeconds(31));
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void One_that_docker_does_not_restart_is_looked_at_once()
+    {
+        Stopped("no", "demo", "");
+        Start();
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.Single(Engine.Calls, call => call == "inspect c");
+    }
+
+    [Fact]
+    public void One_that_waits_for_its_next_restart_is_started_when_that_fails_although_no_event_tells_of_it()
+    {
+        Stopped("always", "demo", "");
+        Start();
+        Advance(TimeSpan.FromMinutes(5));
+
+        Engine.Details[Mesh.EngineId('c')] = Engine.Details[Mesh.EngineId('c')] with { StartError = PluginMissing };
+        Advance(TimeSpan.FromSeconds(31));
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void One_that_was_refused_at_its_very_first_start_is_left_to_whoever_was_told()
+    {
+        Stopped("always", "demo", PluginMissing);
+        Engine.Details[Mesh.EngineId('c')] = Engine.Details[Mesh.EngineId('c')] with { NeverRan = true };
+        Start();
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.DoesNotContain("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void A_container_that_is_starting_this_moment_is_looked_at_again_without_a_word()
+    {
+        Stopped("always", "demo", PluginMissing);
+        Engine.Refusals["inspect c"] = "Docker did not answer within 2 s";
+        Start();
+        Assert.Empty(Status.Notices);
+        Engine.Refusals.Clear();
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("a")]
+    public void One_whose_second_network_is_the_meshs_is_started(string id)
+    {
+        Stopped("always", "bridge", PluginMissing);
+        Engine.Containers[0] = Engine.Containers[0] with { References = [new("bridge", Mesh.EngineId('b')), new("demo", id.Length == 0 ? "" : Mesh.EngineId(id[0]))] };
+        Start();
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void One_that_shares_the_network_namespace_of_a_mesh_container_is_started()
+    {
+        Stopped("always", $"container:{Mesh.EngineId('d')}", "cannot join network of a non running container");
+        Engine.Containers.Add(Mesh.Container('d', "pod", mode: "demo"));
+        Start();
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void Containers_are_started_one_at_a_time()
+    {
+        Stopped("always", "demo", PluginMissing);
+        Engine.Containers.Add(Mesh.Container('d', "db", running: false, mode: "demo"));
+        Engine.Details[Mesh.EngineId('d')] = Engine.Details[Mesh.EngineId('c')] with { Id = Mesh.EngineId('d') };
+        Engine.Hold("start c");
+        Start();
+        Assert.DoesNotContain("start d", Engine.Calls);
+        Do(() => Engine.Release("start c"));
+        Assert.Contains("start d", Engine.Calls);
+    }
+
+    private void Stopped(string policy, string mode, string error)
+    {
+        Engine.Containers.Add(Mesh.Container('c', "web", running: false, mode: mode));
+        Engine.Details[Mesh.EngineId('c')] = Mesh.Details('c', "web", process: 0) with { RestartPolicy = policy, StartError = error };
+    }
+}

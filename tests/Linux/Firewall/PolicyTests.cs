@@ -1,0 +1,221 @@
+using System.Net.Sockets;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Tests.Overlay;
+
+namespace MeshNet.Linux.Tests.Firewall;
+
+/// <summary>Real connections between containers on two hosts, of which one lets in only some.</summary>
+public abstract class PolicyTests(bool hasFastPath) : IDisposable
+{
+    private const ushort Open = 80;
+    private const ushort Shut = 81;
+
+    private static readonly MacAddress Client = TwoHosts.Local(0).Mac;
+    private static readonly IPAddress ServerAddress = TwoHosts.Local(1).Addresses[0].Address;
+    private static readonly IPAddress ServerIpv6Address = TwoHosts.Local(1).Addresses[1].Address;
+
+    private readonly TwoHosts _lab = new(hasFastPath: hasFastPath);
+
+    public void Dispose()
+    {
+        _lab.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [PrivilegedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_container_lets_in_what_it_allows_over_either_family(bool isIpv6)
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        Assert.True(CanConnect(Open, isIpv6));
+        long repeated = Repeated();
+        Assert.False(CanConnect(Shut, isIpv6));
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1 + Repeated() - repeated)], Refusals());
+
+        Admit(new Admission(MacAddress.Zero, "tcp", Shut), new Admission(MacAddress.Parse("02:42:0a:00:00:77"), "tcp", Open));
+        Assert.Equal((false, true), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
+    }
+
+    [PrivilegedFact]
+    public void Whoever_may_use_everything_may_ping_and_others_may_not()
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        Assert.False(_lab.CanPing(ServerAddress.ToString()));
+        Assert.Contains(Refusals(), refusal => refusal is { Protocol: "", Port: 0, Packets: 1 } && refusal.From == Client);
+        Admit(new Admission(Client, "", 0));
+        Assert.True(_lab.CanPing(ServerAddress.ToString()));
+    }
+
+    [PrivilegedFact]
+    public void Answers_come_in_to_who_asked()
+    {
+        _lab.Attach();
+        Admit();
+        using Socket asking = OpenUdp(1, Open);
+        using Socket answering = OpenUdp(0, Open);
+        Send(answering, ServerAddress, Open);
+        Assert.True(Eventually.Holds(() => Refusals().Any(refusal => refusal.Protocol == "udp")));
+        Send(asking, TwoHosts.Local(0).Addresses[0].Address, Open);
+        Assert.Equal(1, answering.Receive(new byte[9]));
+        Send(answering, ServerAddress, Open);
+        Assert.Equal(1, asking.Receive(new byte[9]));
+        Assert.Equal(0, asking.Available);
+    }
+
+    [PrivilegedFact]
+    public void A_connection_outlives_the_rule_that_let_it_in()
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        using Socket listener = Listen(Open, isIpv6: false);
+        using Socket connection = Connect(Open, isIpv6: false)!;
+        using Socket accepted = listener.Accept();
+        Admit();
+        connection.Send([1]);
+        Assert.Equal(1, accepted.Receive(new byte[9]));
+        Assert.Null(Connect(Open, isIpv6: false));
+    }
+
+    [PrivilegedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_rules_see_an_established_connection_only_without_the_fast_path(bool isIpv6)
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        using Socket listener = Listen(Open, isIpv6);
+        using Socket connection = Connect(Open, isIpv6)!;
+        using Socket accepted = listener.Accept();
+        _lab.ExecuteHidden(1, "nft", "table bridge meshnet_count { chain seen { type filter hook forward priority filter; tcp flags psh counter; }; }");
+        connection.Send([1]);
+        accepted.Send([2]);
+        Assert.Equal((1, 1), (accepted.Receive(new byte[9]), connection.Receive(new byte[9])));
+        Assert.Equal(hasFastPath, _lab.ExecuteHidden(1, "nft", "list table bridge meshnet_count").Contains("packets 0 ", StringComparison.Ordinal));
+    }
+
+    [PrivilegedFact]
+    public async Task A_dry_run_counts_and_lets_in()
+    {
+        _lab.Attach();
+        Assert.Empty(_lab.Networks[1].Apply(Plan([]) with { CountsOnly = true }).Errors);
+        using Socket listener = Listen(Shut, isIpv6: false);
+        using Socket connection = OpenTcp();
+        await connection.ConnectAsync(ServerAddress, Shut).WaitAsync(TimeSpan.FromSeconds(10));
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1)], Refusals());
+    }
+
+    [PrivilegedFact]
+    public void Right_rules_are_left_alone_and_flushed_ones_are_written_again()
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        Assert.False(CanConnect(Shut, isIpv6: false));
+        Assert.True(_lab.Networks[1].Apply(Plan([new(Client, "tcp", Open)])).IsUnchanged);
+        _lab.ExecuteHidden(1, "nft", "delete", "table", "bridge", "meshnet_policy");
+        Assert.Equal<string>(["wrote table bridge meshnet_policy"], _lab.Networks[1].Apply(Plan([new(Client, "tcp", Open)])).Repairs);
+        _lab.Networks[1].DeleteEndpointLinks([TwoHosts.Local(1).LinkName]);
+        Assert.DoesNotContain(TwoHosts.Local(1).LinkName, _lab.ExecuteHidden(1, "nft", "list", "table", "bridge", "meshnet_policy"), StringComparison.Ordinal);
+    }
+
+    [PrivilegedFact]
+    public void A_daemon_that_may_not_know_all_yet_shuts_nobody_out_and_opens_nothing()
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        OverlayPlan empty = _lab.Plan(1) with { Stations = [TwoHosts.Local(1)] };
+        Assert.True(_lab.Networks[1].Apply(empty with { KeepUnknownEntries = true }).IsUnchanged);
+        Assert.Equal((true, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
+        Assert.Empty(_lab.Networks[1].Apply(empty).Errors);
+        Assert.True(CanConnect(Shut, isIpv6: false));
+    }
+
+    [PrivilegedFact]
+    public void A_daemon_that_may_not_know_all_yet_ends_what_it_has_seen_end()
+    {
+        _lab.Attach();
+        Admit(new Admission(Client, "tcp", Open));
+        Apply(Plan([new(Client, "tcp", Open), new(Client, "tcp", Shut)]));
+        Apply(Plan([]));
+        Assert.Equal((false, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
+        Apply(_lab.Plan(1) with { Stations = [TwoHosts.Local(1)] });
+        Assert.True(CanConnect(Shut, isIpv6: false));
+
+        void Apply(OverlayPlan plan) => Assert.Empty(_lab.Networks[1].Apply(plan with { KeepUnknownEntries = true }).Errors);
+    }
+
+    [PrivilegedFact]
+    public void A_container_is_closed_before_it_has_its_interface()
+    {
+        EndpointVeth server = TwoHosts.Local(1) with { Admissions = [] };
+        _lab.Networks[0].EnsureCreated(_lab.Plan(0));
+        _lab.Networks[0].CreateContainerLink(TwoHosts.Local(0), _lab.Containers[0].Namespace, "eth0");
+        _lab.Networks[0].Apply(_lab.Plan(0));
+        _lab.Networks[1].EnsureCreated(_lab.Plan(1) with { Veths = [] });
+        _lab.Networks[1].CreateContainerLink(server, _lab.Containers[1].Namespace, "eth0");
+        Assert.False(CanConnect(Open, isIpv6: false));
+        Assert.NotEmpty(Refusals());
+    }
+
+    private OverlayPlan Plan(ImmutableArray<Admission> admissions) =>
+        _lab.Plan(1) with { Stations = [TwoHosts.Local(1) with { Admissions = admissions }] };
+
+    private void Admit(params ImmutableArray<Admission> admissions) => Assert.Empty(_lab.Networks[1].Apply(Plan(admissions)).Errors);
+
+    private ImmutableArray<Refusal> Refusals() => _lab.Networks[1].Refusals();
+
+    /// <summary>How often the client has sent a first packet again. On a slow machine it does so before the refusal is read.</summary>
+    private long Repeated() => long.Parse(
+        _lab.Containers[0].Execute("nstat", "-asz", "TcpExtTCPSynRetrans").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
+
+    private bool CanConnect(ushort port, bool isIpv6)
+    {
+        using Socket listener = Listen(port, isIpv6);
+        using Socket? connection = Connect(port, isIpv6);
+        return connection is not null;
+    }
+
+    private Socket Listen(ushort port, bool isIpv6) => _lab.Containers[1].Namespace.Run(() =>
+    {
+        Socket listener = new(SocketType.Stream, ProtocolType.Tcp);
+        listener.Bind(new IPEndPoint(isIpv6 ? ServerIpv6Address : ServerAddress.MapToIPv6(), port));
+        listener.Listen();
+        return listener;
+    });
+
+    /// <summary>Null when the server has refused the first packet. The next would come a second later.</summary>
+    private Socket? Connect(ushort port, bool isIpv6)
+    {
+        long before = Refused(port);
+        Socket connection = OpenTcp();
+        Task connecting = connection.ConnectAsync(isIpv6 ? ServerIpv6Address : ServerAddress, port);
+        Assert.True(Eventually.Holds(() => connecting.IsCompleted || Refused(port) > before));
+        if (connecting.IsCompletedSuccessfully)
+        {
+            return connection;
+        }
+
+        connection.Dispose();
+        return null;
+    }
+
+    private long Refused(ushort port) => Refusals().Where(refusal => refusal.Protocol == "tcp" && refusal.Port == port).Sum(refusal => refusal.Packets);
+
+    private Socket OpenTcp() => _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+
+    private Socket OpenUdp(int side, ushort port) => _lab.Containers[side].Namespace.Run(() =>
+    {
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 10_000 };
+        socket.Bind(new IPEndPoint(IPAddress.Any, port));
+        return socket;
+    });
+
+    private static void Send(Socket from, IPAddress to, ushort port) => from.SendTo([1], new IPEndPoint(to, port));
+}
+
+public sealed class BridgePolicyTests() : PolicyTests(hasFastPath: false);
+
+public sealed class FastPathPolicyTests() : PolicyTests(hasFastPath: true);

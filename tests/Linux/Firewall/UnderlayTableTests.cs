@@ -1,0 +1,136 @@
+using System.Net.Sockets;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Tests.Overlay;
+
+namespace MeshNet.Linux.Tests.Firewall;
+
+/// <summary>Who reaches a container by packets to the VXLAN port.</summary>
+public sealed class UnderlayTableTests
+{
+    private const ushort Port = 7948;
+    private const int Sent = 20;
+
+    [PrivilegedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Members_pass_and_strangers_are_refused_and_counted(bool underlayIsIPv6)
+    {
+        using TwoHosts lab = new(underlayIsIPv6);
+        lab.Attach();
+        IPAddress stranger = AddStranger(lab, underlayIsIPv6);
+        Assert.Equal(Sent, Injected(lab, stranger));
+        UnderlayTable table = Table(lab, 1);
+        Assert.StartsWith("wrote table inet meshnet_vxlan_7948", table.Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false), StringComparison.Ordinal);
+
+        Assert.Equal(0, Injected(lab, stranger));
+        Assert.Equal((Sent, 0), table.CountRefused());
+        Assert.True(lab.CanPing("10.0.0.2"));
+        // A socket on a member's host is no kernel's VXLAN: its own rules refuse it, and count.
+        UnderlayTable sending = Table(lab, 0);
+        sending.Ensure(lab.Vtep(0), [lab.Vtep(1)], keepsUnknown: false);
+        Assert.Equal(0, Injected(lab, lab.Vtep(0)));
+        Assert.Equal((0, Sent), sending.CountRefused());
+        Assert.True(lab.CanPing("10.0.0.2"));
+
+        table.Ensure(lab.Vtep(1), [], keepsUnknown: false);
+        Assert.False(lab.CanPing("10.0.0.2"));
+    }
+
+    [PrivilegedFact]
+    public void Rules_are_left_alone_while_they_are_right_and_keep_their_counts_when_they_are_not()
+    {
+        using TwoHosts lab = new();
+        lab.Attach();
+        IPAddress stranger = AddStranger(lab, isIPv6: false);
+        Table(lab, 1).Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false);
+        Injected(lab, stranger);
+        UnderlayTable next = Table(lab, 1);
+        Assert.Null(next.Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false));
+        Assert.Null(next.Ensure(lab.Vtep(1), [], keepsUnknown: true));
+
+        lab.Hosts[1].Execute("nft", "insert", "rule", "inet", "meshnet_vxlan_7948", "input", "accept");
+
+        Assert.Equal("restored table inet meshnet_vxlan_7948", next.Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false));
+        Assert.Equal(0, Injected(lab, stranger));
+        Assert.Equal((Sent * 2, 0), next.CountRefused());
+    }
+
+    [PrivilegedFact]
+    public void It_is_said_when_somebody_flushes_everything()
+    {
+        using TwoHosts lab = new();
+        UnderlayTable table = Table(lab, 1);
+        table.Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false);
+        int said = 0;
+        using IDisposable watch = table.Watch(() => Interlocked.Increment(ref said));
+        lab.Hosts[1].Execute("nft", "add", "table", "inet", "other");
+        Assert.Equal(0, Volatile.Read(ref said));
+
+        lab.Hosts[1].Execute("nft", "flush", "ruleset");
+
+        Assert.True(Eventually.Holds(() => Volatile.Read(ref said) > 0));
+        Assert.StartsWith("wrote", table.Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false), StringComparison.Ordinal);
+    }
+
+    [PrivilegedFact]
+    public void A_watch_that_breaks_says_so_and_begins_anew_when_the_rules_are_looked_at()
+    {
+        using TwoHosts lab = new();
+        UnderlayTable table = Table(lab, 1);
+        table.Ensure(lab.Vtep(1), [], keepsUnknown: false);
+        int said = 0;
+        using IDisposable watch = table.Watch(() => Interlocked.Increment(ref said));
+
+        ForgedEvents.Send(lab.Hosts[1], ForgedEvents.Netfilter);
+
+        Assert.True(Eventually.Holds(() => Volatile.Read(ref said) == 1));
+        Assert.Null(table.Ensure(lab.Vtep(1), [], keepsUnknown: false));
+        lab.Hosts[1].Execute("nft", "flush", "ruleset");
+        Assert.True(Eventually.Holds(() => Volatile.Read(ref said) > 1));
+    }
+
+    [PrivilegedFact]
+    public void The_table_of_a_port_that_is_no_longer_used_goes()
+    {
+        using TwoHosts lab = new();
+        Table(lab, 1).Ensure(lab.Vtep(1), [], keepsUnknown: false);
+        Table(lab, 1, 7950).Ensure(lab.Vtep(1), [], keepsUnknown: false);
+        Assert.Equal("table inet meshnet_vxlan_7950", lab.Hosts[1].Execute("nft", "list", "tables").Trim());
+    }
+
+    private static UnderlayTable Table(TwoHosts lab, int side, ushort port = Port) =>
+        new(lab.Overlays[side], port, Path.Combine(Path.GetDirectoryName(lab.HiddenDirectory(side))!, "vxlan-table"));
+
+    private static IPAddress AddStranger(TwoHosts lab, bool isIPv6)
+    {
+        IPAddress stranger = IPAddress.Parse(isIPv6 ? "2001:db8::99" : "192.0.2.99");
+        lab.Hosts[0].Execute("ip", ["address", "add", $"{stranger}/{(isIPv6 ? "64" : "24")}", "dev", "under", .. isIPv6 ? ["nodad"] : Array.Empty<string>()]);
+        return stranger;
+    }
+
+    /// <summary>How many frames, sent as a user sends datagrams from an address of the first host, reach the container on the second.</summary>
+    private static int Injected(TwoHosts lab, IPAddress from)
+    {
+        byte[] mark = Frames.NewMark();
+        byte[] frame = Frames.UdpOf("02:42:0a:00:00:01", "02:42:0a:00:00:02", "10.0.0.1", "10.0.0.2", mark);
+        using PacketSocket receiver = PacketSocket.Open(lab.Containers[1].Path, lab.Containers[1].Netlink.Links.Get("eth0").Index);
+        using Socket sender = lab.Hosts[0].Namespace.CreateSocket(from.AddressFamily, SocketType.Dgram);
+        sender.Bind(new IPEndPoint(from, 0));
+        for (int count = 0; count < Sent; count++)
+        {
+            try
+            {
+                sender.SendTo(Frames.Vxlan(42, frame), new IPEndPoint(lab.Vtep(1), Port));
+            }
+            catch (SocketException)
+            {
+                // The sender's own rules say so at once.
+                continue;
+            }
+        }
+
+        // A round trip later everything has arrived that was sent.
+        lab.Hosts[0].Execute("ping", "-c", "1", "-W", "2", lab.Vtep(1).ToString());
+        return receiver.CountReceived(mark, mark).First;
+    }
+}

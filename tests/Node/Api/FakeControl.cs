@@ -1,0 +1,202 @@
+using MeshNet.Actors.Diagnosis;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Doctor;
+using MeshNet.Node.Events;
+using MeshNet.Node.Metrics;
+
+namespace MeshNet.Node.Tests.Api;
+
+/// <summary>A daemon whose members are the test's.</summary>
+internal sealed class FakeControl : IMeshControl
+{
+    private ImmutableList<Action<MembershipView?>> _watchers = [];
+
+    public string State { get; set; } = "ready";
+
+    public List<Member> Members { get; } = [];
+
+    /// <summary>What every question ends in, if set.</summary>
+    public Exception? Trouble { get; set; }
+
+    /// <summary>What an init does, if it is to do anything.</summary>
+    public Func<Task<string>>? Init { get; set; }
+
+    /// <summary>What was asked to be changed.</summary>
+    public List<string> Commands { get; } = [];
+
+    /// <summary>The last question to the replicated state.</summary>
+    public IMeshRequest? Asked { get; private set; }
+
+    /// <summary>What the status says; by default that all is well.</summary>
+    public StatusReport? Status { get; set; }
+
+    /// <summary>The mesh; by default one network with two containers.</summary>
+    public MeshView? Mesh { get; set; }
+
+    /// <summary>Who owns the addresses of a network; by default the first host does.</summary>
+    public Func<string, AddressSpaceReport>? AddressSpace { get; set; }
+
+    public EventJournal? Journal { get; set; }
+
+    public EventJournal Events => Journal ?? throw new InvalidOperationException("the test has given its daemon no journal");
+
+    public IMeshHosts Hosts { get; init; } = new FakeHosts();
+
+    /// <summary>How many watch the members.</summary>
+    public int Watchers => _watchers.Count;
+
+    public void Add(int number, MemberStatus status, string address, ulong nonce = 7) => Members.Add(
+        new(new NodeId((UInt128)number), $"node{number}", IPEndPoint.Parse(address), new Incarnation(1, 0), nonce, status));
+
+    public MembershipView View => new(Members[0].Id, Members.ToImmutableSortedDictionary(member => member.Id, member => member));
+
+    public void Set(int number, MemberStatus status)
+    {
+        int index = Members.FindIndex(member => member.Id == new NodeId((UInt128)number));
+        Members[index] = Members[index] with { Status = status };
+    }
+
+    /// <summary>Every member has started anew.</summary>
+    public void Restart()
+    {
+        for (int i = 0; i < Members.Count; i++)
+        {
+            Members[i] = Members[i] with { StartNonce = Members[i].StartNonce + 1 };
+        }
+    }
+
+    public Task<StatusReport> StatusAsync(CancellationToken cancellation) => Trouble is { } trouble
+        ? Task.FromException<StatusReport>(trouble)
+        : Task.FromResult(Status ?? new("0.1", State, "", "", "", "", 0, 0, 0, 0, "", [], [], ImmutableSortedDictionary<string, long>.Empty));
+
+    public async Task<Figures> FiguresAsync(CancellationToken cancellation) =>
+        new(null, null, await StatusAsync(cancellation));
+
+    public Task<MembershipView> MembersAsync(CancellationToken cancellation) => State == "not in a mesh"
+        ? Task.FromException<MembershipView>(ControlException.NotInMesh())
+        : Task.FromResult(View);
+
+    public Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation) => Task.FromResult<BridgeRow[]>([]);
+
+    public Task<string> ExportBridgeAsync(string name, CancellationToken cancellation) => Task.FromResult($"exported {name}");
+
+    public Task<IngressRow[]> IngressAsync(CancellationToken cancellation) => Task.FromResult<IngressRow[]>([]);
+
+    public Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) => Task.FromResult<PolicyRow[]>([]);
+
+    public Task<string> InitAsync(string advertise, CancellationToken cancellation) => Init?.Invoke() ?? Record("init");
+
+    public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
+
+    public Task<string> LeaveAsync(CancellationToken cancellation) => Record("leave");
+
+    public Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation) => Record($"remove {string.Join(' ', command.Nodes)}");
+
+    public Task<string> JoinLineAsync(CancellationToken cancellation) => Task.FromResult("echo MNET1-… | meshnet join --token - 192.0.2.10");
+
+    public Task<PathReports> PathsAsync(CancellationToken cancellation) =>
+        Task.FromResult(new PathReports([new(new NodeId(2), true, true, null, true, null, null)]));
+
+    public IDisposable WatchMembers(Action<MembershipView?> changed)
+    {
+        changed(State == "not in a mesh" ? throw ControlException.NotInMesh() : View);
+        _watchers = _watchers.Add(changed);
+        return new Watcher(() => _watchers = _watchers.Remove(changed));
+    }
+
+    /// <summary>Tells all who watch how the members are now, or that this host has left.</summary>
+    public void Publish(bool ended = false)
+    {
+        MembershipView? view = ended ? null : View;
+        foreach (Action<MembershipView?> watcher in _watchers)
+        {
+            watcher(view);
+        }
+    }
+
+    public Task<MeshView> ViewAsync(CancellationToken cancellation) => Task.FromResult(Mesh ?? OneNetwork());
+
+    private static MeshView OneNetwork()
+    {
+        NodeId owner = new(1);
+        Block subnet = new(0x0A320000, 24);
+        ImmutableSortedDictionary<string, string> none = ImmutableSortedDictionary<string, string>.Empty;
+        EndpointRecord endpoint = new("web", 1, subnet.Start + 2, default, 1, 1, new string('a', 64), [], EndpointHealth.Healthy);
+        EndpointRecord other = endpoint with { Name = "db", Address = subnet.Start + 3, ContainerId = new string('b', 64) };
+        NetworkRecord network = new("demo", 1, subnet, subnet.Start + 1, 4096, 0, Internal: false, FromPool: true, none.Add("team", "one"), none);
+        NetworkView demo = new(
+            new NetworkId(7),
+            network,
+            owner,
+            Closing: false,
+            NameLoses: false,
+            EndpointView.None
+                .Put(new(new EndpointId(9), owner, endpoint))
+                .Put(new(new EndpointId(8), owner, other)));
+        return new(
+            1,
+            owner,
+            ImmutableSortedDictionary<NodeId, NodeRecord>.Empty.Add(owner, new("node1", IPAddress.Parse("192.0.2.10"), 1500, "0.1")),
+            ImmutableSortedDictionary<NetworkId, NetworkView>.Empty.Add(demo.Id, demo),
+            ImmutableSortedDictionary<string, NetworkId>.Empty,
+            []);
+    }
+
+    public Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>
+        Task.FromResult<Diagnosis[]>([new("kernel", "6.1", [new("it is old", "apt upgrade", IsHarmless: true)])]);
+
+    public VitalsRow Vitals() => new("0.1", 60, 1_000_000, DateTimeOffset.UnixEpoch);
+
+    public SettingRow[] Settings() => [new("meshnet.gossip-port", "7947", "default")];
+
+    public Task<string> RestartAdminAsync(CancellationToken cancellation) => Task.FromResult("begins anew");
+
+    public Task<string> RotateTunnelKeyAsync(CancellationToken cancellation) => Task.FromResult("has a new key");
+
+    public string SetLogLevel(string level) => level;
+
+    public Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
+    {
+        TraceStation station = new(from, "node1", "192.0.2.10", "10.50.0.2", "02:00:00:00:00:01", [from], "");
+        TraceUnderlay underlay = new("192.0.2.10", 7948, "eth0", "192.0.2.10", "", LetsPeerIn: true, 1500, null, null);
+        return Task.FromResult(new TraceHalf(
+            "node1",
+            new("7", "demo", "10.50.0.0/24", 4096, 1450, AllowsSpoofing: false),
+            station,
+            station with { Name = to },
+            TraceContainer.Bare,
+            new("/run/meshnet/netns/7", new("br0", IsUp: true, IsOnBridge: true, 1450), null, null, LetsSpeak: true, "", ""),
+            underlay,
+            Probe: null));
+    }
+
+    public Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation)
+    {
+        Commands.Add(request.GetType().Name);
+        Asked = request;
+        object? answer = request switch
+        {
+            GetEpoch => new EpochReport(3, [new NodeId(1)], [new(new NodeId(3), "node3", 3, "node1", "node1", Settled: false, ["node2"])]),
+            GetAddressSpace asked when AddressSpace is not null => AddressSpace(asked.NetworkName),
+            GetAddressSpace => new AddressSpaceReport("demo", new(0x0A320000, 24), [new(new(0x0A320000, 24), new NodeId(1), "node1", 1, 2, 1)]),
+            CreateNetwork => new NetworkBound(new NetworkId(7)),
+            CloseNetwork or WithdrawBridge => Acknowledged.Instance,
+            GetKeyReport or RotateKey => new KeyReport(
+                new(1, 2), "node1", TimeSpan.FromMinutes(1), Trouble: null, [new(new NodeId(1), "node1", Reachable: true, KeyProgress.Switched)]),
+            _ => null,
+        };
+        return answer is T expected ? Task.FromResult(expected) : Task.FromException<T>(new InvalidOperationException($"nobody told the test's daemon what to answer to {request}"));
+    }
+
+    private Task<string> Record(string command)
+    {
+        Commands.Add(command);
+        return Task.FromResult("");
+    }
+
+    private sealed class Watcher(Action end) : IDisposable
+    {
+        public void Dispose() => end();
+    }
+}

@@ -1,0 +1,31 @@
+using System.Runtime.CompilerServices;
+using MeshNet.Node.Api;
+
+namespace MeshNet.Node.Tests.Api;
+
+/// <summary>Hosts whose answers are the test's; null for one that is silent.</summary>
+internal sealed class FakeHosts : IMeshHosts
+{
+    public SortedDictionary<string, HostAnswer?> Answers { get; } = new(StringComparer.Ordinal);
+
+    public HostQuestion? Asked { get; private set; }
+
+    public TimeSpan Patience { get; private set; }
+
+    public async IAsyncEnumerable<HostResult> AskAllAsync(
+        HostQuestion question, TimeSpan patience, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (string host in Answers.Keys)
+        {
+            yield return await AskAsync(host, question, patience, cancellation);
+        }
+    }
+
+    public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    {
+        (Asked, Patience) = (question, patience);
+        NodeId id = new((UInt128)(host[0] - 'a' + 1));
+        Member member = new(id, host, new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive);
+        return Task.FromResult(new HostResult(member, Answers[host], Answers[host] is null ? $"{host} is silent" : null));
+    }
+}

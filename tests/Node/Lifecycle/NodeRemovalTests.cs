@@ -1,0 +1,97 @@
+using MeshNet.Node.Api;
+using MeshNet.Node.Lifecycle;
+using MeshNet.Node.Tests.Daemon;
+
+namespace MeshNet.Node.Tests.Lifecycle;
+
+/// <summary>Who is taken out of a mesh, and who only by force.</summary>
+public sealed class NodeRemovalTests : DaemonTest
+{
+    [Theory]
+    [InlineData(MemberStatus.Alive, "192.0.2.30:7946", false)]
+    [InlineData(MemberStatus.Dead, "192.0.2.30:7946", true)]
+    // At the joining host's own address: this machine's former self, whom nobody has missed yet.
+    [InlineData(MemberStatus.Alive, "192.0.2.10:7946", true)]
+    public async Task What_this_machine_was_before_is_asserted_off_unless_it_answers(MemberStatus status, string address, bool removed)
+    {
+        Member former = new(new NodeId(2), "former", IPEndPoint.Parse(address), new Incarnation(1, 0), 1, status);
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(former);
+        _world.Edges.Answering.Add(former.Address);
+        NodeDaemon daemon = _world.Start();
+
+        string answer = await daemon.JoinAsync(Join with { Replace = "former" }, default);
+
+        Assert.Contains(removed ? "; removed former" : "former (192.0.2.30:7946) answers, so it is not off", answer, StringComparison.Ordinal);
+        Assert.Equal(removed, _world.Node.Asked.Any(asked => asked is RemoveNodes { AssertOff: true }));
+        Assert.Equal("ready", (await daemon.StatusAsync(default)).State);
+        await daemon.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_reinstalled_machine_replaces_what_had_its_name()
+    {
+        _world.Node.Answers[typeof(GetMembershipView)] = () =>
+            NodeScript.Members(new Member(new NodeId(2), "self", FakeEdges.Own, new Incarnation(1, 0), 1, MemberStatus.Dead));
+        NodeDaemon daemon = _world.Start();
+
+        Assert.EndsWith("; removed self", await daemon.JoinAsync(Join with { Replace = "self" }, default), StringComparison.Ordinal);
+        await daemon.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_host_that_answers_is_removed_by_force_only_and_one_that_was_just_switched_off_at_once()
+    {
+        Member other = new(new NodeId(2), "other", IPEndPoint.Parse("192.0.2.30:7946"), new Incarnation(1, 0), 1, MemberStatus.Alive);
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
+        _world.Edges.Answering.Add(other.Address);
+        NodeDaemon daemon = _world.Start();
+        await daemon.InitAsync("", default);
+
+        ControlException refused = await Fails(
+            daemon.RemoveNodesAsync(new(["other"], AssertOff: false), default), "other (192.0.2.30:7946) answers, and removing it would cut its containers off");
+        Assert.Equal(409, refused.Status);
+        Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
+        Assert.Equal("removed other", await daemon.RemoveNodesAsync(new(["other"], AssertOff: false, Force: true), default));
+
+        _world.Edges.Answering.Clear();
+        Assert.Equal("removed other", await daemon.RemoveNodesAsync(new(["other"], AssertOff: false), default));
+        await daemon.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_name_that_a_dead_and_a_live_host_share_is_answered_with_both_ids(bool assertOff)
+    {
+        Member dead = new(new NodeId(UInt128.MaxValue / 3), "twin", IPEndPoint.Parse("192.0.2.30:7946"), new Incarnation(1, 0), 1, MemberStatus.Dead);
+        Member live = dead with { Id = new NodeId(UInt128.MaxValue / 5), Status = MemberStatus.Alive };
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(dead, live);
+        _world.Edges.Answering.Add(live.Address);
+        NodeDaemon daemon = _world.Start();
+        await daemon.InitAsync("", default);
+
+        ControlException refused = await Fails(
+            daemon.RemoveNodesAsync(new(["twin"], assertOff), default),
+            $"twin matches {live.Id.ToShortString()} (alive, 192.0.2.30:7946), {dead.Id.ToShortString()} (dead, 192.0.2.30:7946)");
+
+        Assert.DoesNotContain("--force", refused.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
+        Assert.StartsWith("removed ", await daemon.RemoveNodesAsync(new([dead.Id.ToShortString()], assertOff), default), StringComparison.Ordinal);
+        await daemon.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_host_that_answers_is_not_asserted_off()
+    {
+        Member other = new(new NodeId(2), "other", IPEndPoint.Parse("192.0.2.30:7946"), new Incarnation(1, 0), 1, MemberStatus.Alive);
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
+        _world.Edges.Answering.Add(other.Address);
+        NodeDaemon daemon = _world.Start();
+        await daemon.InitAsync("", default);
+
+        await Fails(daemon.RemoveNodesAsync(new(["other"], AssertOff: true), default), "answers, so it is not off: leave out --assert-off");
+
+        Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
+        await daemon.DisposeAsync();
+    }
+}

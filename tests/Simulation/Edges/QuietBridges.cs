@@ -1,9 +1,0 @@
-using MeshNet.Actors.Bridges;
-
-namespace MeshNet.Simulation.Edges;
-
-/// <summary>No simulated host exports a bridge: the lab tests that on a real kernel.</summary>
-internal sealed class QuietBridges : IBridgeKernel
-{
-    public BridgeReport Reconcile(BridgePlan plan) => BridgeReport.Nothing;
-}
