@@ -4,7 +4,7 @@ namespace MeshNet.Actors.Dns;
 /// Keeps a name server in every sandbox of this host that has an endpoint, and hands each server a new table whenever the replica's
 /// view changes. Servers answer from their tables by themselves: no query waits for this actor.
 /// </summary>
-public sealed partial class NamesActor : TaskActor, IWithTimers, IBlocks
+public sealed class NamesActor : TaskActor, IWithTimers, IBlocks
 {
     /// <summary>How long after a failure the next attempt is made.</summary>
     public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
@@ -19,6 +19,9 @@ public sealed partial class NamesActor : TaskActor, IWithTimers, IBlocks
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
     private readonly NameTables _tables = new();
     private long _attempts;
+
+    private readonly SortedDictionary<EndpointId, ServeSandbox> _remembered = [];
+    private string? _memoryTrouble;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public NamesActor(INameServers servers, ISandboxMemory memory, IActorRef mesh)
@@ -348,4 +351,77 @@ public sealed partial class NamesActor : TaskActor, IWithTimers, IBlocks
 
         askers.Clear();
     }
+
+    private void ReadMemory() => WithMemory("read", () =>
+    {
+        RememberedSandboxes found = _memory.Read();
+        foreach (string sentence in found.Damaged)
+        {
+            _log.Warning("{0}", sentence);
+        }
+
+        foreach (ServeSandbox request in found.Requests)
+        {
+            _remembered[request.Endpoint] = request;
+        }
+    });
+
+    private void Remember(ServeSandbox request)
+    {
+        _remembered.Remove(request.Endpoint);
+        WithMemory("written", () => _memory.Remember(request));
+    }
+
+    private void ForgetMemory(EndpointId endpoint)
+    {
+        _remembered.Remove(endpoint);
+        WithMemory("taken away", () => _memory.Forget(endpoint));
+    }
+
+    /// <summary>Serves again what an earlier daemon served and the first view still holds; the rest has ended meanwhile.</summary>
+    private void TakeUpRemembered(MeshView view)
+    {
+        foreach (ServeSandbox request in _remembered.Values.ToList())
+        {
+            NetworkView? network = view.Networks.GetValueOrDefault(request.Network);
+            if (network?.Endpoints.GetValueOrDefault(request.Endpoint)?.Owner == view.Self)
+            {
+                Want(request);
+            }
+            else
+            {
+                ForgetMemory(request.Endpoint);
+            }
+        }
+
+        _remembered.Clear();
+    }
+
+    /// <summary>Names are served whether or not they can be remembered: a failure shows in the status until the next success.</summary>
+    private void WithMemory(string what, Action action)
+    {
+        try
+        {
+            action();
+            _memoryTrouble = null;
+        }
+        catch (IOException failure)
+        {
+            _memoryTrouble = $"the list of containers with names cannot be {what}, so they lose their names at the daemon's next start: "
+                + failure.Message;
+            _log.Error("{0}", _memoryTrouble);
+        }
+    }
+
+    private sealed record Started(string Path, long Attempt, INameServer Server);
+
+    private sealed record StartFailed(string Path, Exception Cause);
+
+    /// <param name="Cause">Null: the sandbox is gone.</param>
+    private sealed record Ended(string Path, long Attempt, Exception? Cause);
+
+    /// <param name="Cause">Null: the sandbox is as it was found.</param>
+    private sealed record Stopped(string Path, Exception? Cause);
+
+    private sealed record Retry(string Path, long Attempt);
 }
