@@ -24,7 +24,7 @@ public class Names
     {
         ImmutableSortedDictionary<string, string> none = ImmutableSortedDictionary<string, string>.Empty;
         NetworkRecord record = new("demo", 1, new Block(0x0A000000, 16), 0x0A000001, 1, 0, Internal: false, FromPool: false, none, none);
-        NetworkView network = new(Entries.Network, record, Entries.Owner, Closing: false, NameLoses: false, EndpointTable.Judge(
+        NetworkView network = new(Entries.Network, record, Entries.Owner, Closing: false, NameLoses: false, EndpointTable.Evaluate(
             Enumerable.Range(1, Containers).Select(number => new EndpointView(new EndpointId((ulong)number), Entries.Owner, Entries.Record(number)))));
         _table = new NameTable([new NetworkNames(network)]);
 

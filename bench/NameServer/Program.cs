@@ -14,7 +14,7 @@ if (args is not [var sandbox, var local, var remote])
 ImmutableSortedDictionary<string, string> none = ImmutableSortedDictionary<string, string>.Empty;
 NetworkRecord record = new("demo", 1, new Block(0x0A00_0000, 8), 0x0A00_0001, 1, 0, Internal: false, FromPool: false, none, none);
 NetworkView network = new(
-    new NetworkId(1), record, new NodeId(1), Closing: false, NameLoses: false, EndpointTable.Judge([.. Endpoints(1, "local", local), .. Endpoints(2, "remote", remote)]));
+    new NetworkId(1), record, new NodeId(1), Closing: false, NameLoses: false, EndpointTable.Evaluate([.. Endpoints(1, "local", local), .. Endpoints(2, "remote", remote)]));
 await using NameServers servers = new(new NameServerSettings());
 INameServer server = await servers.StartAsync(new(sandbox, EngineResolver: true, ResolverFile: null), new([new NetworkNames(network)]), default);
 await server.Ended;

@@ -11,7 +11,7 @@ public static class Dispatchers
 }
 
 /// <summary>A way to the disk or to Linux whose calls return when it is done. Only an actor that <see cref="IBlocks"/> may keep one.</summary>
-public interface IBlockingEdge;
+public interface IBlockingAdapter;
 
 /// <summary>An actor whose handlers wait for the disk or for Linux. It runs on <see cref="Dispatchers.Blocking"/>.</summary>
 public interface IBlocks;

@@ -59,16 +59,16 @@ internal static class QuotedText
     {
         HoconOrigin origin = cursor.Origin;
         cursor.Take(1);
-        char? letter = cursor.Peek(0);
-        if (letter is null)
+        char? wrappedKey = cursor.Peek(0);
+        if (wrappedKey is null)
         {
             throw new HoconException(origin, "the text ends inside an escape");
         }
 
         cursor.Take(1);
-        return letter switch
+        return wrappedKey switch
         {
-            '"' or '\\' or '/' => letter.Value,
+            '"' or '\\' or '/' => wrappedKey.Value,
             'b' => '\b',
             'f' => '\f',
             'n' => '\n',
@@ -76,7 +76,7 @@ internal static class QuotedText
             't' => '\t',
             'u' => ReadUnicode(cursor, origin),
             _ => throw new HoconException(
-                origin, $"\\{letter} is not an escape; the escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four digits"),
+                origin, $"\\{wrappedKey} is not an escape; the escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four digits"),
         };
     }
 

@@ -13,7 +13,7 @@ public sealed class LateReplyTests : ActorTestKit
         List<IActorRef> askers = [];
         TestProbe peer = CreateTestProbe("peer");
         peer.SetAutoPilot((sender, _) => askers.Add(sender));
-        Do(() => Sys.ActorOf(Made.By(() => new TwoRequests(peer.Ref, TestActor))));
+        Do(() => Sys.ActorOf(PropsFactory.Create(() => new TwoRequests(peer.Ref, TestActor))));
         Advance(Timeout + TimeSpan.FromSeconds(1));
 
         Do(() => askers[0].Tell(isRefusal ? new Refused("first") : "first", peer.Ref));
@@ -22,7 +22,7 @@ public sealed class LateReplyTests : ActorTestKit
         Assert.Equal("second", ExpectMsg<string>());
     }
 
-    private sealed class TwoRequests(IActorRef peer, IActorRef caller) : Errand(Timeout)
+    private sealed class TwoRequests(IActorRef peer, IActorRef caller) : RequestActor(Timeout)
     {
         protected override void Begin() => Ask<string>(peer, 1, Fail, _ => Ask<string>(peer, 2, Fail));
 

@@ -24,7 +24,7 @@ public sealed class Bans
     private static readonly (string Pattern, string Reason)[] BannedInActors =
     [
         (@"\.Ask(<[^;]*>)?\(", "its answer comes on the thread pool, and it gives up in real time: send, and have a timer"),
-        (@"\bProps\.Create\(", "it evaluates its arguments once, not at each start: Made.By"),
+        (@"\bProps\.Create\(", "it evaluates its arguments once, not at each start: PropsFactory.Create"),
         (@"\bTask\.(Run|Delay)\b|\bThreadPool\b|\bnew (Threading\.)?(Timer|Thread)\(", "the dispatcher decides who runs, the scheduler when"),
         (@"\.(Uptime|StartTime)\b|\bwithinTime", "Akka takes it from the real clock"),
         (@"\bRandom\.Shared\b|\bnew (System\.)?Random\(", "chance is handed in"),
@@ -39,7 +39,7 @@ public sealed class Bans
     /// time of day when it last heard a peer; where that is misjudged, the peer's next packet puts it right.
     /// </summary>
     private static readonly string[] ReadersOfTheTimeOfDay =
-        ["EngineEdge.cs", "EventJournal.cs", "PathActor.cs", "PathRun.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs"];
+        ["EngineAdapter.cs", "EventJournal.cs", "PathActor.cs", "PathRun.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs"];
 
     [Fact]
     public void Protocol_is_pure() =>
@@ -56,7 +56,7 @@ public sealed class Bans
     public void Brain_and_actors_look_up_in_hash_tables_and_never_go_through_them() =>
         Assert.Empty(Repository.Sources("Protocol").Concat(Repository.Sources("Actors")).SelectMany(path => WalksThroughHashTables([.. Line.Of(path)])));
 
-    /// <summary>An expression is compiled at each call, and its arguments are evaluated once: <c>Made.By</c> takes a delegate.</summary>
+    /// <summary>An expression is compiled at each call, and its arguments are evaluated once: <c>PropsFactory.Create</c> takes a delegate.</summary>
     [Fact]
     public void Actors_are_made_by_a_delegate() =>
         Assert.DoesNotContain(Repository.AllSources.SelectMany(Line.Of), line => Regex.IsMatch(line.Code, @"\bProps\.Create\b"));
@@ -82,7 +82,7 @@ public sealed class Bans
 
     [Theory]
     [InlineData("await actor.Ask<MeshView>(GetMeshView.Instance, limit)")]
-    [InlineData("Context.ActorOf(Props.Create(() => new NamesActor(random)))")]
+    [InlineData("Context.ActorOf(Props.Create(() => new DnsActor(random)))")]
     [InlineData("new OneForOneStrategy(maxNrOfRetries: 3, withinTimeMilliseconds: 1000, decider)")]
     [InlineData("Context.System.Uptime")]
     public void So_does_the_ban_in_actors(string code) => Assert.Contains(BannedInActors, ban => Regex.IsMatch(code, ban.Pattern));

@@ -3,7 +3,7 @@ namespace MeshNet.Deploy.Tests;
 /// <summary>One of the machines of tests/Deploy/machine, with systemd as its first process.</summary>
 public sealed class Machine(int number, string prefix)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
     public string Address => $"10.99.0.{number}";
 
@@ -22,7 +22,7 @@ public sealed class Machine(int number, string prefix)
             "env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive",
             "sh", "-ec", $"cd /root; {line}",
         ],
-        Patience,
+        Timeout,
         input);
 
     /// <summary>Copies a file to its /root.</summary>

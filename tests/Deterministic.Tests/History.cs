@@ -13,8 +13,8 @@ internal static class History
         foreach (string name in new[] { "one", "two" })
         {
             ActorSystem system = loop.CreateSystem(name);
-            IActorRef parent = system.ActorOf(Made.By(() => new Parent(stopped, draws)), "parent");
-            IActorRef watcher = system.ActorOf(Made.By(() => new Watcher(parent)), "watcher");
+            IActorRef parent = system.ActorOf(PropsFactory.Create(() => new Parent(stopped, draws)), "parent");
+            IActorRef watcher = system.ActorOf(PropsFactory.Create(() => new Watcher(parent)), "watcher");
             system.Scheduler.ScheduleTellRepeatedly(TimeSpan.Zero, TimeSpan.FromMilliseconds(10), parent, "draw", watcher);
             loop.Schedule(TimeSpan.FromMilliseconds(95), () => parent.Tell("fail"));
             loop.Schedule(TimeSpan.FromSeconds(1), () => system.Stop(parent));
@@ -37,7 +37,7 @@ internal static class History
             for (int i = 0; i < Children; i++)
             {
                 string name = $"child{i}";
-                Context.ActorOf(Made.By(() => new Doing((_, _) => { }, () => stopped.Add(name))), name);
+                Context.ActorOf(PropsFactory.Create(() => new Doing((_, _) => { }, () => stopped.Add(name))), name);
             }
         }
 

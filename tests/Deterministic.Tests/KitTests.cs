@@ -6,7 +6,7 @@ public sealed class KitTests : DeterministicTestKit
 {
     private readonly IActorRef _echo;
 
-    public KitTests() => _echo = Sys.ActorOf(Made.By(() => new Doing(Answer)), "echo");
+    public KitTests() => _echo = Sys.ActorOf(PropsFactory.Create(() => new Doing(Answer)), "echo");
 
     [Fact]
     public void What_a_test_sends_comes_from_its_test_actor()

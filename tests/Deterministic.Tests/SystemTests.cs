@@ -25,8 +25,8 @@ public sealed class SystemTests
         DeterministicLoop loop = new(1);
         List<object> received = [];
         ActorSystem crashing = loop.CreateSystem("crashing");
-        IActorRef gone = crashing.ActorOf(Made.By(() => new Doing((_, message) => received.Add(message), () => received.Add("stopped"))));
-        IActorRef other = loop.CreateSystem("other").ActorOf(Made.By(() => new Doing((_, message) => received.Add(message))));
+        IActorRef gone = crashing.ActorOf(PropsFactory.Create(() => new Doing((_, message) => received.Add(message), () => received.Add("stopped"))));
+        IActorRef other = loop.CreateSystem("other").ActorOf(PropsFactory.Create(() => new Doing((_, message) => received.Add(message))));
         loop.RunUntilIdle();
         crashing.Scheduler.ScheduleTellOnce(Second, gone, "timer", ActorRefs.NoSender);
         gone.Tell("queued");
@@ -56,7 +56,7 @@ public sealed class SystemTests
         DeterministicLoop loop = new(1);
         List<object> received = [];
         ActorSystem system = loop.CreateSystem("test");
-        IActorRef actor = system.ActorOf(Made.By(() => new Doing((_, message) => received.Add(message))));
+        IActorRef actor = system.ActorOf(PropsFactory.Create(() => new Doing((_, message) => received.Add(message))));
         loop.RunUntilIdle();
         system.Scheduler.ScheduleTellOnce(Second, actor, "timer", ActorRefs.NoSender);
         loop.Pause(system);
@@ -83,7 +83,7 @@ public sealed class SystemTests
     private static WeakReference CreateAndAbandon(DeterministicLoop loop, int index)
     {
         ActorSystem system = loop.CreateSystem($"system{index}");
-        IActorRef actor = system.ActorOf(Made.By(() => new Doing((_, _) => { })), "actor");
+        IActorRef actor = system.ActorOf(PropsFactory.Create(() => new Doing((_, _) => { })), "actor");
         system.Scheduler.ScheduleTellRepeatedly(Second, Second, actor, "timer", ActorRefs.NoSender);
         loop.RunUntilIdle();
         actor.Tell("message");

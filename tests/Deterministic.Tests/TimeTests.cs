@@ -11,7 +11,7 @@ public sealed class TimeTests
     public void A_timer_fires_at_its_moment_and_one_that_repeats_as_often_as_time_says()
     {
         List<(TimeSpan, object)> received = [];
-        IActorRef actor = _loop.CreateSystem("test").ActorOf(Made.By(() => new Timed((message) => received.Add((_loop.Now, message)))));
+        IActorRef actor = _loop.CreateSystem("test").ActorOf(PropsFactory.Create(() => new Timed((message) => received.Add((_loop.Now, message)))));
         _loop.Advance(TimeSpan.FromSeconds(3.5));
         Assert.Equal([(Second, "tick"), (1.5 * Second, "once"), (2 * Second, "tick"), (3 * Second, "tick")], received);
         actor.Tell(PoisonPill.Instance);
@@ -63,9 +63,9 @@ public sealed class TimeTests
     public void A_question_is_answered_or_given_up_in_virtual_time()
     {
         ActorSystem system = _loop.CreateSystem("test");
-        IActorRef echo = system.ActorOf(Made.By(() => new Doing((self, message) => self.Sender.Tell(message))));
-        IActorRef failing = system.ActorOf(Made.By(() => new Doing((self, _) => self.Sender.Tell(new Status.Failure(new InvalidOperationException("no"))))));
-        IActorRef silent = system.ActorOf(Made.By(() => new Doing((_, _) => { })));
+        IActorRef echo = system.ActorOf(PropsFactory.Create(() => new Doing((self, message) => self.Sender.Tell(message))));
+        IActorRef failing = system.ActorOf(PropsFactory.Create(() => new Doing((self, _) => self.Sender.Tell(new Status.Failure(new InvalidOperationException("no"))))));
+        IActorRef silent = system.ActorOf(PropsFactory.Create(() => new Doing((_, _) => { })));
 
         Task<string> answered = _loop.Ask<string>(echo, "hello", Second);
         Task<string> failed = _loop.Ask<string>(failing, "hello", Second);

@@ -13,7 +13,7 @@ public sealed class TurnTests
         DeterministicLoop loop = new(1, new LoopOptions { Throughput = throughput });
         ActorSystem system = loop.CreateSystem("test");
         List<string> handled = [];
-        IActorRef[] actors = [.. new[] { "a", "b" }.Select(name => system.ActorOf(Made.By(() => new Doing((_, _) => handled.Add(name))), name))];
+        IActorRef[] actors = [.. new[] { "a", "b" }.Select(name => system.ActorOf(PropsFactory.Create(() => new Doing((_, _) => handled.Add(name))), name))];
         loop.RunUntilIdle();
         for (int i = 0; i < 800; i++)
         {
@@ -39,7 +39,7 @@ public sealed class TurnTests
             DeterministicLoop loop = new(1);
             TaskCompletionSource<string> work = new();
             List<object> received = [];
-            IActorRef actor = loop.CreateSystem("test").ActorOf(Made.By(() => new Doing((self, message) =>
+            IActorRef actor = loop.CreateSystem("test").ActorOf(PropsFactory.Create(() => new Doing((self, message) =>
             {
                 received.Add(message);
                 if (message is "start")
@@ -63,7 +63,7 @@ public sealed class TurnTests
     public void A_message_from_another_thread_is_found_out()
     {
         DeterministicLoop loop = new(1);
-        IActorRef actor = loop.CreateSystem("test").ActorOf(Made.By(() => new Doing((_, _) => { })));
+        IActorRef actor = loop.CreateSystem("test").ActorOf(PropsFactory.Create(() => new Doing((_, _) => { })));
         loop.RunUntilIdle();
         loop.Schedule(TimeSpan.Zero, () =>
         {
@@ -79,7 +79,7 @@ public sealed class TurnTests
     public void Actors_that_keep_each_other_busy_for_ever_are_found_out()
     {
         DeterministicLoop loop = new(1, new LoopOptions { MaxTurnsPerInstant = 1000 });
-        IActorRef actor = loop.CreateSystem("test").ActorOf(Made.By(() => new Doing((self, message) => self.Self.Tell(message))));
+        IActorRef actor = loop.CreateSystem("test").ActorOf(PropsFactory.Create(() => new Doing((self, message) => self.Self.Tell(message))));
         actor.Tell("again");
         Assert.Throws<InvalidOperationException>(loop.RunUntilIdle);
     }
@@ -97,7 +97,7 @@ public sealed class TurnTests
     {
         DeterministicLoop loop = new(1, new LoopOptions { DispatcherIds = ["some.blocking-dispatcher"] });
         int thread = 0;
-        Props props = Made.By(() => new Doing((_, _) => thread = Environment.CurrentManagedThreadId)).WithDispatcher("some.blocking-dispatcher");
+        Props props = PropsFactory.Create(() => new Doing((_, _) => thread = Environment.CurrentManagedThreadId)).WithDispatcher("some.blocking-dispatcher");
         loop.CreateSystem("test").ActorOf(props).Tell("who runs?");
         loop.RunUntilIdle();
         Assert.Equal(Environment.CurrentManagedThreadId, thread);
@@ -108,7 +108,7 @@ public sealed class TurnTests
     {
         DeterministicLoop loop = new(1);
         List<object> received = [];
-        IActorRef actor = loop.CreateSystem("test").ActorOf(Made.By(() => new Stashing(received)));
+        IActorRef actor = loop.CreateSystem("test").ActorOf(PropsFactory.Create(() => new Stashing(received)));
         foreach (string message in new[] { "a", "b", "open", "c" })
         {
             actor.Tell(message);

@@ -5,7 +5,7 @@ public sealed class AdminTests(DockerLab lab) : LabTest(lab)
 {
     private const int Starts = 50;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task No_packet_and_no_start_is_lost_when_it_restarts()
@@ -19,7 +19,7 @@ public sealed class AdminTests(DockerLab lab) : LabTest(lab)
         await using (ping)
         {
             Task<CommandResult[]> storm = Task.WhenAll(Enumerable.Range(0, Starts).Select(_ =>
-                Node1.Docker(Patience, ["run", "--rm", "--network", "demo", "lab", "ping", "-c", "1", "-W", "5", "second"])));
+                Node1.Docker(Timeout, ["run", "--rm", "--network", "demo", "lab", "ping", "-c", "1", "-W", "5", "second"])));
             int restarts = 0;
             for (; !storm.IsCompleted; restarts++)
             {
@@ -34,7 +34,7 @@ public sealed class AdminTests(DockerLab lab) : LabTest(lab)
 
         foreach (LabHost host in new[] { Node1, Node2, Node3 })
         {
-            await Eventually.Prints($"{host.Name} is with the others again", () => host.MeshNet("status"), said => said.Contains("3 of 3 hosts together"), Patience);
+            await Eventually.Prints($"{host.Name} is with the others again", () => host.MeshNet("status"), said => said.Contains("3 of 3 hosts together"), Timeout);
         }
     }
 

@@ -21,7 +21,7 @@ public static class Command
         Task<string> stdout = process.StandardOutput.ReadToEndAsync();
         Task<string> stderr = process.StandardError.ReadToEndAsync();
         await GiveAsync(process.StandardInput, input);
-        using CancellationTokenSource limit = new(LabPatience.With(timeout ?? DefaultTimeout));
+        using CancellationTokenSource limit = new(LabTimeout.With(timeout ?? DefaultTimeout));
         try
         {
             await process.WaitForExitAsync(limit.Token);

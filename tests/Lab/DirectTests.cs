@@ -9,7 +9,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class DirectTests(DockerLab lab) : LabTest(lab)
 {
     private const string Router = "192.168.205.1";
-    private const string WholePing = "ping -c 3 -i 0.2 -W 1 -M do -s 1472";
+    private const string UnfragmentedPing = "ping -c 3 -i 0.2 -W 1 -M do -s 1472";
 
     [Fact]
     public async Task Packets_travel_as_they_are_and_take_vxlan_while_a_router_is_between()
@@ -65,16 +65,16 @@ public sealed class DirectTests(DockerLab lab) : LabTest(lab)
         Task<CommandResult> InContainer(string command) => Node1.In("c1", "sh", "-c", command);
     }
 
-    private static Task<string> Goes(LabHost from, LabHost to, string way) => Eventually.Prints(
-        $"{from.Name} reaches {to.Name}: {way}",
+    private static Task<string> Goes(LabHost from, LabHost to, string path) => Eventually.Prints(
+        $"{from.Name} reaches {to.Name}: {path}",
         () => from.MeshNet("status", "--json"),
         status => System.Text.Json.JsonDocument.Parse(status).RootElement.GetProperty("Ways").EnumerateArray()
-            .Any(row => row.GetProperty("Host").GetString() == to.Name && row.GetProperty("Way").GetString() == way),
+            .Any(row => row.GetProperty("Host").GetString() == to.Name && row.GetProperty("Way").GetString() == path),
         // A daemon that has just started says it late on a busy machine.
         within: TimeSpan.FromSeconds(30));
 
     /// <summary>What the first host's interface sends to and gets from another host while a container pings one there.</summary>
-    private async Task<string> Capture(LabHost peer, string address, string ping = WholePing)
+    private async Task<string> Capture(LabHost peer, string address, string ping = UnfragmentedPing)
     {
         string process = (await Node1.Docker("inspect", "-f", "{{.State.Pid}}", "c1")).Output;
         return (await Node1.Exec("sh", "-ec", $"""

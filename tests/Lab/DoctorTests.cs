@@ -35,7 +35,7 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         "nft add table inet shut; nft add chain inet shut out '{ type filter hook output priority 0; }'; nft add rule inet shut out udp dport 7948 drop",
         "nft delete table inet shut",
         "UDP 7948 from this host, which carries the containers' packets, does not arrive at docker-node2")]
-    public async Task A_broken_host_is_told_what_mends_it(string broken, string mended, string expected)
+    public async Task A_broken_host_is_told_what_mends_it(string broken, string repaired, string expected)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.77.0.0/16");
         _ = (await Node1.Exec("sh", "-ec", broken)).Output;
@@ -48,7 +48,7 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         }
         finally
         {
-            _ = (await Node1.Exec("sh", "-ec", mended)).Output;
+            _ = (await Node1.Exec("sh", "-ec", repaired)).Output;
         }
     }
 

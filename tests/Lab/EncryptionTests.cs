@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
 {
     /// <summary>A new tunnel may need another attempt of WireGuard's, which comes after five seconds.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task Neither_a_new_key_of_the_mesh_nor_the_death_of_a_daemon_loses_a_packet()
@@ -18,7 +18,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
             _ = (await Node1.MeshNet("key", "rotate")).Output;
             await Eventually.Prints(
                 "all hosts use the new key", () => Node1.MeshNet("key", "status"), text => Hosts.All(host => text.Contains(host.Name, StringComparison.Ordinal))
-                    && !text.Contains("lacks it", StringComparison.Ordinal) && !text.Contains("has it", StringComparison.Ordinal), Patience);
+                    && !text.Contains("lacks it", StringComparison.Ordinal) && !text.Contains("has it", StringComparison.Ordinal), Timeout);
             await pings.LostNothing("a change of the mesh's key, through a tunnel");
         }
 
@@ -42,7 +42,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
         await Hears();
         string former = (await Show(Node1, "public-key")).Output.Trim();
         _ = (await Node1.MeshNet("key", "rotate", "--tunnel")).Output;
-        await Eventually.Prints("the old key is gone", () => Show(Node2, "peers"), text => !text.Contains(former, StringComparison.Ordinal), Patience);
+        await Eventually.Prints("the old key is gone", () => Show(Node2, "peers"), text => !text.Contains(former, StringComparison.Ordinal), Timeout);
         await Hears();
 
         static Task<CommandResult> Show(LabHost host, string what) => host.Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "wg", "show", "mnwg0", what);
@@ -58,7 +58,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
             _ = await Node3.Exec("pkill", "-9", "-x", "wireguard-go");
             (await Node3.Docker("run", "--rm", "--network", "secret", "lab", "true")).Complains("wireguard-go is not installed");
             await Eventually.Prints(
-                "the host says so", () => Node3.MeshNet("status"), text => text.Contains("containers of this host cannot be in encrypted networks", StringComparison.Ordinal), Patience);
+                "the host says so", () => Node3.MeshNet("status"), text => text.Contains("containers of this host cannot be in encrypted networks", StringComparison.Ordinal), Timeout);
             (await Node3.CreateNetwork("other", "-o", "encrypted")).Complains("an encrypted network is not possible on this host");
             Assert.Contains("apt install wireguard-go", (await Node3.MeshNet("doctor")).Stdout, StringComparison.Ordinal);
         }
@@ -67,7 +67,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
             _ = (await Node3.Exec("umount", "/usr/bin/wireguard-go")).Output;
         }
 
-        await Eventually.Prints("a container starts", () => Node3.Docker("run", "--rm", "--network", "secret", "lab", "true"), _ => true, Patience);
+        await Eventually.Prints("a container starts", () => Node3.Docker("run", "--rm", "--network", "secret", "lab", "true"), _ => true, Timeout);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
         {
             await CreateNetworkEverywhere("open");
             _ = (await Node3.CreateNetwork("secret")).Output;
-            await Eventually.Becomes("secret is there", Node1.Networks, networks => networks.Contains("secret"), Patience);
+            await Eventually.Becomes("secret is there", Node1.Networks, networks => networks.Contains("secret"), Timeout);
             string status = await Node3.Status();
             Assert.Contains("network open is not encrypted", status, StringComparison.Ordinal);
             Assert.DoesNotContain("network secret is not", status, StringComparison.Ordinal);
@@ -114,11 +114,11 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
 
         foreach (LabHost host in Hosts)
         {
-            await Eventually.Becomes($"both on {host.Name}", host.Networks, networks => networks.Contains("near") && networks.Contains("far"), Patience);
+            await Eventually.Becomes($"both on {host.Name}", host.Networks, networks => networks.Contains("near") && networks.Contains("far"), Timeout);
         }
 
         await Node1.RunIdle("far1", "--network", "far");
-        await Eventually.Prints("they hear each other", () => Node1.In("far1", "ping", "-c", "1", "-W", "1", "c3"), _ => true, Patience);
+        await Eventually.Prints("they hear each other", () => Node1.In("far1", "ping", "-c", "1", "-W", "1", "c3"), _ => true, Timeout);
     }
 
     [Fact]
@@ -139,9 +139,9 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
 
         foreach (LabHost host in Hosts)
         {
-            await Eventually.Becomes($"it is gone from {host.Name}", host.Networks, networks => !networks.Contains("secret"), Patience);
+            await Eventually.Becomes($"it is gone from {host.Name}", host.Networks, networks => !networks.Contains("secret"), Timeout);
             await Eventually.Prints(
-                $"so are the tunnels of {host.Name}", () => host.Exec("sh", "-c", "pgrep -x wireguard-go || true"), text => text.Length == 0, Patience);
+                $"so are the tunnels of {host.Name}", () => host.Exec("sh", "-c", "pgrep -x wireguard-go || true"), text => text.Length == 0, Timeout);
         }
     }
 
@@ -152,7 +152,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
         await Node1.RunIdle("c1", "--network", "secret");
         await Node2.RunIdle("c2", "--network", "secret");
         await Hears();
-        await Eventually.Prints("there is a tunnel to each host", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Patience);
+        await Eventually.Prints("there is a tunnel to each host", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Timeout);
         Assert.DoesNotContain("WireGuard, which", (await Node1.MeshNet("doctor")).Output, StringComparison.Ordinal);
         _ = (await Node2.Exec("sh", "-ec", "iptables -I INPUT -p udp --dport 7949 -j DROP; iptables -I OUTPUT -p udp --dport 7949 -j DROP")).Output;
         try
@@ -174,11 +174,11 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
     public async Task A_host_that_leaves_or_is_removed_is_no_peer_any_more(bool isRemoved)
     {
         await CreateNetworkEverywhere("secret", "-o", "encrypted");
-        await Eventually.Prints("there is a tunnel to each host", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Patience);
+        await Eventually.Prints("there is a tunnel to each host", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Timeout);
         _ = (isRemoved ? await Node1.MeshNet("node", "rm", Node3.Name, "--force") : await Node3.MeshNet("leave")).Output;
         try
         {
-            await Eventually.Prints("there is none to the host that left", Peers, text => text.Split('\n').Length == Hosts.Count - 2, Patience);
+            await Eventually.Prints("there is none to the host that left", Peers, text => text.Split('\n').Length == Hosts.Count - 2, Timeout);
             // One that was removed keeps what its containers had until it joins again, and nobody answers it.
             Assert.Equal(isRemoved, (await Node3.Exec("sh", "-c", "pgrep -x wireguard-go || true")).Output.Length > 0);
         }
@@ -187,12 +187,12 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
             _ = (await Node3.Join()).Output;
         }
 
-        await Eventually.Prints("there is again", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Patience);
+        await Eventually.Prints("there is again", Peers, text => text.Split('\n').Length == Hosts.Count - 1, Timeout);
     }
 
     /// <summary>The keys of those that the first host has a tunnel to.</summary>
     private Task<CommandResult> Peers() => Node1.Exec("wg", "show", "mnwg0", "peers");
 
     private Task<string> Hears() => Eventually.Prints(
-        "c1 hears c2 through the tunnel", () => Node1.In("c1", "ping", "-c", "1", "-W", "1", "c2"), _ => true, Patience);
+        "c1 hears c2 through the tunnel", () => Node1.In("c1", "ping", "-c", "1", "-W", "1", "c2"), _ => true, Timeout);
 }

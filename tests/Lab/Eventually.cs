@@ -11,7 +11,7 @@ public static class Eventually
     public static async Task<(T Value, TimeSpan Took)> Becomes<T>(
         string what, Func<Task<T>> observe, Func<T, bool> satisfies, TimeSpan? within = null)
     {
-        TimeSpan limit = LabPatience.With(within ?? TimeSpan.FromSeconds(10));
+        TimeSpan limit = LabTimeout.With(within ?? TimeSpan.FromSeconds(10));
         Stopwatch clock = Stopwatch.StartNew();
         while (true)
         {

@@ -156,8 +156,8 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
             text.Contains("container alone: the label meshnet.ingress does nothing", StringComparison.Ordinal));
     }
 
-    private static async Task Start(LabHost host, string name, string[] way) => _ = (await host.Docker(
-        ["run", "-d", "--name", name, "--hostname", name, .. way, "--label", "meshnet.service=web", "--label", "meshnet.ingress=80:8080/tcp", "lab", "sh", "-c", Serve])).Output;
+    private static async Task Start(LabHost host, string name, string[] path) => _ = (await host.Docker(
+        ["run", "-d", "--name", name, "--hostname", name, .. path, "--label", "meshnet.service=web", "--label", "meshnet.ingress=80:8080/tcp", "lab", "sh", "-c", Serve])).Output;
 
     private async Task AllAnswer(LabHost host, params string[] names) =>
         await Eventually.Becomes($"{host.Name} leads to all", () => Ask(host, 20), heard => heard.Distinct().Order().SequenceEqual(names), TimeSpan.FromSeconds(30));

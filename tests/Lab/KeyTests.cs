@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class KeyTests(DockerLab lab) : LabTest(lab)
 {
     /// <summary>A host has to be believed dead first, and the rest takes seconds; a busy machine takes its time.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task A_new_key_loses_nothing_reaches_a_host_that_was_cut_off_and_ends_the_old_token()
@@ -67,8 +67,8 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("cut", ["1"])).Output;
         try
         {
-            await Eventually.Prints("one side has a new key", () => Node1.MeshNet("key", "rotate"), _ => true, Patience);
-            await Eventually.Prints("and the other", () => Node2.MeshNet("key", "rotate"), _ => true, Patience);
+            await Eventually.Prints("one side has a new key", () => Node1.MeshNet("key", "rotate"), _ => true, Timeout);
+            await Eventually.Prints("and the other", () => Node2.MeshNet("key", "rotate"), _ => true, Timeout);
             await KeyIs(Node1, "uses it", Node1);
             await KeyIs(Node3, "uses it", Node2, Node3);
         }
@@ -88,5 +88,5 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
         () => asked.MeshNet("key", "status"),
         text => hosts.All(host => text.Split('\n').Any(
             line => line.Contains($" {host.Name} ", StringComparison.Ordinal) && line.TrimEnd().EndsWith(progress, StringComparison.Ordinal))),
-        Patience);
+        Timeout);
 }

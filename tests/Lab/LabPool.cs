@@ -9,7 +9,7 @@ internal static class LabPool
     private static readonly string s_first = Environment.GetEnvironmentVariable("MESHNET_LAB_PREFIX") ?? "mnt-";
     private static readonly Lock s_gate = new();
     private static readonly Stack<string> s_idle = [];
-    private static readonly Stack<string> s_free = new([.. "zyxwvutsr".Select(letter => letter + s_first), s_first]);
+    private static readonly Stack<string> s_free = new([.. "zyxwvutsr".Select(wrappedKey => wrappedKey + s_first), s_first]);
 
     /// <summary>The prefix of a lab that is up and empty; null if there is none.</summary>
     public static string? Borrow()

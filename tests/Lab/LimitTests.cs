@@ -20,7 +20,7 @@ public sealed class LimitTests(DockerLab lab) : LabTest(lab)
     /// <summary>Garbage is bounded by the budget of the youngest generation, 4 MiB; the rest is room for one look at a busy moment.</summary>
     private const int GrowthKibibytesMax = 16_384;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(28);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(28);
 
     [LongFact]
     public async Task A_thousand_containers_that_came_and_went_leave_nothing()
@@ -66,7 +66,7 @@ public sealed class LimitTests(DockerLab lab) : LabTest(lab)
 
     /// <summary>Runs a command for each number of a sequence, on the host itself.</summary>
     private static async Task Loop(LabHost host, string sequence, string command) =>
-        _ = (await host.Exec(Patience, ["sh", "-ec", $"for i in $({sequence}); do {command}; done"])).Output;
+        _ = (await host.Exec(Timeout, ["sh", "-ec", $"for i in $({sequence}); do {command}; done"])).Output;
 
     private static async Task<HostUsage> Usage(LabHost host)
     {

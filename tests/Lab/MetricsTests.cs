@@ -25,7 +25,7 @@ public sealed class MetricsTests(DockerLab lab) : LabTest(lab)
         string file = Path.GetTempFileName();
         try
         {
-            await File.WriteAllTextAsync(file, JsonSerializer.Serialize(Trial(Series(page), Dashboard.Queries())));
+            await File.WriteAllTextAsync(file, JsonSerializer.Serialize(ProbeId(Series(page), Dashboard.Queries())));
             _ = (await Command.Run("promtool", ["test", "rules", file])).Output;
         }
         finally
@@ -68,7 +68,7 @@ public sealed class MetricsTests(DockerLab lab) : LabTest(lab)
     private static string[] Series(string page) => [.. page.Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
 
     /// <summary>A trial as promtool takes it: all series rise for ten minutes, and then every query has to find something.</summary>
-    private static object Trial(string[] series, string[] queries) => new
+    private static object ProbeId(string[] series, string[] queries) => new
     {
         evaluation_interval = "15s",
         tests = new[]

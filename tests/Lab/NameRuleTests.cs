@@ -34,11 +34,11 @@ public sealed class NameRuleTests(DockerLab lab) : LabTest(lab)
     [Theory]
     [InlineData("plugin")]
     [InlineData("label")]
-    public async Task On_an_internal_network_an_unknown_name_does_not_exist_at_once(string way)
+    public async Task On_an_internal_network_an_unknown_name_does_not_exist_at_once(string path)
     {
         await CreateNetworkEverywhere("inside", "--internal");
         await Node2.RunIdle("server", "--network", "inside");
-        await (way == "plugin"
+        await (path == "plugin"
             ? Node1.RunIdle("client", "--network", "inside")
             : Node1.RunIdle("client", "--network", "none", "--label", "meshnet.network=inside"));
         await Eventually.Prints("server is known", () => Node1.In("client", "dig", "+short", "server"), text => text.Length > 0);
@@ -52,7 +52,7 @@ public sealed class NameRuleTests(DockerLab lab) : LabTest(lab)
             longest = took > longest ? took : longest;
         }
 
-        Figures.Print($"names: on an internal network ({way}) unknown names are NXDOMAIN within {Figures.Milliseconds(longest)}");
+        Figures.Print($"names: on an internal network ({path}) unknown names are NXDOMAIN within {Figures.Milliseconds(longest)}");
         Assert.True(longest < TimeSpan.FromSeconds(1), $"{longest}");
     }
 

@@ -11,7 +11,7 @@ public sealed class NeighbourTests(DockerLab lab) : LabTest(lab)
     private const string Address = "10.66.0.77";
     private const string Mac = "02:42:99:99:99:01";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     [Fact]
     public async Task An_address_that_comes_back_is_reached_within_a_second()
@@ -108,7 +108,7 @@ public sealed class NeighbourTests(DockerLab lab) : LabTest(lab)
 
     private static async Task Reached(string what, PingStream near, PingStream far)
     {
-        TimeSpan[] took = await Task.WhenAll(near.Reached(Patience), far.Reached(Patience));
+        TimeSpan[] took = await Task.WhenAll(near.Reached(Timeout), far.Reached(Timeout));
         Figures.Print($"address {what}: reached by peers on one host after {Figures.Milliseconds(took[0])}, on the other after {Figures.Milliseconds(took[1])}");
     }
 }

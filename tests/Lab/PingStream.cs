@@ -20,7 +20,7 @@ public sealed partial class PingStream : IAsyncDisposable
     private const int IcmpHeaderBytes = 8;
     private const int IcmpBytes = IcmpHeaderBytes + sizeof(ulong);
 
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Socket _socket;
     private readonly EndPoint _address;
@@ -53,7 +53,7 @@ public sealed partial class PingStream : IAsyncDisposable
         _isEnding = true;
         await _sending;
         TimeSpan took = _clock.Elapsed;
-        while (!_unanswered.IsEmpty && _clock.Elapsed < took + AnswerPatience)
+        while (!_unanswered.IsEmpty && _clock.Elapsed < took + AnswerTimeout)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20));
         }
@@ -67,17 +67,17 @@ public sealed partial class PingStream : IAsyncDisposable
     }
 
     /// <summary>Waits for an answer to a packet sent from now on, for fifty times as long as it may take, so that a failure tells how long it took.</summary>
-    public async Task<TimeSpan> Reached(TimeSpan patience)
+    public async Task<TimeSpan> Reached(TimeSpan timeout)
     {
         ulong before = Volatile.Read(ref _sent);
         TimeSpan from = _clock.Elapsed;
-        while (Volatile.Read(ref _answered) <= before && _clock.Elapsed < from + (patience * 50))
+        while (Volatile.Read(ref _answered) <= before && _clock.Elapsed < from + (timeout * 50))
         {
             await Task.Delay(TimeSpan.FromMilliseconds(5));
         }
 
         TimeSpan took = _clock.Elapsed - from;
-        Assert.True(took < patience, $"{_address} was reached after {took.TotalSeconds:0.0} s");
+        Assert.True(took < timeout, $"{_address} was reached after {took.TotalSeconds:0.0} s");
         return took;
     }
 

@@ -9,7 +9,7 @@ public sealed class RepairTests(DockerLab lab) : LabTest(lab)
     private const string Port = "$(ip -o link show master mnbr0 type veth | cut -d: -f2 | cut -d@ -f1)";
 
     /// <summary>Of each of these the kernel tells. What was done, the command, and what the notice says.</summary>
-    private static readonly (string Deed, string Command, string Words)[] Deeds =
+    private static readonly (string Deed, string Command, string Message)[] Deeds =
     [
         ("deleted bridge", "ip link del mnbr0", "created mnbr0"),
         ("deleted VXLAN", "ip link del mnvx0", "created mnvx0"),

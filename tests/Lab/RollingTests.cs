@@ -12,7 +12,7 @@ public sealed class RollingTests(DockerLab lab) : LabTest(lab)
     [Theory]
     [InlineData("one address at a time", "-o endpoint-mode=one")]
     [InlineData("a virtual address", "--subnet 10.68.0.0/24 --aux-address web=10.68.0.200")]
-    public async Task A_restart_of_one_after_the_other_is_hardly_noticed(string way, string options)
+    public async Task A_restart_of_one_after_the_other_is_hardly_noticed(string path, string options)
     {
         await CreateNetworkEverywhere("demo", options.Split(' '));
         await Task.WhenAll(Hosts.Select(Start));
@@ -30,7 +30,7 @@ public sealed class RollingTests(DockerLab lab) : LabTest(lab)
         _ = (await Node1.In("client", "touch", "/tmp/end")).Output;
         string[] outcomes = (await Node1.In("client", "cat", "/tmp/log")).Lines;
         int lost = outcomes.Count(outcome => outcome != "0");
-        Figures.Print($"services: {way}: {lost} of {outcomes.Length} requests were lost while 3 containers were restarted in turn");
+        Figures.Print($"services: {path}: {lost} of {outcomes.Length} requests were lost while 3 containers were restarted in turn");
         Assert.InRange(outcomes.Length, 100, int.MaxValue);
         Assert.InRange(lost, 0, 3);
     }

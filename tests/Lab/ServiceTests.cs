@@ -87,14 +87,14 @@ public sealed class ServiceTests(DockerLab lab) : LabTest(lab)
     /// <summary>One on each host: by alias, by the label of a service, and attached by labels. Each serves its own address.</summary>
     private async Task StartServers(string network)
     {
-        string[][] ways =
+        string[][] paths =
         [
             ["--network", network, "--network-alias", "web"],
             ["--network", network, "--label", "meshnet.service=web"],
             ["--network", "none", "--label", $"meshnet.network={network}", "--label", "meshnet.service=web"],
         ];
         const string serve = "mkdir -p /tmp/cgi-bin; printf '#!/bin/sh\\necho; echo $REMOTE_ADDR\\n' >/tmp/cgi-bin/client; chmod +x /tmp/cgi-bin/client; ip -o -4 addr show dev eth0 | awk '{ sub(\"/.*\", \"\", $4); print $4 }' >/tmp/address; exec httpd -f -p 80 -h /tmp";
-        await Task.WhenAll(Hosts.Zip(ways, async (host, way) =>
-            (await host.Docker(["run", "-d", "--name", $"server{host.Number}", .. way, "lab", "sh", "-c", serve])).Output));
+        await Task.WhenAll(Hosts.Zip(paths, async (host, path) =>
+            (await host.Docker(["run", "-d", "--name", $"server{host.Number}", .. path, "lab", "sh", "-c", serve])).Output));
     }
 }

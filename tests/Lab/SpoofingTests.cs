@@ -11,9 +11,9 @@ public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task A_container_speaks_only_for_itself()
     {
-        using Station thief = await Start("demo", []);
-        using Station near = await Station.Start(Node1, "near", "demo");
-        using Station far = await Station.Start(Node2, "far", "demo");
+        using Endpoint thief = await Start("demo", []);
+        using Endpoint near = await Endpoint.Start(Node1, "near", "demo");
+        using Endpoint far = await Endpoint.Start(Node2, "far", "demo");
         string other = far.Address;
         (string What, Func<byte[], byte[]> Make)[] forged =
         [
@@ -38,8 +38,8 @@ public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task A_network_that_allows_it_lets_containers_speak_for_others()
     {
-        using Station thief = await Start("open", ["-o", "spoofing=allow"]);
-        using Station near = await Station.Start(Node1, "near", "open");
+        using Endpoint thief = await Start("open", ["-o", "spoofing=allow"]);
+        using Endpoint near = await Endpoint.Start(Node1, "near", "open");
         int delivered = Delivered(thief, near, mark => Frames.UdpOf(thief.Mac, near.Mac, "10.68.0.99", near.Address, mark));
         Figures.Print($"spoofed frames, with spoofing=allow: {delivered} of {Sent} delivered");
         Assert.Equal(Sent, delivered);
@@ -53,7 +53,7 @@ public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task The_first_packet_of_a_container_passes()
     {
-        using Station peer = await Start("demo", []);
+        using Endpoint peer = await Start("demo", []);
         for (int round = 0; round < 5; round++)
         {
             _ = (await Node1.Docker("run", "--rm", "--network", "demo", "lab", "ping", "-c", "1", "-W", "1", peer.Address)).Output;
@@ -61,14 +61,14 @@ public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
         }
     }
 
-    private async Task<Station> Start(string network, string[] options)
+    private async Task<Endpoint> Start(string network, string[] options)
     {
         await CreateNetworkEverywhere(network, ["--subnet", "10.68.0.0/24", .. options]);
-        return await Station.Start(Node1, "thief", network);
+        return await Endpoint.Start(Node1, "thief", network);
     }
 
     /// <summary>Frames overtake none: once one that may pass has arrived, so have all before it.</summary>
-    private static int Delivered(Station from, Station to, Func<byte[], byte[]> make)
+    private static int Delivered(Endpoint from, Endpoint to, Func<byte[], byte[]> make)
     {
         byte[] mark = Frames.NewMark();
         byte[] last = Frames.NewMark();
@@ -91,9 +91,9 @@ public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
         return delivered;
     }
 
-    private sealed record Station(string Address, string Mac, PacketSocket Socket) : IDisposable
+    private sealed record Endpoint(string Address, string Mac, PacketSocket Socket) : IDisposable
     {
-        public static async Task<Station> Start(LabHost host, string name, string network)
+        public static async Task<Endpoint> Start(LabHost host, string name, string network)
         {
             await host.RunIdle(name, "--network", network);
             string mac = (await host.In(name, "cat", "/sys/class/net/eth0/address")).Output;

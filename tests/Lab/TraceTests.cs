@@ -58,7 +58,7 @@ public sealed class TraceTests(DockerLab lab) : LabTest(lab)
         "it works", () => Node1.MeshNet("trace", "web", "redis"), said => said.EndsWith("it works", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
 
     /// <summary>Breaks something, has it named, and mends it.</summary>
-    private async Task Named(Func<Task<CommandResult>> destroy, string what, LabHost where, Func<Task<CommandResult>> mend)
+    private async Task Named(Func<Task<CommandResult>> destroy, string what, LabHost where, Func<Task<CommandResult>> repair)
     {
         _ = (await destroy()).Output;
         try
@@ -69,7 +69,7 @@ public sealed class TraceTests(DockerLab lab) : LabTest(lab)
         }
         finally
         {
-            _ = (await mend()).Output;
+            _ = (await repair()).Output;
         }
 
         await Works();

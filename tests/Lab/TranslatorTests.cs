@@ -6,7 +6,7 @@ public sealed class TranslatorTests : IAsyncLifetime
 {
     private const string Outside = "192.168.205.99";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly DockerLab _lab = DockerLab.Another(hosts: 2);
 
@@ -22,13 +22,13 @@ public sealed class TranslatorTests : IAsyncLifetime
         _ = (await second.Exec("sh", "-ec", $"echo 'meshnet.advertise-external = \"{Outside}\"' >>/etc/meshnet/meshnet.conf")).Output;
         _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
         _ = (await _lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
-        await Eventually.Prints("the other host knows it", () => first.MeshNet("node", "ls"), text => text.Contains(Outside, StringComparison.Ordinal), Patience);
+        await Eventually.Prints("the other host knows it", () => first.MeshNet("node", "ls"), text => text.Contains(Outside, StringComparison.Ordinal), Timeout);
 
         string[][] networks = [["open"], ["secret", "-o", "encrypted"]];
         foreach (string[] network in networks)
         {
             _ = (await first.CreateNetwork(network[0], network[1..])).Output;
-            await Eventually.Becomes($"{network[0]} is there", second.Networks, found => found.Contains(network[0]), Patience);
+            await Eventually.Becomes($"{network[0]} is there", second.Networks, found => found.Contains(network[0]), Timeout);
             await first.RunIdle($"{network[0]}1", "--network", network[0]);
             await second.RunIdle($"{network[0]}2", "--network", network[0]);
             await Reaches(first, $"{network[0]}1", $"{network[0]}2");
@@ -61,5 +61,5 @@ public sealed class TranslatorTests : IAsyncLifetime
     }
 
     private static Task<string> Reaches(LabHost host, string from, string to) =>
-        Eventually.Prints($"{from} reaches {to}", () => host.In(from, "ping", "-c", "1", "-W", "1", to), _ => true, Patience);
+        Eventually.Prints($"{from} reaches {to}", () => host.In(from, "ping", "-c", "1", "-W", "1", to), _ => true, Timeout);
 }

@@ -15,7 +15,7 @@ public sealed class WiretapTests(DockerLab lab) : LabTest(lab)
     private const string Last = "last-last-last--";
 
     /// <summary>A new tunnel may need another attempt of WireGuard's, which comes after five seconds.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task He_reads_nothing_while_all_goes_well_and_when_it_does_not()
@@ -55,7 +55,7 @@ public sealed class WiretapTests(DockerLab lab) : LabTest(lab)
         await CreateNetworkEverywhere("secret", "--subnet", "10.67.0.0/24", "-o", "encrypted=true");
         await Node2.RunIdle("c2", "--network", "secret");
         using VxlanTarget target = await VxlanTarget.Start(Node1, Node2, "secret");
-        await Eventually.Prints("c2 hears the target", () => Node2.In("c2", "ping", "-c", "1", "-W", "1", "target"), _ => true, Patience);
+        await Eventually.Prints("c2 hears the target", () => Node2.In("c2", "ping", "-c", "1", "-W", "1", "target"), _ => true, Timeout);
 
         // Without the rules that refuse strangers, too.
         _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon, "KILL"])).Output;
@@ -78,7 +78,7 @@ public sealed class WiretapTests(DockerLab lab) : LabTest(lab)
         host.Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "sh", "-c", command);
 
     private Task<string> Hears() => Eventually.Prints(
-        "c1 hears c2 through the tunnel", () => Node1.In("c1", "ping", "-c", "1", "-W", "1", "c2"), _ => true, Patience);
+        "c1 hears c2 through the tunnel", () => Node1.In("c1", "ping", "-c", "1", "-W", "1", "c2"), _ => true, Timeout);
 
     /// <summary>
     /// What is to be seen between the hosts while a container of the first pings one of the second. replies: they are answered; wireguard: the first sends

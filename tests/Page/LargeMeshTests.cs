@@ -32,10 +32,10 @@ public sealed class LargeMeshTests(Browser browser) : IClassFixture<Browser>
               return typed;
             }
             """);
-        double median = typed.Select(letter => letter.Milliseconds).Order().ElementAt(typed.Length / 2);
+        double median = typed.Select(wrappedKey => wrappedKey.Milliseconds).Order().ElementAt(typed.Length / 2);
 
         Figures.Print($"the page finds one of 5,000 containers in {Figures.Milliseconds(TimeSpan.FromMilliseconds(median))}");
-        Assert.All(typed, letter => Assert.InRange(letter.Drawn, 1, DrawnMax));
+        Assert.All(typed, wrappedKey => Assert.InRange(wrappedKey.Drawn, 1, DrawnMax));
         await page.GetByLabel("Find").FillAsync("web-4993");
         await Expect(page.Locator("#page-range")).ToHaveTextAsync("1–1 of 1");
     }

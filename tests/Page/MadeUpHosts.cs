@@ -14,15 +14,15 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
 
     private static readonly PathRow s_open = new("", Stream: true, DatagramIn: true, DatagramOut: true, VxlanIn: true, VxlanOut: true, 0, 0);
 
-    public async IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan patience, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
         foreach (Member member in mesh.Members)
         {
-            yield return await AskAsync(member.Name, question, patience, cancellation);
+            yield return await AskAsync(member.Name, question, timeout, cancellation);
         }
     }
 
-    public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         Member asked = mesh.Members.Single(member => member.Name == host || member.Id.ToString() == host);
         if (asked == mesh.Dead)
@@ -80,7 +80,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
         (NetworkView network, EndpointView own) = Find(ownId);
         EndpointView peer = Find(peerId).Endpoint;
         (Member host, Member other) = (Member(own.Owner), Member(peer.Owner));
-        (TraceStation here, TraceStation there) = (Station(own), Station(peer));
+        (TraceStation here, TraceStation there) = (Endpoint(own), Endpoint(peer));
         bool isHeard = !IsLost(host, other) && !IsLost(other, host);
         TraceUnderlay underlay = new(
             here.Vtep, 7948, "eth0", here.Vtep, "", LetsPeerIn: true, 1500, 1500, isHeard ? null : WaysOf(host, other));
@@ -103,7 +103,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
 
     private Member Member(NodeId id) => mesh.Members.Single(member => member.Id == id);
 
-    private TraceStation Station(EndpointView endpoint) => new(
+    private TraceStation Endpoint(EndpointView endpoint) => new(
         endpoint.Record.Name,
         Member(endpoint.Owner).Name,
         Member(endpoint.Owner).Address.Address.ToString(),

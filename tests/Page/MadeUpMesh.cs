@@ -103,7 +103,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
             Members[0].Id,
             Closing: false,
             NameLoses: false,
-            EndpointTable.Judge(endpoints));
+            EndpointTable.Evaluate(endpoints));
     }
 
     private Block SubnetOf(int network) => new(0x0A000000 + ((uint)network << 16), (byte)(Members.Length > 100 ? 16 : 24));
@@ -135,7 +135,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     {
         Block block = new(root.Start + ((uint)index * (uint)(root.Size >> OwnerBits)), (byte)(root.PrefixLength + OwnerBits));
         Member owner = Members[index % Members.Length];
-        ulong resting = index == 0 ? 1UL : 0;
-        return new(block, owner.Id, owner.Name, 1, (ulong)used.Count(block.Contains) + resting, resting);
+        ulong recentlyReleased = index == 0 ? 1UL : 0;
+        return new(block, owner.Id, owner.Name, 1, (ulong)used.Count(block.Contains) + recentlyReleased, recentlyReleased);
     }
 }

@@ -7,22 +7,22 @@ namespace MeshNet.Actors.AdminCluster;
 internal sealed class AdminLife
 {
     /// <summary>A member that was declared down ends by itself within a second.</summary>
-    private static readonly TimeSpan DownPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan DownTimeout = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
     private readonly AkkaCluster _cluster;
     private readonly SilentHosts _silent;
 
-    /// <param name="steward">Hears of the cluster's members, and of the end.</param>
-    public AdminLife(ActorSystem system, IActorRef steward)
+    /// <param name="supervisor">Hears of the cluster's members, and of the end.</param>
+    public AdminLife(ActorSystem system, IActorRef supervisor)
     {
         System = system;
         _cluster = AkkaCluster.Get(system);
         _silent = SilentHosts.Of(system.EventStream);
-        system.ActorOf(Made.By(() => new IslandActor(steward)), "island");
+        system.ActorOf(PropsFactory.Create(() => new AdminMembersActor(supervisor)), "island");
         system.WhenTerminated.ContinueWith(
-            _ => steward.Tell(new AdminShutOut(system), ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            _ => supervisor.Tell(new AdminShutOut(system), ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
     public ActorSystem System { get; }
@@ -31,9 +31,9 @@ internal sealed class AdminLife
     public uint Start => unchecked((uint)_cluster.SelfUniqueAddress.Uid);
 
     /// <summary>By the last word of the cluster, the oldest first.</summary>
-    public IReadOnlyList<IslandMember> Members { get; private set; } = [];
+    public IReadOnlyList<AdminMember> Members { get; private set; } = [];
 
-    public void See(IReadOnlyList<IslandMember> members)
+    public void See(IReadOnlyList<AdminMember> members)
     {
         Members = members;
         foreach (Address other in members.Select(member => AdminAddress.Of(member.Host)).Where(address => address != _cluster.SelfAddress))
@@ -51,7 +51,7 @@ internal sealed class AdminLife
     public void See(IEnumerable<NodeId> silent, bool isCalm)
     {
         _silent.Are(silent);
-        ((ICalmScheduler)System.Scheduler).IsCalm = isCalm;
+        ((IIdleScheduler)System.Scheduler).IsCalm = isCalm;
     }
 
     /// <summary>Into the cluster of this host; that of a new one if it is this host itself.</summary>
@@ -67,7 +67,7 @@ internal sealed class AdminLife
             _cluster.Down(_cluster.SelfAddress);
             try
             {
-                await System.WhenTerminated.WaitAsync(DownPatience).ConfigureAwait(false);
+                await System.WhenTerminated.WaitAsync(DownTimeout).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {
@@ -75,6 +75,6 @@ internal sealed class AdminLife
             }
         }
 
-        await System.Terminate().WaitAsync(EndPatience).ConfigureAwait(false);
+        await System.Terminate().WaitAsync(EndTimeout).ConfigureAwait(false);
     }
 }

@@ -13,15 +13,15 @@ public sealed record GetAdminStatus;
 /// <param name="Hosts">Live hosts whose admin systems run, this one included.</param>
 /// <param name="Restarts">How often it began anew since the daemon's start.</param>
 /// <param name="Expulsions">How many of these had to be because the others had shut it out.</param>
-/// <param name="Trouble">Why it does not run; null if it does, or is about to.</param>
-public sealed record AdminStatus(IReadOnlyList<IslandMember> Members, int Hosts, int Restarts, int Expulsions, string? Trouble)
+/// <param name="Error">Why it does not run; null if it does, or is about to.</param>
+public sealed record AdminStatus(IReadOnlyList<AdminMember> Members, int Hosts, int Restarts, int Expulsions, string? Error)
 {
-    public int Count(IslandStatus status) => Members.Count(member => member.Status == status);
+    public int Count(AdminMemberStatus status) => Members.Count(member => member.Status == status);
 
     public override string ToString() =>
-        Trouble is not null ? $"does not run: {Trouble}"
+        Error is not null ? $"does not run: {Error}"
         : Members.Count == 0 ? "looks for the other hosts"
-        : string.Create(CultureInfo.InvariantCulture, $"{Count(IslandStatus.Up)} of {Hosts} hosts together");
+        : string.Create(CultureInfo.InvariantCulture, $"{Count(AdminMemberStatus.Up)} of {Hosts} hosts together");
 }
 
 /// <summary>To the steward: begin anew with the admin system, whatever its state. Answer: <see cref="Akka.Done"/>, at once.</summary>
@@ -37,7 +37,7 @@ internal sealed record AdminMade(ActorSystem System);
 internal sealed record AdminFailed(Exception Cause);
 
 /// <summary>What Akka.Cluster says of its members, the oldest first, and whether it reaches all of them and all have seen this very state.</summary>
-internal sealed record IslandSeen(ActorSystem System, IReadOnlyList<IslandMember> Members, bool HasConverged);
+internal sealed record AdminMembersSeen(ActorSystem System, IReadOnlyList<AdminMember> Members, bool HasConverged);
 
 /// <summary>An admin system has ended, or the others do not listen to it any more.</summary>
 internal sealed record AdminShutOut(ActorSystem System);

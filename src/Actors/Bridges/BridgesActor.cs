@@ -57,7 +57,7 @@ public sealed class BridgesActor : KeeperActor
             _repairs.Add(report.Edits);
         }
 
-        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => fault.Words))
+        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => fault.Message))
         {
             _log.Warning("{0}", words);
         }

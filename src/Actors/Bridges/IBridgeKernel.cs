@@ -3,7 +3,7 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.Bridges;
 
 /// <summary>The routes and rules of this host that join exported bridges and lead to the containers of routed networks.</summary>
-public interface IBridgeKernel : IBlockingEdge
+public interface IBridgeKernel : IBlockingAdapter
 {
     /// <summary>Makes them as planned. It is idempotent, and reports rather than throws what the kernel refuses.</summary>
     BridgeReport Reconcile(BridgePlan plan);

@@ -32,7 +32,7 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
             network.Record.Name,
             subnet,
             [
-                .. Ways(subnet, [.. stations.Where(station => subnet.Contains(station.Address))], isGateway)
+                .. Paths(subnet, [.. stations.Where(station => subnet.Contains(station.Address))], isGateway)
                     .Where(part => part.Host != view.Self)
                     .Select(part => new RoutedPart(part.Block, network.Record.Ipv6?.CounterpartOf(part.Block, network.Record.Ipv4Subnets), view.Nodes[part.Host])),
             ])
@@ -44,7 +44,7 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
 
     public static bool IsRouted(NetworkView network) => DriverOptions.Of(network.Record.Options).IsRouted;
 
-    private static IEnumerable<(Block Block, NodeId Host)> Ways(Block subnet, (uint Address, NodeId Host)[] stations, bool isGateway)
+    private static IEnumerable<(Block Block, NodeId Host)> Paths(Block subnet, (uint Address, NodeId Host)[] stations, bool isGateway)
     {
         IEnumerable<(Block Block, NodeId Host)> parts = Divide(subnet, stations);
         if (isGateway)

@@ -16,16 +16,16 @@ public sealed class PathActor : TransportReceiver, IWithTimers
     /// <summary>A packet may be lost on a good path.</summary>
     private const int Packets = 3;
 
-    private const int GuestsMax = 64;
+    private const int IncomingProbesMax = 64;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
 
     private readonly IActorRef _transport;
     private readonly IPortProbe _probe;
     private readonly ITimeProvider _time = Context.System.Scheduler;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly SortedDictionary<NodeId, PathGuest> _guests = [];
+    private readonly SortedDictionary<NodeId, IncomingPathProbe> _incoming = [];
     private PathRun? _run;
     private IDisposable? _listening;
 
@@ -40,7 +40,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         Receive<RunEnds>(_ => End());
     }
 
-    public static Props Props(IActorRef transport, IPortProbe probe) => Kept.By(() => new PathActor(transport, probe));
+    public static Props Props(IActorRef transport, IPortProbe probe) => BackOffSupervisor.Create(() => new PathActor(transport, probe));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -60,28 +60,28 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         Listen();
         foreach (NodeId peer in wanted.Peers.Keys)
         {
-            _transport.Tell(new SendTo(peer, new PathAsk(wanted.Trial, PathStage.Prepare, StreamPaddingBytes)));
+            _transport.Tell(new SendTo(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare, StreamPaddingBytes)));
         }
 
-        Timers.StartSingleTimer(nameof(RunEnds), new RunEnds(), Patience);
+        Timers.StartSingleTimer(nameof(RunEnds), new RunEnds(), Timeout);
     }
 
     private void OnReceived(Received received)
     {
         switch (received.Message)
         {
-            case PathAsk { Stage: PathStage.Prepare } ask when _guests.Count < GuestsMax || _guests.ContainsKey(received.From):
-                Welcome(received.From, received.Source.Address, ask.Trial);
+            case PathAsk { Stage: PathStage.Prepare } ask when _incoming.Count < IncomingProbesMax || _incoming.ContainsKey(received.From):
+                Welcome(received.From, received.Source.Address, ask.ProbeId);
                 break;
-            case PathAsk { Stage: PathStage.Datagram } ask when Guest(received.From, ask.Trial) is { } guest:
-                guest.DatagramHeard = true;
+            case PathAsk { Stage: PathStage.Datagram } ask when Incoming(received.From, ask.ProbeId) is { } incoming:
+                incoming.DatagramHeard = true;
                 break;
-            case PathAnswer { Stage: PathStage.Ready } answer when _run?.Trial == answer.Trial:
+            case PathAnswer { Stage: PathStage.Ready } answer when _run?.ProbeId == answer.ProbeId:
                 _run.Ready(received.From, answer.Clock, _time.MonotonicClock);
-                _transport.Tell(new SendTo(received.From, new PathAsk(answer.Trial, PathStage.Datagram, PaddingBytes: 0)));
-                SendPackets(received.Source.Address, answer.Trial);
+                _transport.Tell(new SendTo(received.From, new PathAsk(answer.ProbeId, PathStage.Datagram, PaddingBytes: 0)));
+                SendPackets(received.Source.Address, answer.ProbeId);
                 break;
-            case PathAnswer answer when _run?.Trial == answer.Trial:
+            case PathAnswer answer when _run?.ProbeId == answer.ProbeId:
                 _run.Heard(received.From, answer);
                 break;
         }
@@ -89,7 +89,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
 
     private void Welcome(NodeId from, IPAddress address, ulong trial)
     {
-        _guests[from] = new PathGuest(trial, address);
+        _incoming[from] = new IncomingPathProbe(trial, address);
         Listen();
         _transport.Tell(new SendTo(from, new PathAnswer(trial, PathStage.Ready, false, false, StreamPaddingBytes, _time.Now)));
         _transport.Tell(new SendTo(from, new PathAnswer(trial, PathStage.Datagram, false, false, PaddingBytes: 0, Clock: null)));
@@ -99,20 +99,20 @@ public sealed class PathActor : TransportReceiver, IWithTimers
 
     private void OnHeard(PacketHeard heard)
     {
-        _run?.Heard(heard.Source, heard.Trial);
-        foreach (PathGuest guest in _guests.Values.Where(guest => guest.Trial == heard.Trial && guest.Address.Equals(heard.Source)))
+        _run?.Heard(heard.Source, heard.ProbeId);
+        foreach (IncomingPathProbe incoming in _incoming.Values.Where(incoming => incoming.ProbeId == heard.ProbeId && incoming.Address.Equals(heard.Source)))
         {
-            guest.VxlanHeard = true;
+            incoming.VxlanHeard = true;
         }
     }
 
     private void Report(ReportDue due)
     {
-        if (Guest(due.Peer, due.Trial) is { } guest)
+        if (Incoming(due.Peer, due.ProbeId) is { } incoming)
         {
-            _guests.Remove(due.Peer);
+            _incoming.Remove(due.Peer);
             _transport.Tell(new SendTo(
-                due.Peer, new PathAnswer(due.Trial, PathStage.Report, guest.DatagramHeard, guest.VxlanHeard, StreamPaddingBytes, Clock: null)));
+                due.Peer, new PathAnswer(due.ProbeId, PathStage.Report, incoming.DatagramHeard, incoming.VxlanHeard, StreamPaddingBytes, Clock: null)));
             FallSilent();
         }
     }
@@ -125,7 +125,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         FallSilent();
     }
 
-    private PathGuest? Guest(NodeId peer, ulong trial) => _guests.GetValueOrDefault(peer) is { } guest && guest.Trial == trial ? guest : null;
+    private IncomingPathProbe? Incoming(NodeId peer, ulong trial) => _incoming.GetValueOrDefault(peer) is { } incoming && incoming.ProbeId == trial ? incoming : null;
 
     private void SendPackets(IPAddress to, ulong trial)
     {
@@ -156,16 +156,16 @@ public sealed class PathActor : TransportReceiver, IWithTimers
 
     private void FallSilent()
     {
-        if (_run is null && _guests.Count == 0)
+        if (_run is null && _incoming.Count == 0)
         {
             _listening?.Dispose();
             _listening = null;
         }
     }
 
-    private sealed record PacketHeard(IPAddress Source, ulong Trial);
+    private sealed record PacketHeard(IPAddress Source, ulong ProbeId);
 
-    private sealed record ReportDue(NodeId Peer, ulong Trial);
+    private sealed record ReportDue(NodeId Peer, ulong ProbeId);
 
     private sealed record RunEnds;
 }

@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Diagnosis;
 
 /// <summary>To <see cref="PathActor"/>: which paths to these nodes are open? Answer: <see cref="PathReports"/> or a refusal.</summary>
-/// <param name="Trial">Random, to tell the trials of several nodes apart.</param>
-public sealed record TryPaths(ulong Trial, ImmutableSortedDictionary<NodeId, IPAddress> Peers);
+/// <param name="ProbeId">Random, to tell the trials of several nodes apart.</param>
+public sealed record TryPaths(ulong ProbeId, ImmutableSortedDictionary<NodeId, IPAddress> Peers);
 
 /// <summary>The result for each node that was asked about.</summary>
 public sealed record PathReports(ImmutableArray<PathReport> Reports);

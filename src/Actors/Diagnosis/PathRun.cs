@@ -22,7 +22,7 @@ internal sealed class PathRun
 
     public IActorRef Asker { get; }
 
-    public ulong Trial => _wanted.Trial;
+    public ulong ProbeId => _wanted.ProbeId;
 
     /// <summary>A peer listens; its clock was read at the moment between question and answer.</summary>
     public void Ready(NodeId peer, DateTimeOffset? clock, TimeSpan monotonicNow) => Change(peer, report => report with
@@ -38,7 +38,7 @@ internal sealed class PathRun
     /// <summary>A packet arrived at the VXLAN port.</summary>
     public void Heard(IPAddress source, ulong trial)
     {
-        if (trial != Trial)
+        if (trial != ProbeId)
         {
             return;
         }
@@ -61,9 +61,9 @@ internal sealed class PathRun
 }
 
 /// <summary>A node that tests its paths to this one, and what was heard from it.</summary>
-internal sealed class PathGuest(ulong trial, IPAddress address)
+internal sealed class IncomingPathProbe(ulong trial, IPAddress address)
 {
-    public ulong Trial => trial;
+    public ulong ProbeId => trial;
 
     public IPAddress Address => address;
 

@@ -18,7 +18,7 @@ public interface INameServers
 public interface INameServer : IAsyncDisposable
 {
     /// <summary>What is wrong with it now, in a sentence; null while all is well.</summary>
-    string? Trouble { get; }
+    string? Error { get; }
 
     /// <summary>How often its rules in the sandbox were gone or cut and have been put back.</summary>
     long Repairs { get; }

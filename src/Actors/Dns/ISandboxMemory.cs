@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Dns;
 
 /// <summary>Where this host serves names, kept beyond the daemon but not the boot: Docker tells of a sandbox only once (I3).</summary>
-public interface ISandboxMemory : IBlockingEdge
+public interface ISandboxMemory : IBlockingAdapter
 {
     /// <summary>What is kept. What cannot be understood is removed and reported.</summary>
     /// <exception cref="IOException">The directory cannot be read.</exception>

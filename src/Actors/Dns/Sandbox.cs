@@ -39,5 +39,5 @@ internal sealed class Sandbox(NameSandbox place)
     public List<IActorRef> AwaitingRelease { get; } = [];
 
     public SandboxStatus Status => new(
-        Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Trouble, Server?.Repairs ?? 0);
+        Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Error, Server?.Repairs ?? 0);
 }

@@ -18,7 +18,7 @@ internal sealed class CutOff
     public bool Has(ImmutableSortedSet<string> containers) => !_containers.Intersect(containers).IsEmpty;
 
     /// <summary>Whether a network that could not be judged is known to be the mesh's now, so that another list is needed. True once.</summary>
-    public bool CanJudgeMore(MeshView view)
+    public bool CanEvaluateMore(MeshView view)
     {
         ImmutableSortedSet<string> bound = [.. _unbound.Where(view.Bindings.ContainsKey)];
         _unbound = _unbound.Except(bound);

@@ -20,9 +20,9 @@ internal static class EngineComparison
             from endpoint in label.EndpointsOf(container.Id)
             select endpoint;
         return new(
-            listing.Ours.Concat(listing.Guests).Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal),
+            listing.Ours.Concat(listing.IpamOnlyNetworks).Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal),
             [.. attached.Concat(labelled)],
-            [.. listing.Guests.SelectMany(AddressesOf).Distinct()],
+            [.. listing.IpamOnlyNetworks.SelectMany(AddressesOf).Distinct()],
             judgedUntil)
         {
             Containers = listing.Containers.Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal),

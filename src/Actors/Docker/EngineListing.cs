@@ -9,7 +9,7 @@ public sealed record EngineListing(
     public IEnumerable<EngineNetwork> Ours => Networks.Where(network => network.Driver == EngineNames.Driver);
 
     /// <summary>Networks of other drivers whose addresses come from us.</summary>
-    public IEnumerable<EngineNetwork> Guests =>
+    public IEnumerable<EngineNetwork> IpamOnlyNetworks =>
         Networks.Where(network => network.Driver != EngineNames.Driver && network.IpamDriver == EngineNames.Driver);
 
     /// <summary>Asks the engine. Networks list an endpoint as long as the engine has it, whatever state its container is in.</summary>

@@ -58,7 +58,7 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 
     /// <summary>A version as a part of a sentence.</summary>
-    public static string InWords(string version) => version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";
+    public static string Describe(string version) => version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";
 
     /// <summary>
     /// The /etc/resolv.conf on the host of a container without a network, which the engine tells only while the container runs; null where it

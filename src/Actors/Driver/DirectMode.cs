@@ -13,9 +13,9 @@ public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray
         ImmutableArray<NodeRecord> hosts = [.. reached.DistinctBy(host => host.Vtep)];
         Segment segment = survey(self, hosts);
         string own = segment.LinkName is null || self.Mac == segment.Mac ? "" : "the other hosts have not been told this host's MAC yet";
-        return new(segment.LinkName, segment.Mac, [.. hosts.Select((host, index) => new DirectPeer(host.Name, host.Vtep, host.Mac, Obstacle(host, index)))]);
+        return new(segment.LinkName, segment.Mac, [.. hosts.Select((host, index) => new DirectPeer(host.Name, host.Vtep, host.Mac, Error(host, index)))]);
 
-        string Obstacle(NodeRecord host, int index) =>
+        string Error(NodeRecord host, int index) =>
             segment.Detours[index].Length > 0 ? segment.Detours[index]
             : host.Mac is null ? "it has not told its MAC: its version is an earlier one, or its underlay is not Ethernet"
             : own;
@@ -31,8 +31,8 @@ public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray
 /// <param name="Name">The host's, for people.</param>
 /// <param name="Vtep">Its underlay address.</param>
 /// <param name="Mac">Of the interface that has this address; null where it is not known.</param>
-/// <param name="Obstacle">Why packets to it go through VXLAN, as a sentence about it; empty when they do not.</param>
-public sealed record DirectPeer(string Name, IPAddress Vtep, MacAddress? Mac, string Obstacle)
+/// <param name="Error">Why packets to it go through VXLAN, as a sentence about it; empty when they do not.</param>
+public sealed record DirectPeer(string Name, IPAddress Vtep, MacAddress? Mac, string Error)
 {
-    public bool IsReached => Obstacle.Length == 0;
+    public bool IsReached => Error.Length == 0;
 }

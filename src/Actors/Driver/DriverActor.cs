@@ -39,7 +39,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         _kernel = kernel;
         _sandboxes = sandboxes;
         _settings = settings;
-        _waiting = new(settings.NetworkPatience);
+        _waiting = new(settings.NetworkTimeout);
         _guard = new(kernel, _log);
         _guardBackOff = new(settings.RetryDelayMin, settings.RetryDelayMax);
         _looks = new(Look);
@@ -64,7 +64,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     }
 
     public static Props Props(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh) =>
-        Made.By(() => new DriverActor(kernel, sandboxes, settings, mesh));
+        PropsFactory.Create(() => new DriverActor(kernel, sandboxes, settings, mesh));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -170,7 +170,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         _waiting.Add(network, request, Sender, Now);
         if (!Timers.IsTimerActive(ExpireTimer))
         {
-            Timers.StartSingleTimer(ExpireTimer, new Expire(), _settings.NetworkPatience);
+            Timers.StartSingleTimer(ExpireTimer, new Expire(), _settings.NetworkTimeout);
         }
     }
 
@@ -224,7 +224,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         MeshView view = _view;
-        Props props = Made.By(() => new NetworkActor(network, view, _kernel, _sandboxes, _settings));
+        Props props = PropsFactory.Create(() => new NetworkActor(network, view, _kernel, _sandboxes, _settings));
         IActorRef actor = Context.ActorOf(props, $"network-{network.ToShortString()}-{++_births}");
         Context.Watch(actor);
         _children.Add(network, new DriverChild(actor, view));

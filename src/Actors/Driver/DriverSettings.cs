@@ -18,10 +18,10 @@ public sealed record DriverSettings
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a request waits for a network that the replica does not show yet.</summary>
-    public TimeSpan NetworkPatience { get; init; } = TimeSpan.FromSeconds(2);
+    public TimeSpan NetworkTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long the first process of a container that joins by label stands still for its interfaces and names; zero: never.</summary>
-    public TimeSpan StartPatience { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>What containers of this host do not let in is counted, and let in.</summary>
     public bool IsPolicyDryRun { get; init; }

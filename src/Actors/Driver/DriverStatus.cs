@@ -52,7 +52,7 @@ public sealed record NetworkStatus(
     public DirectMode? Direct { get; init; }
 
     /// <summary>Why all its packets take the overlay's bridge; empty when they need not, null while there is no overlay.</summary>
-    public string? FastPathObstacle { get; init; }
+    public string? FastPathError { get; init; }
 }
 
 /// <summary>One object of the data path.</summary>

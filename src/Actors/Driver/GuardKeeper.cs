@@ -45,7 +45,7 @@ internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
         OverlayReport report = kernel.Guard(guard);
         foreach (KernelFault fault in report.Faults.Except(Faults))
         {
-            log.Warning("the VXLAN port's guard: {0}", fault.Words);
+            log.Warning("the VXLAN port's guard: {0}", fault.Message);
         }
 
         Faults = report.Faults;

@@ -43,7 +43,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         Receive<RemoveLink>(request => Step(() => Remove(request.Endpoint)));
         Receive<ConfirmMissing>(_ => Step(Locate));
         Receive<SandboxFound>(found => Step(() => Reattach(found)));
-        Receive<UnfitFound>(found => Step(() => Fit(found)));
+        Receive<MisconfiguredFound>(found => Step(() => Fit(found)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -72,10 +72,10 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         Context.Parent.Tell(new NetworkSnapshot(
-            _network, _kernel.Plan, Obstacle(), _kernel.Faults, _unknownPorts, _notes, _kernel.Counters, _kernel.LastRepair)
+            _network, _kernel.Plan, Error(), _kernel.Faults, _unknownPorts, _notes, _kernel.Counters, _kernel.LastRepair)
         {
             Groups = _kernel.Groups,
-            FastPathObstacle = _kernel.FastPathObstacle,
+            FastPathError = _kernel.FastPathError,
         });
         if (_kernel.IsAbsent && _locals.IsSettled)
         {
@@ -119,7 +119,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         ? _planner.Plan(_view, network, _locals.Current, _locals.Claimed, _kernel.Survey)
         : null;
 
-    private string Obstacle() =>
+    private string Error() =>
         !_view.Networks.ContainsKey(_network) ? "the network is no longer in the mesh" : "this host has no VXLAN address in the mesh yet";
 
     /// <summary>Compares everything, repairs what differs, and removes the overlay when this host no longer has anything on it.</summary>
@@ -132,7 +132,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         _unknownPorts = review.Unknown;
         RemoveDoomed();
         Suspect(review.Missing);
-        FindUnfit(plan, ports);
+        FindMisconfigured(plan, ports);
         if (_locals.Current.IsEmpty && !_kernel.NeedsRetry && ports.All(port => review.Doomed.Contains(port.Name)))
         {
             _kernel.Delete();
@@ -146,7 +146,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         bool isNew = !_locals.Current.Contains(endpoint);
         _locals.Claim(link);
         NetworkPlan? plan = MakePlan();
-        string? refusal = plan is null ? Obstacle() : _kernel.MakeLink(plan, link, kernel => make(kernel, plan));
+        string? refusal = plan is null ? Error() : _kernel.MakeLink(plan, link, kernel => make(kernel, plan));
         if (refusal is null)
         {
             Sender.Tell(new LinkReady(endpoint, OverlayLinks.NameOf(endpoint))
@@ -245,7 +245,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
     }
 
     /// <summary>Looks for the containers that send other than what the overlay carries: what their network or a host's link carries has changed.</summary>
-    private void FindUnfit(NetworkPlan? plan, ImmutableArray<OverlayPort> ports)
+    private void FindMisconfigured(NetworkPlan? plan, ImmutableArray<OverlayPort> ports)
     {
         ImmutableSortedSet<string> unfit =
             [.. ports.Where(port => !port.IsWaiting && port.Carries > 0 && port.Carries != plan?.Mtu).Select(port => port.Name)];
@@ -261,13 +261,13 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
                 _fitting = _fitting.Add(endpoint);
                 _sandboxes.FindProcessAsync(container).PipeTo(
                     Self,
-                    success: process => new UnfitFound(endpoint, process),
-                    failure: _ => new UnfitFound(endpoint, ProcessId: null));
+                    success: process => new MisconfiguredFound(endpoint, process),
+                    failure: _ => new MisconfiguredFound(endpoint, ProcessId: null));
             }
         }
     }
 
-    private void Fit(UnfitFound found)
+    private void Fit(MisconfiguredFound found)
     {
         _fitting = _fitting.Remove(found.Endpoint);
         if (found.ProcessId is { } process && RecordOf(found.Endpoint) is { } record && _kernel.Plan is { } plan)

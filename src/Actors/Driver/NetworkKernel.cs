@@ -23,12 +23,12 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
     public ImmutableArray<MacAddress> Groups { get; private set; } = [];
 
     /// <summary>Why all packets take the overlay's bridge, as of the last comparison; empty when they need not.</summary>
-    public string FastPathObstacle { get; private set; } = "";
+    public string FastPathError { get; private set; } = "";
 
     /// <summary>The overlay's own devices could not be made, so single entries do not matter.</summary>
     private string[] DeviceFaults => [.. _faults.Values
         .Where(fault => fault.Object == KernelObject.Overlay)
-        .Select(fault => fault.Words)];
+        .Select(fault => fault.Message)];
 
     /// <summary>Nothing of the network is in this kernel, as far as we made or found it.</summary>
     public bool IsAbsent { get; private set; }
@@ -59,10 +59,10 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
             log.Info("network {0}: its overlay is in this host's kernel; endpoints of other hosts: {1}", network.ToShortString(), plan.Remotes.Count);
         }
 
-        TellWays(Plan?.Direct, plan.Direct);
+        ReportPaths(Plan?.Direct, plan.Direct);
         Plan = plan;
         Groups = report.Groups;
-        FastPathObstacle = report.FastPathObstacle;
+        FastPathError = report.FastPathError;
         _stations = plan.Stations;
         if (report.Succeeded)
         {
@@ -87,7 +87,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
             Counters += new DriverCounters(Changes: 1);
             Count(kernel.Change(plan, change));
             Tell(plan, change);
-            TellWays(last.Direct, plan.Direct);
+            ReportPaths(last.Direct, plan.Direct);
         }
 
         return true;
@@ -117,7 +117,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
             return null;
         }
 
-        return string.Join("; ", DeviceFaults.Concat(report.Faults.Select(fault => fault.Words)).Distinct());
+        return string.Join("; ", DeviceFaults.Concat(report.Faults.Select(fault => fault.Message)).Distinct());
     }
 
     public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) => kernel.Survey(self, hosts);
@@ -179,7 +179,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         {
             if (!isLasting || _faults.TryAdd((fault.Object, fault.Key), fault))
             {
-                log.Warning("network {0}: {1}", network.ToShortString(), fault.Words);
+                log.Warning("network {0}: {1}", network.ToShortString(), fault.Message);
             }
         }
 
@@ -200,7 +200,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         }
     }
 
-    private void TellWays(DirectMode? former, DirectMode? now)
+    private void ReportPaths(DirectMode? former, DirectMode? now)
     {
         foreach (DirectPeer peer in (now?.Peers ?? []).Where(peer => former?.Peers.Contains(peer) != true))
         {
@@ -208,7 +208,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
                 "network {0}: packets to host {1} go {2}",
                 network.ToShortString(),
                 peer.Name,
-                peer.IsReached ? "directly, without VXLAN" : $"through VXLAN: {peer.Obstacle}");
+                peer.IsReached ? "directly, without VXLAN" : $"through VXLAN: {peer.Error}");
         }
     }
 

@@ -1,12 +1,12 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>What a network's actor knows of its kernel objects, told to the driver after each step, so a status need not wait.</summary>
-/// <param name="Plan">Null while there is none; <paramref name="Obstacle"/> says why.</param>
+/// <param name="Plan">Null while there is none; <paramref name="Error"/> says why.</param>
 /// <param name="Notes">What is being done for endpoints whose veth is missing.</param>
 internal sealed record NetworkSnapshot(
     NetworkId Network,
     NetworkPlan? Plan,
-    string Obstacle,
+    string Error,
     ImmutableArray<KernelFault> Faults,
     ImmutableSortedSet<string> UnknownPorts,
     ImmutableSortedDictionary<EndpointId, string> Notes,
@@ -17,7 +17,7 @@ internal sealed record NetworkSnapshot(
     public ImmutableArray<MacAddress> Groups { get; init; } = [];
 
     /// <summary>Why all packets take the overlay's bridge; empty when they need not.</summary>
-    public string FastPathObstacle { get; init; } = "";
+    public string FastPathError { get; init; } = "";
 }
 
 /// <summary>From a network's actor: nothing is left here. <paramref name="Requests"/> shows the driver what is still on its way.</summary>
@@ -35,7 +35,7 @@ internal sealed record ObjectsDeleted(NetworkId Network);
 
 /// <summary>Where the container of an endpoint runs that sends more, or less, than the overlay carries now.</summary>
 /// <param name="ProcessId">Null when it does not run, or that is not known: the next look asks again.</param>
-internal sealed record UnfitFound(EndpointId Endpoint, int? ProcessId);
+internal sealed record MisconfiguredFound(EndpointId Endpoint, int? ProcessId);
 
 /// <summary>Where the container of an endpoint runs whose veth is missing, or why that is not known.</summary>
 /// <param name="ProcessId">Null when it does not run.</param>

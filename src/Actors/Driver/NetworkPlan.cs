@@ -84,8 +84,8 @@ public sealed record NetworkPlan(
     public ImmutableSortedDictionary<EndpointId, OverlayLink> Stations { get; init; } = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
     /// <summary>What those of this host's endpoints let in that do not let in everything.</summary>
-    public ImmutableSortedDictionary<EndpointId, ImmutableArray<Admission>> Admissions { get; init; } =
-        ImmutableSortedDictionary<EndpointId, ImmutableArray<Admission>>.Empty;
+    public ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>> AllowEntries { get; init; } =
+        ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>>.Empty;
 }
 
 /// <summary>What this host's kernel has to know of a container on another host.</summary>
@@ -127,8 +127,8 @@ public sealed record NetworkChange(
             changes.Where(change => change.New is not null).ToImmutableSortedDictionary(change => change.Key, change => change.New!),
             changes.Where(change => change.Old is not null).ToImmutableSortedDictionary(change => change.Key, change => change.Old!))
         {
-            IsPolicyNew = !ReferenceEquals(from.Admissions, to.Admissions)
-                && (!from.Admissions.Keys.SequenceEqual(to.Admissions.Keys) || from.Admissions.Any(one => !one.Value.SequenceEqual(to.Admissions[one.Key]))),
+            IsPolicyNew = !ReferenceEquals(from.AllowEntries, to.AllowEntries)
+                && (!from.AllowEntries.Keys.SequenceEqual(to.AllowEntries.Keys) || from.AllowEntries.Any(one => !one.Value.SequenceEqual(to.AllowEntries[one.Key]))),
             IsDirectNew = to.Direct is not null && (!to.Direct.Equals(from.Direct) || !from.Stations.SequenceEqual(to.Stations)),
         };
     }

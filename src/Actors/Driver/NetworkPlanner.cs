@@ -20,7 +20,7 @@ public sealed class NetworkPlanner
     public const int TunnelOverhead = 80;
 
     private readonly RemoteEndpoints _remotes = new();
-    private readonly OwnStations _stations = new();
+    private readonly LocalPorts _stations = new();
 
     /// <param name="locals">The endpoints whose veths belong on this host.</param>
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
@@ -69,7 +69,7 @@ public sealed class NetworkPlanner
             Snoops = options.Multicast,
             Groups = options.Multicast ? Groups(view, network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
             Stations = _stations.Links,
-            Admissions = _stations.Admissions,
+            AllowEntries = _stations.AllowEntries,
         };
     }
 

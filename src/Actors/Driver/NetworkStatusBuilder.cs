@@ -9,7 +9,7 @@ internal static class NetworkStatusBuilder
         List<ObjectStatus> objects = [Overlay(snapshot)];
         if (network is not null)
         {
-            ILookup<string, string> faults = snapshot.Faults.ToLookup(fault => fault.Key, fault => fault.Words);
+            ILookup<string, string> faults = snapshot.Faults.ToLookup(fault => fault.Key, fault => fault.Message);
             objects.AddRange(network.Endpoints.Values.Select(endpoint => Endpoint(snapshot, faults, endpoint, network.Record.TextOf(endpoint.Address))));
         }
 
@@ -27,15 +27,15 @@ internal static class NetworkStatusBuilder
             snapshot.LastRepair)
         {
             Direct = snapshot.Plan?.Direct,
-            FastPathObstacle = snapshot.Plan is null ? null : snapshot.FastPathObstacle,
+            FastPathError = snapshot.Plan is null ? null : snapshot.FastPathError,
         };
     }
 
     private static ObjectStatus Overlay(NetworkSnapshot snapshot)
     {
-        string[] words = [.. snapshot.Faults.Where(fault => fault.Object == KernelObject.Overlay).Select(fault => fault.Words)];
+        string[] words = [.. snapshot.Faults.Where(fault => fault.Object == KernelObject.Overlay).Select(fault => fault.Message)];
         return words.Length > 0 ? new("overlay", ObjectState.Error, string.Join("; ", words))
-            : snapshot.Plan is null ? new("overlay", ObjectState.Pending, snapshot.Obstacle)
+            : snapshot.Plan is null ? new("overlay", ObjectState.Pending, snapshot.Error)
             : new("overlay", ObjectState.Done);
     }
 
@@ -49,7 +49,7 @@ internal static class NetworkStatusBuilder
             return new(name, ObjectState.Error, string.Join("; ", words));
         }
 
-        string? reason = snapshot.Plan is null ? snapshot.Obstacle
+        string? reason = snapshot.Plan is null ? snapshot.Error
             : snapshot.Notes.GetValueOrDefault(endpoint.Id) ?? snapshot.Plan.Withheld.GetValueOrDefault(endpoint.Id);
         return reason is null ? new(name, ObjectState.Done) : new(name, ObjectState.Pending, reason);
     }

@@ -17,7 +17,7 @@ public sealed record OverlayReport(
     public ImmutableArray<MacAddress> Groups { get; init; } = [];
 
     /// <summary>Why all packets take the overlay's bridge; empty when they need not. From a comparison of the whole overlay only.</summary>
-    public string FastPathObstacle { get; init; } = "";
+    public string FastPathError { get; init; } = "";
 
     public static readonly OverlayReport Nothing = new(0, [], [], []);
 

@@ -62,9 +62,9 @@ internal sealed class RemoteEndpoints
     {
         NodeRecord? owner = view.Nodes.GetValueOrDefault(endpoint.Owner);
         bool isOwn = endpoint.Owner == view.Self;
-        if ((Conflict(network, endpoint) ?? (isOwn ? null : Obstacle(view.Nodes[view.Self], network, endpoint, owner))) is { } obstacle)
+        if ((Conflict(network, endpoint) ?? (isOwn ? null : Error(view.Nodes[view.Self], network, endpoint, owner))) is { } error)
         {
-            Withheld = Withheld.SetItem(endpoint.Id, obstacle);
+            Withheld = Withheld.SetItem(endpoint.Id, error);
         }
         else if (!isOwn)
         {
@@ -84,7 +84,7 @@ internal sealed class RemoteEndpoints
         return $"its {what} belongs to endpoint {rival.Title}: restart this container to give it another";
     }
 
-    private static string? Obstacle(NodeRecord self, NetworkView network, EndpointView endpoint, NodeRecord? owner)
+    private static string? Error(NodeRecord self, NetworkView network, EndpointView endpoint, NodeRecord? owner)
     {
         if (owner is null)
         {

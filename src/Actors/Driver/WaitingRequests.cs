@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>Requests for networks that the view does not show yet. Bounded: when it is full the oldest are refused.</summary>
-internal sealed class WaitingRequests(TimeSpan patience)
+internal sealed class WaitingRequests(TimeSpan timeout)
 {
     private const int CountMax = 1_000;
     private readonly Queue<Waiting> _waiting = new();
@@ -13,7 +13,7 @@ internal sealed class WaitingRequests(TimeSpan patience)
             Refuse(_waiting.Dequeue());
         }
 
-        _waiting.Enqueue(new(network, request, asker, now + patience));
+        _waiting.Enqueue(new(network, request, asker, now + timeout));
     }
 
     /// <summary>Takes out, oldest first, the requests whose network is there now.</summary>

@@ -28,7 +28,7 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
         Receive<CompareViews>(_ => Compare());
         Receive<MembershipView>(OnMembers);
         Receive<MembersSettled>(_ => OnSettled());
-        Receive<HostLook>(OnLook);
+        Receive<HostSnapshot>(OnLook);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -38,7 +38,7 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
         Context.System.EventStream.Subscribe<MeshEvent>(Self);
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<MembershipView>(Self);
-        Context.System.EventStream.Subscribe<HostLook>(Self);
+        Context.System.EventStream.Subscribe<HostSnapshot>(Self);
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
@@ -87,11 +87,11 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
         Add([.. MemberEvents.Lost(_members)]);
     }
 
-    private void OnLook(HostLook look)
+    private void OnLook(HostSnapshot look)
     {
         // What is gone at the next look was not worth telling: much mends itself within seconds.
         ImmutableArray<string> lasting = [.. look.Problems.Intersect(_lookedAt)];
-        Add([.. StandingEvents.Between(EventKind.ProblemBegan, EventKind.ProblemEnded, _problems, lasting)]);
+        Add([.. ProblemEvents.Between(EventKind.ProblemBegan, EventKind.ProblemEnded, _problems, lasting)]);
         _lookedAt = look.Problems;
         _problems = lasting;
         if (look.Epoch is { } epoch)

@@ -84,9 +84,9 @@ internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
 
         if (gateway.Subnet is { } subnet)
         {
-            GatewayReport report = _kernel.MendEngineGateway(subnet);
+            GatewayReport report = _kernel.RepairEngineGateway(subnet);
             _repairs.Add(report.Edits);
-            flaws = [.. flaws, .. report.Faults.Select(fault => fault.Words)];
+            flaws = [.. flaws, .. report.Faults.Select(fault => fault.Message)];
         }
 
         _lastFailure = "";

@@ -19,8 +19,8 @@ public sealed class GatewayBridgeActor : ReceiveActor
     public GatewayBridgeActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh)
     {
         _mesh = mesh;
-        _engine = Context.ActorOf(Made.By(() => new EngineGatewayActor(engine, kernel, settings)), "engine");
-        _own = Context.ActorOf(Made.By(() => new OwnGatewayActor(kernel, settings)), "own");
+        _engine = Context.ActorOf(PropsFactory.Create(() => new EngineGatewayActor(engine, kernel, settings)), "engine");
+        _own = Context.ActorOf(PropsFactory.Create(() => new OwnGatewayActor(kernel, settings)), "own");
 
         Receive<MeshView>(view =>
         {
@@ -45,7 +45,7 @@ public sealed class GatewayBridgeActor : ReceiveActor
     }
 
     public static Props Props(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh) =>
-        Made.By(() => new GatewayBridgeActor(engine, kernel, settings, mesh));
+        PropsFactory.Create(() => new GatewayBridgeActor(engine, kernel, settings, mesh));
 
     protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 
@@ -103,7 +103,7 @@ public sealed class GatewayBridgeActor : ReceiveActor
 
     private static IEnumerable<ObjectStatus> Objects(OwnSnapshot ours, ImmutableArray<GatewayLease> leases)
     {
-        ILookup<string, string> faults = ours.Faults.ToLookup(fault => fault.Key, fault => fault.Words);
+        ILookup<string, string> faults = ours.Faults.ToLookup(fault => fault.Key, fault => fault.Message);
         HashSet<string> named = [];
         foreach (GatewayLease lease in leases)
         {

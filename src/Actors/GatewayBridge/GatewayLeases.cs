@@ -33,7 +33,7 @@ internal sealed class GatewayLeases
     /// <summary>Takes a container in, or finds it there. One that was restarted under its old endpoint keeps its address.</summary>
     /// <returns>Null, or why it cannot be.</returns>
     public string? Add(
-        ConnectGatewayBridge request, ulong sandbox, Block subnet, bool isBeside, Func<PublishedPort, string?> portObstacle)
+        ConnectGatewayBridge request, ulong sandbox, Block subnet, bool isBeside, Func<PublishedPort, string?> portError)
     {
         GatewayLease? former = All.GetValueOrDefault(request.Endpoint);
         if (former is not null && former.Namespace == sandbox && AreSettledFor(former.Ports, request.Ports))
@@ -54,7 +54,7 @@ internal sealed class GatewayLeases
             return $"all {subnet.Size - 3} addresses of the gateway bridge's subnet {subnet} are taken";
         }
 
-        if (GatewayPorts.Settle(request.Ports, others, portObstacle, out string refusal) is not { } ports)
+        if (GatewayPorts.Settle(request.Ports, others, portError, out string refusal) is not { } ports)
         {
             return refusal;
         }

@@ -8,24 +8,24 @@ internal static class GatewayPorts
 
     /// <param name="wanted">As Docker has them; a host port of 0 is for us to choose.</param>
     /// <param name="others">The leases of other containers.</param>
-    /// <param name="hostObstacle">Why the port is not free on the host itself, or null.</param>
+    /// <param name="hostError">Why the port is not free on the host itself, or null.</param>
     /// <param name="refusal">Why not, when null is returned.</param>
     public static ImmutableArray<PublishedPort>? Settle(
         ImmutableArray<PublishedPort> wanted,
         IReadOnlyCollection<GatewayLease> others,
-        Func<PublishedPort, string?> hostObstacle,
+        Func<PublishedPort, string?> hostError,
         out string refusal)
     {
         List<PublishedPort> settled = [];
         foreach (PublishedPort port in wanted)
         {
-            if (Obstacle(port, others, settled, hostObstacle) is { } obstacle)
+            if (Error(port, others, settled, hostError) is { } error)
             {
-                refusal = obstacle;
+                refusal = error;
                 return null;
             }
 
-            PublishedPort? found = port.HostPort != 0 ? port : ChooseHostPort(port, others, settled, hostObstacle);
+            PublishedPort? found = port.HostPort != 0 ? port : ChooseHostPort(port, others, settled, hostError);
             if (found is null)
             {
                 refusal = $"no free host port is left for {port.ContainerPort}/{port.Protocol}";
@@ -39,8 +39,8 @@ internal static class GatewayPorts
         return [.. settled];
     }
 
-    private static string? Obstacle(
-        PublishedPort port, IReadOnlyCollection<GatewayLease> others, List<PublishedPort> own, Func<PublishedPort, string?> hostObstacle)
+    private static string? Error(
+        PublishedPort port, IReadOnlyCollection<GatewayLease> others, List<PublishedPort> own, Func<PublishedPort, string?> hostError)
     {
         if (port.Protocol is not ("tcp" or "udp" or "sctp"))
         {
@@ -58,18 +58,18 @@ internal static class GatewayPorts
         }
 
         return own.Exists(taken => Collides(taken, port)) ? $"host port {Describe(port)} is given twice"
-            : hostObstacle(port) is { } obstacle ? $"host port {Describe(port)} {obstacle}" : null;
+            : hostError(port) is { } error ? $"host port {Describe(port)} {error}" : null;
     }
 
     private static PublishedPort? ChooseHostPort(
-        PublishedPort port, IReadOnlyCollection<GatewayLease> others, List<PublishedPort> own, Func<PublishedPort, string?> hostObstacle)
+        PublishedPort port, IReadOnlyCollection<GatewayLease> others, List<PublishedPort> own, Func<PublishedPort, string?> hostError)
     {
         for (int candidate = DynamicMin; candidate <= ushort.MaxValue; candidate++)
         {
             PublishedPort choice = port with { HostPort = (ushort)candidate };
             if (!others.Any(lease => lease.Ports.Any(taken => Collides(taken, choice)))
                 && !own.Exists(taken => Collides(taken, choice))
-                && hostObstacle(choice) is null)
+                && hostError(choice) is null)
             {
                 return choice;
             }

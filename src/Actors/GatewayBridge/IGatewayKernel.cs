@@ -3,7 +3,7 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>The gateway bridges in this host's kernel. Operations are idempotent, and report rather than throw what it refuses.</summary>
-public interface IGatewayKernel : IBlockingEdge
+public interface IGatewayKernel : IBlockingAdapter
 {
     InheritedGateway Read();
 
@@ -18,7 +18,7 @@ public interface IGatewayKernel : IBlockingEdge
     bool HasDefaultRoute(int processId, uint? except);
 
     /// <summary>Why no process of this host could listen on the port now, as the end of a sentence about it, or null.</summary>
-    string? PortObstacle(PublishedPort port);
+    string? PortError(PublishedPort port);
 
     /// <summary>Makes our bridge, its veths and rules as planned, trusting that nobody has touched the rules since the last call.</summary>
     GatewayReport Apply(GatewayPlan plan);
@@ -30,7 +30,7 @@ public interface IGatewayKernel : IBlockingEdge
     GatewayReport Remove();
 
     /// <summary>Puts back the masquerade and isolation of Docker's own gateway bridge where somebody has removed them.</summary>
-    GatewayReport MendEngineGateway(Block subnet);
+    GatewayReport RepairEngineGateway(Block subnet);
 }
 
 /// <summary>What an operation on a gateway bridge did to the kernel.</summary>

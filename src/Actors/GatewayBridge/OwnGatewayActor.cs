@@ -10,7 +10,7 @@ namespace MeshNet.Actors.GatewayBridge;
 internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
 {
     /// <summary>How a refusal begins, whatever its reason.</summary>
-    public const string NoWayOut = "the container cannot reach the outside: ";
+    public const string NoEgress = "the container cannot reach the outside: ";
 
     private const string ReconcileTimer = "reconcile";
     private const string RetryTimer = "retry";
@@ -67,7 +67,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         string? refusal = Lease(request, isBeside);
-        Sender.Tell(refusal is null ? Acknowledged.Instance : new Refused(NoWayOut + refusal));
+        Sender.Tell(refusal is null ? Acknowledged.Instance : new Refused(NoEgress + refusal));
     }
 
     private string? Lease(ConnectGatewayBridge request, bool isBeside)
@@ -89,7 +89,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         ConnectGatewayBridge asked = _leases.OfContainer(request, sandbox);
-        if (_leases.Add(asked, sandbox, subnet, isBeside, _kernel.PortObstacle) is { } refusal)
+        if (_leases.Add(asked, sandbox, subnet, isBeside, _kernel.PortError) is { } refusal)
         {
             return refusal;
         }
@@ -104,7 +104,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         Apply(_kernel.Apply(Plan()));
         string[] words = [.. _faults
             .Where(fault => fault.Object == KernelObject.Bridge || fault.Key == GatewayLinks.NameOf(endpoint))
-            .Select(fault => fault.Words)];
+            .Select(fault => fault.Message)];
         if (words.Length == 0)
         {
             return null;
@@ -183,7 +183,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
     {
         foreach (KernelFault fault in faults.Except(_faults))
         {
-            _log.Warning("{0}: {1}", GatewayLinks.FullName, fault.Words);
+            _log.Warning("{0}: {1}", GatewayLinks.FullName, fault.Message);
         }
 
         _faults = faults;

@@ -7,7 +7,7 @@ using MeshNet.Protocol.Mesh;
 namespace MeshNet.Actors.Gossip;
 
 /// <summary>
-/// The shell of <see cref="MeshBrain"/>: hands it inputs, commits what it wants kept, and only then does what it wants done. Inputs that wait
+/// The shell of <see cref="MeshStateMachine"/>: hands it inputs, commits what it wants kept, and only then does what it wants done. Inputs that wait
 /// together share a commit.
 /// When a promise cannot be kept on disk, everyone who waits is told so, and once the disk takes rows again the brain is made anew from
 /// what it holds: a brain that is made anew asks the others for all that it lacks, so trying at once would mean asking without end.
@@ -34,7 +34,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<long, IActorRef> _askers = [];
     private readonly Queue<string> _notices = [];
-    private MeshBrain _brain = null!;
+    private MeshStateMachine _machine = null!;
     private MeshView? _published;
     private MembershipView? _members;
     private TimeSpan _nextDismissal;
@@ -76,13 +76,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void Work()
     {
         Receive<Received>(
-            received => Turn(() => _brain.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
-        Receive<Received>(received => Turn(() => _brain.Receive(received.From, received.Message, Now)));
-        Receive<NewerKeyHeard>(heard => Turn(() => _brain.HearKey(heard.Key, Now)));
-        Receive<RejectReceived>(_ => Turn(() => _brain.Refused(Now)));
+            received => Turn(() => _machine.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
+        Receive<Received>(received => Turn(() => _machine.Receive(received.From, received.Message, Now)));
+        Receive<NewerKeyHeard>(heard => Turn(() => _machine.HearKey(heard.Key, Now)));
+        Receive<RejectReceived>(_ => Turn(() => _machine.Refused(Now)));
         Receive<IMeshRequest>(OnRequest);
         Receive<MembershipView>(OnMembership);
-        Receive<MembershipEvent.RemovedByOthers>(removed => Turn(() => _brain.ToldRemoved(removed.ToldBy, Now)));
+        Receive<MembershipEvent.RemovedByOthers>(removed => Turn(() => _machine.ToldRemoved(removed.ToldBy, Now)));
         Receive<RememberPeers>(peers => Turn(() => Remember(peers)));
         Receive<DescribeHost>(OnDescribed);
         Receive<Commit>(_ => Flush());
@@ -94,7 +94,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void Rest()
     {
         Receive<GetMeshView>(_ => Sender.Tell(_published!), _ => _published is not null);
-        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Trouble!)));
+        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Error!)));
         Receive<DescribeHost>(host => _setup.Described = host);
         Receive<GetGossipStatus>(_ => Sender.Tell(Status()));
         Receive<Tick>(_ =>
@@ -111,13 +111,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void Begin()
     {
-        _brain = new MeshBrain(_setup.Self, _setup.Epoch, _setup.Settings, _setup.Random, _setup.Store.Read, _setup.Secret, Now);
-        if (_setup.Founds && _brain.Replicas.Own.Watermark == LogVersion.Zero)
+        _machine = new MeshStateMachine(_setup.Self, _setup.Epoch, _setup.Settings, _setup.Random, _setup.Store.Read, _setup.Secret, Now);
+        if (_setup.Founds && _machine.Replicas.Own.Watermark == LogVersion.Zero)
         {
-            _brain.Found(Now);
+            _machine.Found(Now);
         }
 
-        _brain.Describe(_setup.Described.Record, Now, _setup.Joins);
+        _machine.Describe(_setup.Described.Record, Now, _setup.Joins);
         _nextDismissal = Now + DismissInterval;
         // After a restart by its supervisor it must not be without peers until the next change.
         _setup.Membership.Tell(new GetMembershipView());
@@ -137,7 +137,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void OnTick()
     {
-        Turn(() => _brain.Tick(Now));
+        Turn(() => _machine.Tick(Now));
         DismissFailedJoiners();
         if (_setup.Health.TryAgain(_setup.Store, Now))
         {
@@ -154,7 +154,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
 
         _nextDismissal = Now + DismissInterval;
-        foreach (Member member in (_members?.Members.Values ?? []).Where(member => member.Status == MemberStatus.Dead && _brain.NeverJoined(member.Id)))
+        foreach (Member member in (_members?.Members.Values ?? []).Where(member => member.Status == MemberStatus.Dead && _machine.NeverJoined(member.Id)))
         {
             _setup.Membership.Tell(new DismissJoiner(member.Id));
         }
@@ -164,13 +164,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         long number = ++_lastRequest;
         _askers.Add(number, Sender);
-        Turn(() => _brain.Request(number, request, Now));
+        Turn(() => _machine.Request(number, request, Now));
     }
 
     private void OnDescribed(DescribeHost host)
     {
         _setup.Described = host;
-        Turn(() => _brain.Redescribe(host.Record, Now));
+        Turn(() => _machine.Redescribe(host.Record, Now));
     }
 
     private void OnMembership(MembershipView view)
@@ -182,16 +182,16 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
                 .Select(member => member.Id),
         ];
         _members = view;
-        _brain.SetIdentity(view.Identity, view.Quarantine, Now);
+        _machine.SetIdentity(view.Identity, view.Quarantine, Now);
         ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
-        Turn(() => _brain.SetPeers(peers, Now, view.Displaced, dead));
+        Turn(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
     }
 
     private void Remember(RememberPeers peers)
     {
         foreach (StoreWrite row in peers.Rows)
         {
-            _brain.Outbox.WriteLater(row.Bucket, row.Key, row.Value);
+            _machine.Outbox.WriteLater(row.Bucket, row.Key, row.Value);
         }
 
         _peersWait |= peers.Rows.Count > 0;
@@ -201,7 +201,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void Turn(Action input)
     {
         input();
-        if (!_brain.Outbox.MustWrite && !_peersWait)
+        if (!_machine.Outbox.MustWrite && !_peersWait)
         {
             Flush();
         }
@@ -223,13 +223,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             return;
         }
 
-        foreach (Effect effect in _brain.Outbox.Effects)
+        foreach (Effect effect in _machine.Outbox.Effects)
         {
             Do(effect);
         }
 
-        _brain.Outbox.Effects.Clear();
-        MeshView view = _brain.View;
+        _machine.Outbox.Effects.Clear();
+        MeshView view = _machine.View;
         if (!ReferenceEquals(view, _published))
         {
             LogNetworks(_published, view);
@@ -250,7 +250,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     /// <summary>False where a promise could not be kept: nothing of this turn may take effect.</summary>
     private bool TryCommit()
     {
-        Outbox outbox = _brain.Outbox;
+        Outbox outbox = _machine.Outbox;
         if (outbox.Writes.Count == 0 || (!outbox.MustWrite && !_peersWait && Now < _nextLazyCommit))
         {
             return true;
@@ -267,7 +267,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
         catch (StoreException error)
         {
-            if (_setup.Health.Trouble is null)
+            if (_setup.Health.Error is null)
             {
                 _log.Warning("the store cannot be written: {0}", error.Message);
             }
@@ -281,7 +281,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             return true;
         }
 
-        RefuseAll(_setup.Health.Trouble!);
+        RefuseAll(_setup.Health.Error!);
         Become(Rest);
         return false;
     }
@@ -342,18 +342,18 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     }
 
     private GossipStatus Status() => new(
-        _brain.IsSynced,
-        _brain.Quarantine,
-        _brain.IsRemoved,
-        _brain.Replicas.RootHash,
-        _brain.Replicas.Logs.Count(),
-        _brain.Replicas.Logs.Sum(log => log.Count),
-        _setup.Health.Trouble,
+        _machine.IsSynced,
+        _machine.Quarantine,
+        _machine.IsRemoved,
+        _machine.Replicas.RootHash,
+        _machine.Replicas.Logs.Count(),
+        _machine.Replicas.Logs.Sum(log => log.Count),
+        _setup.Health.Error,
         [.. _notices])
     {
-        Addresses = _brain.AddressUse,
-        IsJoining = _brain.IsJoining,
-        Unreadable = _brain.Unreadable,
+        Addresses = _machine.AddressUse,
+        IsJoining = _machine.IsJoining,
+        Unreadable = _machine.Unreadable,
     };
 
     private sealed record Commit;

@@ -10,7 +10,7 @@ public sealed record GetGossipStatus;
 /// <param name="Removed">An epoch has removed this node; <paramref name="Quarantine"/> says so as a sentence.</param>
 /// <param name="RootHash">Equal on two nodes exactly when their replicas are.</param>
 /// <param name="Notices">What the brain warned of lately, oldest first.</param>
-/// <param name="StoreTrouble">What keeps the store from taking rows, or null.</param>
+/// <param name="StoreError">What keeps the store from taking rows, or null.</param>
 public sealed record GossipStatus(
     bool Synced,
     string? Quarantine,
@@ -18,7 +18,7 @@ public sealed record GossipStatus(
     ulong RootHash,
     int Logs,
     int Records,
-    string? StoreTrouble,
+    string? StoreError,
     ImmutableArray<string> Notices)
 {
     /// <summary>How full each open network is.</summary>

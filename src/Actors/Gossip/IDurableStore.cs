@@ -3,7 +3,7 @@ using MeshNet.Protocol;
 namespace MeshNet.Actors.Gossip;
 
 /// <summary>The node's disk: rows of bytes in named buckets. What is promised is committed first, what Docker hears written (R6).</summary>
-public interface IDurableStore : IBlockingEdge
+public interface IDurableStore : IBlockingAdapter
 {
     /// <summary>Every row of a bucket in the order of its keys.</summary>
     IEnumerable<KeyValuePair<byte[], byte[]>> Read(string bucket);

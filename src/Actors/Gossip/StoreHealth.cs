@@ -15,20 +15,20 @@ public sealed class StoreHealth
     private TimeSpan _nextProbe;
 
     /// <summary>What keeps the store from taking rows, or null.</summary>
-    public string? Trouble { get; private set; }
+    public string? Error { get; private set; }
 
     public void Refused(StoreException error, TimeSpan now)
     {
-        Trouble = error.Message;
+        Error = error.Message;
         _nextProbe = now + ProbeInterval;
     }
 
-    public void Accepted() => Trouble = null;
+    public void Accepted() => Error = null;
 
     /// <returns>True when the trouble has just ended.</returns>
     public bool TryAgain(IDurableStore store, TimeSpan now)
     {
-        if (Trouble is null || now < _nextProbe)
+        if (Error is null || now < _nextProbe)
         {
             return false;
         }

@@ -4,8 +4,8 @@ namespace MeshNet.Actors.HostSubnets;
 
 /// <summary>On the event stream: what the engine's networks of other drivers have, the whole of it.</summary>
 /// <param name="Taken">Subnets that the engine's own IPAM gave out.</param>
-/// <param name="Guests">Subnets of other drivers' networks whose addresses come from us: their routes are ours.</param>
-public sealed record EngineSubnets(ImmutableArray<TakenSubnet> Taken, ImmutableArray<Block> Guests)
+/// <param name="IpamOnlyNetworks">Subnets of other drivers' networks whose addresses come from us: their routes are ours.</param>
+public sealed record EngineSubnets(ImmutableArray<TakenSubnet> Taken, ImmutableArray<Block> IpamOnlyNetworks)
 {
     /// <summary>Subnets of IPv6. Other drivers' networks get no such addresses from us.</summary>
     public ImmutableArray<TakenIpv6Subnet> Ipv6 { get; init; } = [];

@@ -25,7 +25,7 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
     private EngineSubnets? _engine;
     private HostSubnetsRecord? _told;
     private bool _isWatching;
-    private string _trouble = "";
+    private string _error = "";
 
     public HostSubnetsActor(IHostRoutes routes, IActorRef mesh)
     {
@@ -93,7 +93,7 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
 
     private void OnSeen(HostSubnetsRecord routes)
     {
-        _trouble = "";
+        _error = "";
         _seen = routes;
         Tell();
     }
@@ -101,9 +101,9 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
     private void OnFailed(Failed failed)
     {
         _isWatching = _isWatching && !failed.WatchEnded;
-        if (failed.Reason != _trouble)
+        if (failed.Reason != _error)
         {
-            _trouble = failed.Reason;
+            _error = failed.Reason;
             _log.Warning("changes of this host's routes are not known for {0:0} s: {1}", Round.TotalSeconds, failed.Reason);
         }
     }

@@ -4,10 +4,10 @@ namespace MeshNet.Actors.HostSubnets;
 public static class TakenSubnets
 {
     /// <summary>Routes as wide as this are ways out, such as the two halves by which a VPN takes over the default route.</summary>
-    private const byte WayOutPrefix = 7;
+    private const byte EgressPrefix = 7;
 
     /// <summary>The same for IPv6, where a route to all unique local addresses, fd00::/8, says as little of any one subnet.</summary>
-    private const byte Ipv6WayOutPrefix = 8;
+    private const byte Ipv6EgressPrefix = 8;
 
     /// <summary>
     /// The engine's name for a subnet rather than that of the bridge that it has made for it, and nothing that lies within another: whatever
@@ -16,8 +16,8 @@ public static class TakenSubnets
     public static HostSubnetsRecord Of(HostSubnetsRecord routes, EngineSubnets engine)
     {
         IEnumerable<TakenSubnet> all = engine.Taken
-            .Concat(routes.Subnets.Where(route => route.Subnet.PrefixLength > WayOutPrefix && !engine.Guests.Contains(route.Subnet)));
-        IEnumerable<TakenIpv6Subnet> allOfIpv6 = engine.Ipv6.Concat(routes.Ipv6.Where(route => route.Subnet.PrefixLength > Ipv6WayOutPrefix));
+            .Concat(routes.Subnets.Where(route => route.Subnet.PrefixLength > EgressPrefix && !engine.IpamOnlyNetworks.Contains(route.Subnet)));
+        IEnumerable<TakenIpv6Subnet> allOfIpv6 = engine.Ipv6.Concat(routes.Ipv6.Where(route => route.Subnet.PrefixLength > Ipv6EgressPrefix));
         return new(Outermost(
             all.OrderBy(taken => taken.Subnet.PrefixLength).ThenBy(taken => taken.Subnet.Start),
             (whole, part) => whole.Subnet.Contains(part.Subnet)))

@@ -4,7 +4,7 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Actors.Ingress;
 
 /// <summary>The ports of this host that lead to services. Operations are idempotent, and report rather than throw what the kernel refuses.</summary>
-public interface IIngressKernel : IBlockingEdge
+public interface IIngressKernel : IBlockingAdapter
 {
     /// <summary>Finds out where this host reaches a container, by the way that its answers take.</summary>
     /// <param name="processId">One of the container's.</param>
@@ -19,8 +19,8 @@ public interface IIngressKernel : IBlockingEdge
 
 /// <summary>Where this host reaches a container.</summary>
 /// <param name="Address">Null: it does not.</param>
-/// <param name="Obstacle">Why not, as the end of a sentence about the container.</param>
-public sealed record IngressPlace(uint? Address, string Obstacle = "");
+/// <param name="Error">Why not, as the end of a sentence about the container.</param>
+public sealed record IngressPlace(uint? Address, string Error = "");
 
 /// <summary>What has become of a plan.</summary>
 /// <param name="Open">The ports that lead to their services now.</param>

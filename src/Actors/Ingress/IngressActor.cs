@@ -20,7 +20,7 @@ public sealed class IngressActor : KeeperActor
     private readonly RepairLog _repairs;
 
     /// <summary>Where containers of this host are; null while one is looked for.</summary>
-    private readonly SortedDictionary<EndpointId, (string Container, IngressPlace? Place)> _places = [];
+    private readonly SortedDictionary<EndpointId, (string Container, IngressPlace? Place)> _concurrencyLimit = [];
     private ImmutableSortedSet<NodeId>? _silent;
     private readonly IngressServices _known = new();
     private ImmutableArray<IngressService> _services = [];
@@ -89,16 +89,16 @@ public sealed class IngressActor : KeeperActor
     private void Locate(bool again)
     {
         IngressMember[] here = [.. _services.SelectMany(service => service.Members).Where(member => member.Host == View!.Self)];
-        foreach (EndpointId gone in _places.Keys.Except(here.Select(member => member.Endpoint.Id)).ToArray())
+        foreach (EndpointId gone in _concurrencyLimit.Keys.Except(here.Select(member => member.Endpoint.Id)).ToArray())
         {
-            _places.Remove(gone);
+            _concurrencyLimit.Remove(gone);
         }
 
         foreach (IngressMember member in here.DistinctBy(member => member.Endpoint.Id))
         {
             EndpointId endpoint = member.Endpoint.Id;
             string container = member.Container.Id;
-            if (_places.TryAdd(endpoint, (container, null)) || (again && _places[endpoint].Place is not null))
+            if (_concurrencyLimit.TryAdd(endpoint, (container, null)) || (again && _concurrencyLimit[endpoint].Place is not null))
             {
                 Await(
                     _processes.FindAsync(container, CancellationToken.None),
@@ -110,7 +110,7 @@ public sealed class IngressActor : KeeperActor
 
     private void OnFound(Found found)
     {
-        if (!_places.TryGetValue(found.Endpoint, out (string Container, IngressPlace? Place) known))
+        if (!_concurrencyLimit.TryGetValue(found.Endpoint, out (string Container, IngressPlace? Place) known))
         {
             return;
         }
@@ -119,21 +119,21 @@ public sealed class IngressActor : KeeperActor
             : new(null, $"has no process that can be found{(found.Reason.Length > 0 ? $": {found.Reason}" : "")}");
         if (place != known.Place)
         {
-            _places[found.Endpoint] = (known.Container, place);
+            _concurrencyLimit[found.Endpoint] = (known.Container, place);
             Follow(isTrusting: true);
         }
     }
 
     private void Follow(bool isTrusting)
     {
-        bool isKnown = _routes is not null || _places.Values.All(known => known.Place is not null);
+        bool isKnown = _routes is not null || _concurrencyLimit.Values.All(known => known.Place is not null);
         if (View is not { IsSynced: true } view || _silent is not { } silent || !isKnown)
         {
             return;
         }
 
         SortedDictionary<string, uint> places = new(StringComparer.Ordinal);
-        foreach ((string container, IngressPlace? place) in _places.Values.Where(known => known.Place?.Address is not null))
+        foreach ((string container, IngressPlace? place) in _concurrencyLimit.Values.Where(known => known.Place?.Address is not null))
         {
             places[container] = place!.Address!.Value;
         }
@@ -158,7 +158,7 @@ public sealed class IngressActor : KeeperActor
                 EventKind.Repaired, "ingress", $"somebody changed the ports of services; repaired: {_repairs.Last}"));
         }
 
-        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => $"{fault.Key} {fault.Words}"))
+        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => $"{fault.Key} {fault.Message}"))
         {
             _log.Warning("ingress: {0}", words);
         }
@@ -177,13 +177,13 @@ public sealed class IngressActor : KeeperActor
     }
 
     private IngressStatus Status() => View is { } view && _routes is { } routes && routes.Length == _services.Length
-        ? IngressStatus.Of(view, _services, routes, Obstacles(), _report, _repairs)
+        ? IngressStatus.Of(view, _services, routes, Errors(), _report, _repairs)
         : IngressStatus.Empty;
 
-    private Dictionary<string, string> Obstacles() => _places.Values
+    private Dictionary<string, string> Errors() => _concurrencyLimit.Values
         .Where(known => known.Place is { Address: null })
         .DistinctBy(known => known.Container)
-        .ToDictionary(known => known.Container, known => known.Place!.Obstacle, StringComparer.Ordinal);
+        .ToDictionary(known => known.Container, known => known.Place!.Error, StringComparer.Ordinal);
 
     private sealed record Found(EndpointId Endpoint, int Process, string Reason);
 }

@@ -15,16 +15,16 @@ public sealed record IngressStatus(ImmutableArray<IngressPortStatus> Ports, Immu
 {
     public static readonly IngressStatus Empty = new([], [], 0, "");
 
-    /// <param name="obstacles">Why containers of this host are not reached, by their ids.</param>
+    /// <param name="errors">Why containers of this host are not reached, by their ids.</param>
     internal static IngressStatus Of(
         MeshView view,
         ImmutableArray<IngressService> services,
         ImmutableArray<IngressRoute> routes,
-        IReadOnlyDictionary<string, string> obstacles,
+        IReadOnlyDictionary<string, string> errors,
         IngressReport report,
         RepairLog repairs)
     {
-        ILookup<string, string> faults = report.Faults.ToLookup(fault => fault.Key, fault => fault.Words);
+        ILookup<string, string> faults = report.Faults.ToLookup(fault => fault.Key, fault => fault.Message);
         ImmutableArray<IngressPortStatus> ports =
         [
             .. services.Zip(routes, (service, route) => new IngressPortStatus(service, route, string.Join("; ", faults[service.Place]))),
@@ -32,12 +32,12 @@ public sealed record IngressStatus(ImmutableArray<IngressPortStatus> Ports, Immu
         return new(
             ports,
             [
-                .. ports.Where(port => port.Trouble.Length > 0)
-                    .Select(port => $"port {port.Service.Place} does not lead to the service {port.Service.Name} on this host: it {port.Trouble}"),
-                .. report.Faults.Where(fault => services.All(service => service.Place != fault.Key)).Select(fault => $"ingress: {fault.Words}"),
+                .. ports.Where(port => port.Error.Length > 0)
+                    .Select(port => $"port {port.Service.Place} does not lead to the service {port.Service.Name} on this host: it {port.Error}"),
+                .. report.Faults.Where(fault => services.All(service => service.Place != fault.Key)).Select(fault => $"ingress: {fault.Message}"),
                 .. services.SelectMany(service => service.Members.Where(IsHere)
-                    .Where(member => obstacles.ContainsKey(member.Container.Id))
-                    .Select(member => $"port {service.Place} does not lead to container {member.Endpoint.Name}: it {obstacles[member.Container.Id]}")),
+                    .Where(member => errors.ContainsKey(member.Container.Id))
+                    .Select(member => $"port {service.Place} does not lead to container {member.Endpoint.Name}: it {errors[member.Container.Id]}")),
                 .. services.SelectMany(service => service.Losers.Where(IsHere).Select(loser => Lost(service, loser))),
             ],
             repairs.Count,
@@ -51,5 +51,5 @@ public sealed record IngressStatus(ImmutableArray<IngressPortStatus> Ports, Immu
             + $"in the label {EngineNames.IngressLabel}, or, if they are one service, give both the same {EngineNames.ServiceLabel}";
 }
 
-/// <param name="Trouble">Why the port does not lead there on this host, as the end of a sentence about it; empty where it does.</param>
-public sealed record IngressPortStatus(IngressService Service, IngressRoute Route, string Trouble);
+/// <param name="Error">Why the port does not lead there on this host, as the end of a sentence about it; empty where it does.</param>
+public sealed record IngressPortStatus(IngressService Service, IngressRoute Route, string Error);

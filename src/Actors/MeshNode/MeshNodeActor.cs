@@ -22,34 +22,34 @@ public sealed class MeshNodeActor : ReceiveActor
 
     public MeshNodeActor(MeshNodeSetup setup)
     {
-        MeshNodeEdges edges = setup.Edges;
+        MeshNodeAdapters adapters = setup.Adapters;
         IActorRef transport = Context.ActorOf(
-            Made.By(() => new TransportActor(setup.Transport, edges.Network)), "transport");
+            PropsFactory.Create(() => new TransportActor(setup.Transport, adapters.Network)), "transport");
         IActorRef membership = Context.ActorOf(
-            Made.By(() => new MembershipActor(setup.Membership, setup.Identity, edges.Store, transport, setup.Random("membership"))),
+            PropsFactory.Create(() => new MembershipActor(setup.Membership, setup.Identity, adapters.Store, transport, setup.Random("membership"))),
             "membership");
         GossipSetup gossipSetup = new(
             setup.Identity.Id, setup.Identity.StartEpoch, setup.Founds, setup.Mesh, setup.Record,
-            setup.Random("gossip"), edges.Store, setup.Secret, transport, membership)
+            setup.Random("gossip"), adapters.Store, setup.Secret, transport, membership)
         {
             Spread = setup.Spread,
             Joins = setup.Identity.IsJoining,
         };
-        IActorRef gossip = Context.ActorOf(Made.By(() => new GossipActor(gossipSetup)), "gossip");
+        IActorRef gossip = Context.ActorOf(PropsFactory.Create(() => new GossipActor(gossipSetup)), "gossip");
         IActorRef driver = Context.ActorOf(
-            DriverActor.Props(edges.Overlay, edges.Sandboxes, setup.Driver, gossip), "driver");
+            DriverActor.Props(adapters.Overlay, adapters.Sandboxes, setup.Driver, gossip), "driver");
         IActorRef gateway = Context.ActorOf(
-            GatewayBridgeActor.Props(edges.EngineGateway, edges.Gateway, setup.Gateway, gossip), "gateway-bridge");
-        IActorRef names = Context.ActorOf(NamesActor.Props(edges.NameServers, edges.SandboxMemory, gossip), "names");
-        Context.ActorOf(Made.By(() => new HostSubnetsActor(edges.Routes, gossip)), "host-subnets");
+            GatewayBridgeActor.Props(adapters.EngineGateway, adapters.Gateway, setup.Gateway, gossip), "gateway-bridge");
+        IActorRef names = Context.ActorOf(DnsActor.Props(adapters.NameServers, adapters.SandboxMemory, gossip), "names");
+        Context.ActorOf(PropsFactory.Create(() => new HostSubnetsActor(adapters.Routes, gossip)), "host-subnets");
         MeshActors actors = new(gossip, driver, names, gateway);
-        IActorRef dockerEvents = Context.ActorOf(
-            Made.By(() => new DockerEventsActor(edges.Engine, edges.Processes, actors, setup.DockerEvents)), "docker-events");
+        IActorRef docker = Context.ActorOf(
+            PropsFactory.Create(() => new DockerActor(adapters.Engine, adapters.Processes, actors, setup.Docker)), "docker-events");
         IActorRef ingress = Context.ActorOf(
-            Made.By(() => new IngressActor(edges.Ingress, edges.Processes, gossip, membership)), "ingress");
-        IActorRef bridges = Context.ActorOf(Made.By(() => new BridgesActor(edges.Bridges, gossip)), "bridges");
-        IActorRef tunnel = Context.ActorOf(Made.By(() => new TunnelActor(edges.Tunnel, gossip)), "tunnel");
-        _parts = new MeshNodeParts(actors, transport, membership, dockerEvents, ingress, bridges, tunnel);
+            PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
+        IActorRef bridges = Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
+        IActorRef tunnel = Context.ActorOf(PropsFactory.Create(() => new TunnelActor(adapters.Tunnel, gossip)), "tunnel");
+        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, bridges, tunnel);
 
         Receive<GetMeshNodeParts>(_ => Sender.Tell(_parts));
     }

@@ -5,4 +5,4 @@ public sealed record GetMeshNodeParts;
 
 /// <summary>A node's actors, for those who ask them from outside.</summary>
 public sealed record MeshNodeParts(
-    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef DockerEvents, IActorRef Ingress, IActorRef Bridges, IActorRef Tunnel);
+    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Bridges, IActorRef Tunnel);

@@ -24,9 +24,9 @@ public sealed record MeshNodeSetup(
     MeshSettings Mesh,
     DriverSettings Driver,
     GatewaySettings Gateway,
-    DockerEventsOptions DockerEvents,
+    DockerOptions Docker,
     Func<string, IRandomSource> Random,
-    MeshNodeEdges Edges)
+    MeshNodeAdapters Adapters)
 {
     /// <summary>Told how long a change of this node took to reach all live members.</summary>
     public Action<TimeSpan> Spread { get; init; } = _ => { };

@@ -30,7 +30,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     }
 
     public static Props Props(IEngine engine, IContainerProcesses processes, PluginOptions options) =>
-        Kept.By(() => new PluginActor(engine, processes, options));
+        BackOffSupervisor.Create(() => new PluginActor(engine, processes, options));
 
     public IStash Stash { get; set; } = null!;
 
@@ -39,7 +39,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Patience);
+        Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
     }
 
     /// <summary>The mesh is announced once: an actor that its supervisor restarts would make all of Docker's calls wait for it.</summary>
@@ -125,7 +125,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         Receive<JoinSandbox>(join => Join(mesh, join));
         Receive<LeaveSandbox>(leave => Leave(mesh, leave));
         Receive<SandboxWithoutGateway>(sandbox =>
-            Context.ActorOf(Made.By(() => new GatewayBridgeErrand(mesh.Gateway, _processes, _options, sandbox))));
+            Context.ActorOf(PropsFactory.Create(() => new EgressRequestActor(mesh.Gateway, _processes, _options, sandbox))));
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(refused => _log.Warning("cleaning up after a container: {0}", refused.Reason));
     }
@@ -133,7 +133,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     private void Identify(MeshActors mesh, RequestAddress request)
     {
         IActorRef caller = Sender;
-        Context.ActorOf(Made.By(() => new AddressErrand(mesh, _engine, _processes, _options, request, caller)));
+        Context.ActorOf(PropsFactory.Create(() => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller)));
     }
 
     private void Join(MeshActors mesh, JoinSandbox join)
@@ -144,13 +144,13 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
             return;
         }
         IActorRef caller = Sender;
-        Context.ActorOf(Made.By(() => new JoinErrand(mesh, _engine, _options, join, caller)));
+        Context.ActorOf(PropsFactory.Create(() => new JoinRequestActor(mesh, _engine, _options, join, caller)));
     }
 
     private void Unbind(MeshActors mesh, UnbindNetwork unbind)
     {
         IActorRef caller = Sender;
-        Context.ActorOf(Made.By(() => new UnbindErrand(_engine, mesh.Mesh, _options.Patience, unbind, caller)));
+        Context.ActorOf(PropsFactory.Create(() => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, unbind, caller)));
     }
 
     /// <summary>Docker does not wait for the 16 ms that removing a link takes; a failure is mended by the next reconcile.</summary>

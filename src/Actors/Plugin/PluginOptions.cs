@@ -10,10 +10,10 @@ public sealed record PluginOptions
     public bool OwnGateway { get; init; }
 
     /// <summary>The gateway bridge carries IPv6: there, as by IPv4, containers have their way out.</summary>
-    public bool HasIpv6WayOut { get; init; }
+    public bool HasIpv6Egress { get; init; }
 
     /// <summary>How long to wait for one answer from another actor.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(9);
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(9);
 
     /// <summary>How long a join waits for the engine to tell the container's name. Without it the name follows with the start.</summary>
     public TimeSpan LookUp { get; init; } = TimeSpan.FromMilliseconds(500);

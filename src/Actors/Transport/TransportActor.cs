@@ -189,7 +189,7 @@ public sealed class TransportActor : ReceiveActor
             return;
         }
 
-        _counters.Opened(message.Type, packet.Length);
+        _counters.DisposeStack(message.Type, packet.Length);
         if (message is ReplayNotice notice)
         {
             CatchUp(notice, key);

@@ -33,7 +33,7 @@ internal sealed class TransportCounters
     }
 
     /// <summary>What was received has been opened: only now its type is known.</summary>
-    public void Opened(WireType type, int bytes)
+    public void DisposeStack(WireType type, int bytes)
     {
         Traffic before = _traffic.GetValueOrDefault(type);
         _traffic[type] = before with { MessagesReceived = before.MessagesReceived + 1, BytesReceived = before.BytesReceived + bytes };

@@ -3,13 +3,13 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.Tunnel;
 
 /// <summary>This host's WireGuard device, to which the VXLAN devices of encrypted networks are confined.</summary>
-public interface ITunnelKernel : IBlockingEdge
+public interface ITunnelKernel : IBlockingAdapter
 {
     /// <summary>The UDP port at which other hosts reach it.</summary>
     ushort Port { get; }
 
     /// <summary>Why this host can have none, and what to do about it; null when it can.</summary>
-    string? FindObstacle();
+    string? FindError();
 
     /// <summary>Makes it as planned. It is idempotent, and reports rather than throws what the kernel refuses.</summary>
     /// <param name="rotatesKey">Besides, it gets a new key pair.</param>

@@ -17,7 +17,7 @@ public sealed class TunnelActor : KeeperActor
     private TunnelPlan? _applied;
     private TunnelReport _report = TunnelReport.Nothing;
     private TunnelRecord? _told;
-    private string _obstacle = "";
+    private string _error = "";
     private bool _viewIsNew;
     private bool _hasApplied;
 
@@ -35,7 +35,7 @@ public sealed class TunnelActor : KeeperActor
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _told = null);
         Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
-        Receive<GetTunnel>(_ => Sender.Tell(new TunnelStatus(_applied is not null, _obstacle, _report.Faults, _repairs.Count, _repairs.Last)));
+        Receive<GetTunnel>(_ => Sender.Tell(new TunnelStatus(_applied is not null, _error, _report.Faults, _repairs.Count, _repairs.Last)));
     }
 
     /// <summary>Views that arrived while the kernel kept us busy are worth one step together: where hundreds of hosts join, each is a new peer.</summary>
@@ -58,7 +58,7 @@ public sealed class TunnelActor : KeeperActor
     {
         if (_report.Key is not { } former)
         {
-            return new Refused($"this host has no tunnel: {(_obstacle.Length > 0 ? _obstacle : "it gets one with the mesh's first encrypted network")}");
+            return new Refused($"this host has no tunnel: {(_error.Length > 0 ? _error : "it gets one with the mesh's first encrypted network")}");
         }
 
         Follow(again: true, rotatesKey: true);
@@ -82,16 +82,16 @@ public sealed class TunnelActor : KeeperActor
         // Before the others were heard, this host does not know whether there are such networks: what it said before stands.
         if (view.Nodes.ContainsKey(view.Self) && (plan is not null || view.IsSynced || !view.Tunnels.ContainsKey(view.Self)))
         {
-            Tell(new TunnelRecord(_report.Key, _kernel.Port, _obstacle), view.Tunnels.GetValueOrDefault(view.Self));
+            Tell(new TunnelRecord(_report.Key, _kernel.Port, _error), view.Tunnels.GetValueOrDefault(view.Self));
         }
     }
 
     private void Apply(TunnelPlan? plan, MeshView view, bool rotatesKey)
     {
-        bool stood = !rotatesKey && plan is not null && plan.Equals(_applied) && _report.Faults.IsEmpty && _obstacle.Length == 0;
-        _obstacle = _kernel.FindObstacle() ?? "";
+        bool stood = !rotatesKey && plan is not null && plan.Equals(_applied) && _report.Faults.IsEmpty && _error.Length == 0;
+        _error = _kernel.FindError() ?? "";
         TunnelReport report = plan is null ? view.IsSynced ? _kernel.Remove() : TunnelReport.Nothing
-            : _obstacle.Length > 0 ? TunnelReport.Nothing
+            : _error.Length > 0 ? TunnelReport.Nothing
             : _kernel.Reconcile(plan, rotatesKey);
         if (!report.Faults.IsEmpty && plan is not null)
         {
@@ -104,7 +104,7 @@ public sealed class TunnelActor : KeeperActor
             _repairs.Add(report.Edits);
         }
 
-        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => fault.Words))
+        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => fault.Message))
         {
             _log.Warning("{0}", words);
         }

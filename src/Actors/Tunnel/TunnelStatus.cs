@@ -10,11 +10,11 @@ public sealed record RotateTunnelKey;
 
 /// <summary>How this host takes part in encrypted networks.</summary>
 /// <param name="IsWanted">The mesh has such networks.</param>
-/// <param name="Obstacle">Why this host can have none; empty where it can.</param>
+/// <param name="Error">Why this host can have none; empty where it can.</param>
 /// <param name="Faults">Their words are sentences.</param>
 /// <param name="Repairs">How often the tunnel was not as we had left it and was put right.</param>
 /// <param name="LastRepair">The last of these, in words; empty when there was none.</param>
-public sealed record TunnelStatus(bool IsWanted, string Obstacle, ImmutableArray<KernelFault> Faults, long Repairs, string LastRepair)
+public sealed record TunnelStatus(bool IsWanted, string Error, ImmutableArray<KernelFault> Faults, long Repairs, string LastRepair)
 {
     public static readonly TunnelStatus Empty = new(false, "", [], 0, "");
 }

@@ -22,11 +22,11 @@ internal static class DirectEntries
     }
 
     /// <summary>The containers of those hosts whose MACs are known.</summary>
-    public static Dictionary<MappedAddress, DirectStation> Peers(OverlayPlan plan)
+    public static Dictionary<MappedAddress, DirectMacs> Peers(OverlayPlan plan)
     {
         Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.Hosts.ToDictionary(host => host.Vtep, host => host.Mac);
-        Dictionary<MappedAddress, DirectStation> entries = [];
-        foreach (RemoteStation remote in plan.Remotes.Where(remote => hosts.ContainsKey(remote.Vtep)))
+        Dictionary<MappedAddress, DirectMacs> entries = [];
+        foreach (RemotePort remote in plan.Remotes.Where(remote => hosts.ContainsKey(remote.Vtep)))
         {
             foreach (IPAddress address in remote.Addresses)
             {
@@ -48,4 +48,4 @@ internal readonly record struct MappedAddress(ulong High, ulong Low)
 /// <param name="Host">The MAC of its host.</param>
 /// <param name="Self">That of this host.</param>
 /// <param name="Container">Its own.</param>
-internal readonly record struct DirectStation(FrameMac Host, FrameMac Self, FrameMac Container);
+internal readonly record struct DirectMacs(FrameMac Host, FrameMac Self, FrameMac Container);

@@ -60,7 +60,7 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
     private DirectTables Fill(OverlayPlan plan, int overlay, int segment, out OverlayOutcome outcome)
     {
         Dictionary<MappedAddress, FrameMac> own = DirectEntries.Own(plan);
-        Dictionary<MappedAddress, DirectStation> peers = DirectEntries.Peers(plan);
+        Dictionary<MappedAddress, DirectMacs> peers = DirectEntries.Peers(plan);
         DirectTables? tables = DirectTables.Adopt(_hook, name, overlay, segment);
         int? changed = tables?.Own.Fill(own, (address, _) => plan.KeepUnknownEntries && !own.ContainsKey(address))
             + tables?.Peers.Fill(peers, (address, _) => plan.KeepUnknownEntries && !peers.ContainsKey(address));

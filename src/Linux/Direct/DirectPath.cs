@@ -26,7 +26,7 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
         ImmutableArray<string>.Builder repairs = ImmutableArray.CreateBuilder<string>();
         try
         {
-            int direct = plan.Direct!.LinkName is { } segment ? EnsureWay(plan, segment, repairs) : vxlan;
+            int direct = plan.Direct!.LinkName is { } segment ? EnsurePath(plan, segment, repairs) : vxlan;
             return new OverlayOutcome { Repairs = repairs.ToImmutable() }.Then(Steer(plan, direct, vxlan));
         }
         catch (IOException refusal)
@@ -50,7 +50,7 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
         }
     }
 
-    private int EnsureWay(OverlayPlan plan, string segment, ImmutableArray<string>.Builder repairs)
+    private int EnsurePath(OverlayPlan plan, string segment, ImmutableArray<string>.Builder repairs)
     {
         int port = EnsureLink(plan, repairs);
         Ensure(new(DirectRules.HiddenTable, [], DirectRules.HiddenBody, hidden.Namespace), []);
@@ -85,10 +85,10 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
         Dictionary<MacAddress, int> wanted = plan.Remotes.DistinctBy(remote => remote.Mac)
             .ToDictionary(remote => remote.Mac, remote => reached.Contains(remote.Vtep) ? direct : vxlan);
         // What somebody else has on another port is pinned there, not here: a container that has just come to this host.
-        HashSet<PortStation> present = [.. new[] { direct, vxlan }.Distinct().SelectMany(fdb.ListPinned)];
-        PortStation[] missing = [.. wanted.Select(pair => new PortStation(pair.Value, pair.Key)).Where(station => !present.Contains(station))];
-        PortStation[] unknown = plan.KeepUnknownEntries ? [] : [.. present.Where(station => !wanted.ContainsKey(station.Mac))];
-        IReadOnlyList<BatchFailure<PortStation>> failures = [.. fdb.Pin(missing), .. fdb.Unpin(unknown)];
+        HashSet<PortMac> present = [.. new[] { direct, vxlan }.Distinct().SelectMany(fdb.ListPinned)];
+        PortMac[] missing = [.. wanted.Select(pair => new PortMac(pair.Value, pair.Key)).Where(station => !present.Contains(station))];
+        PortMac[] unknown = plan.KeepUnknownEntries ? [] : [.. present.Where(station => !wanted.ContainsKey(station.Mac))];
+        IReadOnlyList<BatchFailure<PortMac>> failures = [.. fdb.Pin(missing), .. fdb.Unpin(unknown)];
         return new OverlayOutcome
         {
             Programmed = missing.Length,

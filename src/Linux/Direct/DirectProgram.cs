@@ -27,7 +27,7 @@ internal static class DirectProgram
     /// <param name="overlayIndex">The end of the link to the overlay's bridge.</param>
     /// <param name="segmentIndex">The host's interface on the segment.</param>
     /// <param name="own">The descriptor of the map from the addresses of this host's containers to their MACs.</param>
-    /// <param name="peers">The descriptor of the map from other containers' addresses to a <see cref="DirectStation"/> each.</param>
+    /// <param name="peers">The descriptor of the map from other containers' addresses to a <see cref="DirectMacs"/> each.</param>
     public static ulong[] Write(int overlayIndex, int segmentIndex, int own, int peers)
     {
         BpfAssembler code = new();

@@ -8,7 +8,7 @@ internal sealed class DirectTables : IDisposable
 {
     private const int CapacityMin = 256;
 
-    private DirectTables(BpfProgram program, BpfMap<MappedAddress, FrameMac> own, BpfMap<MappedAddress, DirectStation> peers) =>
+    private DirectTables(BpfProgram program, BpfMap<MappedAddress, FrameMac> own, BpfMap<MappedAddress, DirectMacs> peers) =>
         (Program, Own, Peers) = (program, own, peers);
 
     public BpfProgram Program { get; }
@@ -17,7 +17,7 @@ internal sealed class DirectTables : IDisposable
     public BpfMap<MappedAddress, FrameMac> Own { get; }
 
     /// <summary>The other hosts' containers.</summary>
-    public BpfMap<MappedAddress, DirectStation> Peers { get; }
+    public BpfMap<MappedAddress, DirectMacs> Peers { get; }
 
     /// <summary>What is attached to a link under this name; null where there is nothing, or not just what we would attach.</summary>
     public static DirectTables? Adopt(ILinkHook hook, string name, int overlayIndex, int segmentIndex)
@@ -27,7 +27,7 @@ internal sealed class DirectTables : IDisposable
         {
             if (program.Name == name && program.MapIds is [var peers, var own])
             {
-                BpfMap<MappedAddress, DirectStation> first = BpfMap<MappedAddress, DirectStation>.Open(peers);
+                BpfMap<MappedAddress, DirectMacs> first = BpfMap<MappedAddress, DirectMacs>.Open(peers);
                 if (first.Name == DirectProgram.NameOf(overlayIndex, segmentIndex))
                 {
                     found = new(program, BpfMap<MappedAddress, FrameMac>.Open(own), first);
@@ -46,7 +46,7 @@ internal sealed class DirectTables : IDisposable
     public static DirectTables Make(string name, int overlayIndex, int segmentIndex, int entries)
     {
         int capacity = Math.Max(CapacityMin, entries * 2);
-        BpfMap<MappedAddress, DirectStation> peers = BpfMap<MappedAddress, DirectStation>.Create(DirectProgram.NameOf(overlayIndex, segmentIndex), capacity);
+        BpfMap<MappedAddress, DirectMacs> peers = BpfMap<MappedAddress, DirectMacs>.Create(DirectProgram.NameOf(overlayIndex, segmentIndex), capacity);
         BpfMap<MappedAddress, FrameMac> own = BpfMap<MappedAddress, FrameMac>.Create("mn_own", capacity);
         ulong[] code = DirectProgram.Write(overlayIndex, segmentIndex, own.DescriptorNumber, peers.DescriptorNumber);
         return new(BpfProgram.Load(name, code), own, peers);

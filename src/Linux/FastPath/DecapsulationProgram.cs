@@ -5,12 +5,12 @@ using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
 using static MeshNet.Linux.Interop.BpfConstants;
 using static MeshNet.Linux.FastPath.FrameCode;
-using static MeshNet.Linux.FastPath.ShortcutCode;
+using static MeshNet.Linux.FastPath.FlowCacheCode;
 
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// At the host's interface, it unpacks VXLAN packets that a <see cref="ShortcutLease"/> speaks for and hands them to their overlay. At the links
+/// At the host's interface, it unpacks VXLAN packets that a <see cref="FlowCacheEntry"/> speaks for and hands them to their overlay. At the links
 /// from the overlays, it hands to that interface what <see cref="Encapsulation"/> has packed, and drops the rest.
 /// </summary>
 internal static class DecapsulationProgram
@@ -26,8 +26,8 @@ internal static class DecapsulationProgram
         Expect(code, Bits32, R1, LinkIndex, underlay, "leave");
         LoadVxlan(code, port, "kernel");
         Expect(code, Bits32, R6, PacketType, 0, "kernel");
-        FindLease(code, leases, Inner + 6, "kernel");
-        CheckLease(code, "kernel", ShortcutLease.SendsUntil, ShortcutLease.ReceivesUntil);
+        FindCacheEntry(code, leases, Inner + 6, "kernel");
+        CheckCacheEntry(code, "kernel", FlowCacheEntry.SendsUntil, FlowCacheEntry.ReceivesUntil);
         CheckSender(code);
         CheckHeaders(code);
         Unwrap(code);
@@ -39,7 +39,7 @@ internal static class DecapsulationProgram
         Redirect(code, BpfFunction.Redirect);
         // The packets after this one must not overtake it.
         code.Mark("device");
-        code.Store(Bits64, R8, ShortcutLease.ReceivesUntil, 0);
+        code.Store(Bits64, R8, FlowCacheEntry.ReceivesUntil, 0);
         End(code, "kernel", Continue);
         End(code, "drop", Drop);
         return code.Finish();
@@ -50,11 +50,11 @@ internal static class DecapsulationProgram
     {
         ReadOnlySpan<(BpfSize, short, short)> fields =
         [
-            (Bits16, Outer + 6, ShortcutLease.Ethernet),
-            (Bits16, Outer + 8, ShortcutLease.Ethernet + 2),
-            (Bits16, Outer + 10, ShortcutLease.Ethernet + 4),
-            (Bits32, OuterIP + 12, ShortcutLease.IP + 16),
-            (Bits32, OuterIP + 16, ShortcutLease.IP + 12),
+            (Bits16, Outer + 6, FlowCacheEntry.Ethernet),
+            (Bits16, Outer + 8, FlowCacheEntry.Ethernet + 2),
+            (Bits16, Outer + 10, FlowCacheEntry.Ethernet + 4),
+            (Bits32, OuterIP + 12, FlowCacheEntry.IP + 16),
+            (Bits32, OuterIP + 16, FlowCacheEntry.IP + 12),
         ];
         foreach ((BpfSize size, short arrived, short sent) in fields)
         {
@@ -109,7 +109,7 @@ internal static class DecapsulationProgram
         code.Set(R2, BPF_CSUM_LEVEL_DEC);
         code.Call(BpfFunction.ChecksumLevel);
         CopyBytes(code, Bits32, (R6, PacketMark), (R10, Vxlan + 4), 4);
-        code.Load(Bits32, R1, R8, ShortcutLease.HostEnd);
+        code.Load(Bits32, R1, R8, FlowCacheEntry.HostEnd);
         Redirect(code, BpfFunction.RedirectPeer);
     }
 }

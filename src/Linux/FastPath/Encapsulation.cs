@@ -5,13 +5,13 @@ using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
 using static MeshNet.Linux.Interop.BpfConstants;
 using static MeshNet.Linux.FastPath.FrameCode;
-using static MeshNet.Linux.FastPath.ShortcutCode;
+using static MeshNet.Linux.FastPath.FlowCacheCode;
 
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>The parts of <see cref="FastPathProgram"/> for an overlay with a <see cref="Shortcut"/>. Each keeps R6 and R7, and may go to "drop".</summary>
+/// <summary>The parts of <see cref="FastPathProgram"/> for an overlay with a <see cref="FlowCache"/>. Each keeps R6 and R7, and may go to "drop".</summary>
 /// <param name="leases">The descriptor of the map.</param>
-internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int leases)
+internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int leases)
 {
     /// <summary>A flow gets one of 2^14 source ports, the entropy that RFC 8086 asks of a UDP tunnel.</summary>
     public const int FlowBits = 14;
@@ -19,14 +19,14 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
     /// <summary>The hashes that lead to one source port: 2^32 divided by the size of the port range, rounded up.</summary>
     public const int HashesPerPort = (int)((1L << 32) / (SourcePortMax - SourcePortMin)) + 1;
 
-    private const short NewLease = Peer - ShortcutLease.Bytes;
+    private const short NewLease = Peer - FlowCacheEntry.Bytes;
     private const short TcpLength = NewLease - 1;
 
     /// <summary>net.ipv4.ip_local_port_range of a new namespace, from which the VXLAN device takes its source ports.</summary>
     private const int SourcePortMin = 32768;
     private const int SourcePortMax = 60999;
 
-    private int Vni => ShortcutPeer.VniOf(link.Vni);
+    private int Vni => FlowCacheKey.VniOf(link.Vni);
 
     /// <summary>Lets in by the link only what <see cref="DecapsulationProgram"/> has marked: a veth takes the mark off all that is sent into it.</summary>
     public void Admit()
@@ -53,8 +53,8 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
     {
         Expect(code, Bits32, R6, LinkIndex, vxlan, "noted");
         code.Store(Bits32, R10, Vxlan + 4, Vni);
-        FindLease(code, leases, SourceMac, "noted");
-        RenewLease(code, ShortcutLease.ReceivesUntil);
+        FindCacheEntry(code, leases, SourceMac, "noted");
+        RenewCacheEntry(code, FlowCacheEntry.ReceivesUntil);
         code.Mark("noted");
     }
 
@@ -87,16 +87,16 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
         code.Store(Bits32, R10, Vxlan, VxlanFlags);
         code.Store(Bits32, R10, Vxlan + 4, Vni);
         Measure();
-        FindLease(code, leases, Inner, "unknown");
-        CheckLease(code, "scout", ShortcutLease.SendsUntil);
-        code.Load(Bits32, R0, R8, ShortcutLease.FrameBytesMax);
+        FindCacheEntry(code, leases, Inner, "unknown");
+        CheckCacheEntry(code, "scout", FlowCacheEntry.SendsUntil);
+        code.Load(Bits32, R0, R8, FlowCacheEntry.FrameBytesMax);
         code.JumpIf(R9, IsAbove, R0, "scout");
         Wrap();
         code.Mark("unknown");
         AddLease();
         code.Mark("scout");
         TryLink();
-        Scout();
+        ProbePacket();
         code.Mark("device");
     }
 
@@ -127,7 +127,7 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
 
     private void Wrap()
     {
-        CopyBytes(code, Bits64, (R10, Outer - 2), (R8, ShortcutLease.Ethernet - 2), ShortcutLease.HeadersBytes);
+        CopyBytes(code, Bits64, (R10, Outer - 2), (R8, FlowCacheEntry.Ethernet - 2), FlowCacheEntry.HeadersBytes);
         LoadInnerEcn(code);
         code.JumpIf(R0, IsEqual, EcnBits, "device");
         code.Load(Bits8, R1, R10, OuterIP + 1);
@@ -194,35 +194,35 @@ internal sealed class Encapsulation(BpfAssembler code, ShortcutLink link, int le
         code.PointAtStack(R3, NewLease);
         code.Set(R4, BPF_NOEXIST);
         code.Call(BpfFunction.Update);
-        FindLease(code, leases, Inner, "device");
+        FindCacheEntry(code, leases, Inner, "device");
     }
 
     /// <summary>A redirection to a link that is down or gone fails in silence, but a copy does not. Without the link there are no more leases.</summary>
     private void TryLink()
     {
-        CheckLease(code, "try", ShortcutLease.LinkWorksUntil);
+        CheckCacheEntry(code, "try", FlowCacheEntry.LinkWorksUntil);
         code.Jump("tried");
         code.Mark("try");
-        code.Store(Bits64, R8, ShortcutLease.Scout, 0);
+        code.Store(Bits64, R8, FlowCacheEntry.ProbePacket, 0);
         code.Copy(R1, R6);
         code.Set(R2, link.Port);
         code.Set(R3, 0);
         code.Call(BpfFunction.SendCopy);
         code.JumpIf32(R0, IsOther, 0, "device");
-        RenewLease(code, ShortcutLease.LinkWorksUntil);
+        RenewCacheEntry(code, FlowCacheEntry.LinkWorksUntil);
         code.Mark("tried");
     }
 
     /// <summary>Tells <see cref="LearningProgram"/> which packet to look for. The device keeps the hash that <see cref="RoundHash"/> has set.</summary>
-    private void Scout()
+    private void ProbePacket()
     {
-        code.Store(Bits32, R8, ShortcutLease.HostEnd, link.HostEnd);
+        code.Store(Bits32, R8, FlowCacheEntry.HostEnd, link.HostEnd);
         code.Load(Bits32, R0, R6, PacketHash);
         code.Load(Bits32, R1, R6, Length);
         code.Compute(R1, Add, R0);
         code.Keep32(R1);
         code.Compute(R9, ShiftLeft, 32);
         code.Compute(R9, Or, R1);
-        code.Store(Bits64, R8, ShortcutLease.Scout, R9);
+        code.Store(Bits64, R8, FlowCacheEntry.ProbePacket, R9);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class FastPathEntries
     public Dictionary<FrameMac, FastTarget> Targets { get; } = [];
 
     /// <summary>Who may speak, and whether it is closed.</summary>
-    public Dictionary<FastStation, bool> Stations { get; } = [];
+    public Dictionary<AllowedSource, bool> Stations { get; } = [];
 
     /// <summary>
     /// An entry that is there and stays although the plan has another one, or none. A container that has just come has its link before the
@@ -55,7 +55,7 @@ internal sealed class FastPathEntries
     public bool Keeps(FrameMac mac, int port) =>
         !_local.Contains(mac) && (_uplinks.Has(port) ? _keepsUnknown && !Targets.ContainsKey(mac) : _unknownPorts.Contains(port));
 
-    public bool Keeps(FastStation station) => _unknownPorts.Contains(station.LinkIndex);
+    public bool Keeps(AllowedSource station) => _unknownPorts.Contains(station.LinkIndex);
 
     /// <summary>False for a link that has ended with its container. Its entries are left over, and nobody has touched them.</summary>
     public bool HasLink(int port) => _links.Contains(port);
@@ -63,11 +63,11 @@ internal sealed class FastPathEntries
     private void Add(EndpointVeth station, int port)
     {
         FrameMac mac = FrameMac.Of(station.Mac);
-        bool isClosed = station.Admissions is not null;
+        bool isClosed = station.AllowEntries is not null;
         if (_local.Add(mac))
         {
             Targets[mac] = new(port, isClosed);
-            foreach (FastStation one in FastStation.Of(station, port))
+            foreach (AllowedSource one in AllowedSource.Of(station, port))
             {
                 Stations[one] = isClosed;
             }

@@ -9,7 +9,7 @@ using static MeshNet.Linux.FastPath.FrameCode;
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// What the kernel does with a frame that arrives at a port of an overlay's bridge. Where the bridge, <see cref="StationRules"/> and
+/// What the kernel does with a frame that arrives at a port of an overlay's bridge. Where the bridge, <see cref="SpoofingRules"/> and
 /// <see cref="PolicyRules"/> would surely pass it on, it goes straight to the container, or to the VXLAN device, that it is for. All else is left
 /// to them: to be flooded, answered, counted or dropped.
 /// </summary>
@@ -18,10 +18,10 @@ internal static class FastPathProgram
     private const short Transport = -8;
     private const short IsTargetClosed = -1;
 
-    /// <summary>Where a <see cref="FastStation"/> is put together: the link, then MAC and EtherType as they are in the frame, then the address.</summary>
-    private const short Station = -92;
-    private const short StationMac = Station + 4;
-    private const short StationAddress = StationMac + 8;
+    /// <summary>Where a <see cref="AllowedSource"/> is put together: the link, then MAC and EtherType as they are in the frame, then the address.</summary>
+    private const short Source = -92;
+    private const short EndpointMac = Source + 4;
+    private const short EndpointAddress = EndpointMac + 8;
 
     private const int Icmp6 = 58;
 
@@ -43,21 +43,21 @@ internal static class FastPathProgram
 
     /// <param name="uplinks">The ways to other hosts.</param>
     /// <param name="targets">The descriptor of the map with a <see cref="FastTarget"/> for each MAC.</param>
-    /// <param name="stations">The descriptor of the map with a <see cref="FastStation"/> for each that may speak.</param>
+    /// <param name="stations">The descriptor of the map with a <see cref="AllowedSource"/> for each that may speak.</param>
     /// <param name="leases">The descriptor of the shortcut's map, if there is one.</param>
     public static ulong[] Write(FastPathUplinks uplinks, int targets, int stations, int leases)
     {
         BpfAssembler code = new();
-        Encapsulation? shortcut = uplinks.Shortcut is { } link ? new(code, link, leases) : null;
-        shortcut?.Admit();
+        Encapsulation? flowCache = uplinks.FlowCache is { } link ? new(code, link, leases) : null;
+        flowCache?.Admit();
         LoadHeaders(code, "bridge");
         LookUp(code, targets, Frame, "bridge");
         code.Load(Bits32, R7, R0, 0);
         CopyBytes(code, Bits8, (R10, IsTargetClosed), (R0, sizeof(int)), 1);
         code.Load(Bits32, R8, R6, LinkIndex);
         code.JumpIf(R7, IsEqual, R8, "bridge");
-        code.Store(Bits32, R10, Station, R8);
-        shortcut?.RoundHash(uplinks.Vxlan);
+        code.Store(Bits32, R10, Source, R8);
+        flowCache?.RoundHash(uplinks.Vxlan);
 
         TellIPv6(code, "bridge");
         ReadIPv6(code);
@@ -69,12 +69,12 @@ internal static class FastPathProgram
         code.Load(Bits8, R0, R10, IsTargetClosed);
         CheckPolicy(code, "target");
         CheckSource(code, uplinks, stations);
-        Send(code, uplinks, shortcut);
+        Send(code, uplinks, flowCache);
         code.Mark("bridge");
-        shortcut?.HandToBridge(uplinks.Vxlan);
+        flowCache?.HandToBridge(uplinks.Vxlan);
         code.Set(R0, Continue);
         code.Exit();
-        if (shortcut is not null)
+        if (flowCache is not null)
         {
             End(code, "drop", Drop);
         }
@@ -85,9 +85,9 @@ internal static class FastPathProgram
     private static void ReadIPv6(BpfAssembler code)
     {
         code.Load(Bits64, R0, R10, Header + 8);
-        code.Store(Bits64, R10, StationAddress, R0);
+        code.Store(Bits64, R10, EndpointAddress, R0);
         code.Load(Bits64, R0, R10, Header + 16);
-        code.Store(Bits64, R10, StationAddress + 8, R0);
+        code.Store(Bits64, R10, EndpointAddress + 8, R0);
         code.Load(Bits8, R9, R10, Header + 6);
         code.Set(R8, EthernetBytes + IPv6Bytes);
         code.JumpIf(R9, IsEqual, Tcp, "source");
@@ -103,8 +103,8 @@ internal static class FastPathProgram
     private static void ReadIPv4(BpfAssembler code)
     {
         code.Load(Bits32, R0, R10, Header + 12);
-        code.Store(Bits64, R10, StationAddress, R0);
-        code.Store(Bits64, R10, StationAddress + 8, 0);
+        code.Store(Bits64, R10, EndpointAddress, R0);
+        code.Store(Bits64, R10, EndpointAddress + 8, 0);
         code.Load(Bits8, R9, R10, Header + 9);
         code.JumpIf(R9, IsOther, Udp, "source");
         // Only the first fragment has ports.
@@ -129,13 +129,13 @@ internal static class FastPathProgram
 
     private static void CheckSource(BpfAssembler code, FastPathUplinks uplinks, int stations)
     {
-        code.Load(Bits32, R8, R10, Station);
+        code.Load(Bits32, R8, R10, Source);
         code.JumpIf(R8, IsEqual, uplinks.Vxlan, "arrived");
         code.JumpIf(R8, IsEqual, uplinks.Direct, "arrived");
-        code.JumpIf(R8, IsEqual, uplinks.Shortcut?.Port ?? 0, "arrived");
+        code.JumpIf(R8, IsEqual, uplinks.FlowCache?.Port ?? 0, "arrived");
         code.Load(Bits64, R0, R10, SourceMac);
-        code.Store(Bits64, R10, StationMac, R0);
-        LookUp(code, stations, Station, "bridge");
+        code.Store(Bits64, R10, EndpointMac, R0);
+        LookUp(code, stations, Source, "bridge");
         code.Load(Bits8, R0, R0, 0);
         CheckPolicy(code, "sender");
     }
@@ -168,14 +168,14 @@ internal static class FastPathProgram
     /// R7 says where to. To the other end of a veth it goes without a wait in a queue, and as if it had been for the port itself, or a container
     /// would not take it.
     /// </summary>
-    private static void Send(BpfAssembler code, FastPathUplinks uplinks, Encapsulation? shortcut)
+    private static void Send(BpfAssembler code, FastPathUplinks uplinks, Encapsulation? flowCache)
     {
         code.JumpIf(R7, IsEqual, uplinks.Vxlan, "VXLAN");
         code.Jump("veth");
         code.Mark("arrived");
         code.JumpIf(R7, IsEqual, uplinks.Vxlan, "bridge");
         code.JumpIf(R7, IsEqual, uplinks.Direct, "bridge");
-        shortcut?.NoteArrival(uplinks.Vxlan);
+        flowCache?.NoteArrival(uplinks.Vxlan);
         code.Mark("veth");
         code.Copy(R1, R6);
         code.Set(R2, 0);
@@ -183,7 +183,7 @@ internal static class FastPathProgram
         code.Copy(R1, R7);
         Redirect(code, BpfFunction.RedirectPeer);
         code.Mark("VXLAN");
-        shortcut?.Send();
+        flowCache?.Send();
         code.Copy(R1, R7);
         Redirect(code, BpfFunction.Redirect);
     }

@@ -111,10 +111,10 @@ internal static class FrameCode
     }
 
     /// <summary>Ends the program: the frame goes to the link in R1.</summary>
-    public static void Redirect(BpfAssembler code, BpfFunction way, int flags = 0)
+    public static void Redirect(BpfAssembler code, BpfFunction path, int flags = 0)
     {
         code.Set(R2, flags);
-        code.Call(way);
+        code.Call(path);
         code.Exit();
     }
 

@@ -4,7 +4,7 @@ using static MeshNet.Linux.Bpf.BpfRegister;
 using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
 using static MeshNet.Linux.FastPath.FrameCode;
-using static MeshNet.Linux.FastPath.ShortcutCode;
+using static MeshNet.Linux.FastPath.FlowCacheCode;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -23,18 +23,18 @@ internal static class LearningProgram
         Expect(code, Bits32, R1, ArrivalLinkIndex, 0, "done");
         Expect(code, Bits32, R1, PacketMark, 0, "done");
         LoadVxlan(code, port, "done");
-        FindLease(code, leases, Inner, "done");
-        code.Load(Bits64, R9, R8, ShortcutLease.Scout);
+        FindCacheEntry(code, leases, Inner, "done");
+        code.Load(Bits64, R9, R8, FlowCacheEntry.ProbePacket);
         code.Load(Bits32, R0, R6, PacketHash);
         code.Load(Bits32, R1, R6, Length);
         code.Compute(R0, Add, R1);
         code.Compute(R0, Add, -OuterBytes);
         code.Compute(R0, Xor, R9);
         code.JumpIf32(R0, IsOther, 0, "done");
-        CopyBytes(code, Bits64, (R8, ShortcutLease.Ethernet - 2), (R10, Outer - 2), ShortcutLease.HeadersBytes);
+        CopyBytes(code, Bits64, (R8, FlowCacheEntry.Ethernet - 2), (R10, Outer - 2), FlowCacheEntry.HeadersBytes);
         code.Compute(R9, ShiftRight, 32);
-        code.Store(Bits32, R8, ShortcutLease.FrameBytesMax, R9);
-        RenewLease(code, ShortcutLease.SendsUntil);
+        code.Store(Bits32, R8, FlowCacheEntry.FrameBytesMax, R9);
+        RenewCacheEntry(code, FlowCacheEntry.SendsUntil);
         End(code, "done", Continue);
         return code.Finish();
     }

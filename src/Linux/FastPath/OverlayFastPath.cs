@@ -17,35 +17,35 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     private FastPathTables? _tables;
 
     /// <summary>Why all packets take the bridge although the plan wants otherwise; null when they need not.</summary>
-    public string? Obstacle { get; private set; }
+    public string? Error { get; private set; }
 
     /// <summary>Compares all with the plan and mends what differs.</summary>
     /// <param name="direct">Goes on in the host's namespace; null where all packets between hosts take VXLAN.</param>
-    /// <param name="shortcut">Null: the VXLAN device is the only way for those.</param>
-    public OverlayOutcome Ensure(OverlayPlan plan, DirectFastPath? direct = null, Shortcut? shortcut = null)
+    /// <param name="flowCache">Null: the VXLAN device is the only way for those.</param>
+    public OverlayOutcome Ensure(OverlayPlan plan, DirectFastPath? direct = null, FlowCache? flowCache = null)
     {
-        Obstacle = null;
+        Error = null;
         OverlayOutcome outcome = OverlayOutcome.Nothing;
         Try(() =>
         {
-            Obstacle = plan.HasFastPath && BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn) is { } other
+            Error = plan.HasFastPath && BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn) is { } other
                 ? $"the table {other.Table} in the overlay's namespace may filter packets there"
                 : null;
-            bool isOn = plan.HasFastPath && Obstacle is null;
-            using ShortcutTables? shared = isOn ? shortcut?.Open(plan, netlink.Links) : null;
+            bool isOn = plan.HasFastPath && Error is null;
+            using FlowCacheTables? shared = isOn ? flowCache?.Open(plan, netlink.Links) : null;
             outcome = hidden.Run(() => isOn ? Use(plan, shared) : Leave());
             if (shared is null)
             {
-                shortcut?.Close(plan);
+                flowCache?.Close(plan);
             }
 
-            outcome = outcome.Then(shortcut?.Report ?? OverlayOutcome.Nothing);
+            outcome = outcome.Then(flowCache?.Report ?? OverlayOutcome.Nothing);
             outcome = direct is null ? outcome : outcome.Then(direct.Ensure(plan, isOn));
         });
         if (!plan.HasFastPath)
         {
             // A kernel that refuses to say whether there is one has none.
-            Obstacle = null;
+            Error = null;
         }
 
         return outcome;
@@ -55,8 +55,8 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     public void Add(EndpointVeth station) => Edit(tables =>
     {
         Link port = netlink.Links.Get(station.LinkName);
-        bool isClosed = station.Admissions is not null;
-        if (FastStation.Of(station, port.Index).All(one => tables.Stations.TrySet(one, isClosed)))
+        bool isClosed = station.AllowEntries is not null;
+        if (AllowedSource.Of(station, port.Index).All(one => tables.Stations.TrySet(one, isClosed)))
         {
             tables.Targets.TrySet(FrameMac.Of(station.Mac), new(port.Index, isClosed));
         }
@@ -68,7 +68,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     public void Remove(IReadOnlyCollection<Link> ports) => Edit(tables =>
     {
         HashSet<int> gone = [.. ports.Select(port => port.Index)];
-        foreach (FastStation station in tables.Stations.Read().Keys.Where(station => gone.Contains(station.LinkIndex)))
+        foreach (AllowedSource station in tables.Stations.Read().Keys.Where(station => gone.Contains(station.LinkIndex)))
         {
             tables.Stations.Remove(station);
             if (tables.Targets.TryGet(station.Mac, out FastTarget target) && target.LinkIndex == station.LinkIndex)
@@ -102,7 +102,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     /// <summary>How much of what a container of this host sends to a MAC goes past the bridge, whoever had it do so.</summary>
     public FastPackets Takes(EndpointVeth station, MacAddress to)
     {
-        Link[] ends = Ends(hasShortcut: true);
+        Link[] ends = Ends(hasFlowCache: true);
         if (ends.FirstOrDefault(link => link.Name == station.LinkName) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
         {
             return FastPackets.None;
@@ -114,7 +114,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(Hook(port), Uplinks(ends)));
             bool isClosed = false;
             if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
-                && FastStation.Of(station, port.Index).All(one => tables.Stations.TryGet(one, out isClosed)))
+                && AllowedSource.Of(station, port.Index).All(one => tables.Stations.TryGet(one, out isClosed)))
             {
                 taken = isClosed || target.IsClosed ? FastPackets.EstablishedTcp : FastPackets.All;
             }
@@ -140,13 +140,13 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         }
         catch (IOException refusal)
         {
-            Obstacle = $"it needs Linux 5.10 and the right to load BPF programs: {refusal.Message}";
+            Error = $"it needs Linux 5.10 and the right to load BPF programs: {refusal.Message}";
         }
     }
 
-    private OverlayOutcome Use(OverlayPlan plan, ShortcutTables? shortcut)
+    private OverlayOutcome Use(OverlayPlan plan, FlowCacheTables? flowCache)
     {
-        Link[] ends = Ends(hasShortcut: shortcut is not null);
+        Link[] ends = Ends(hasFlowCache: flowCache is not null);
         FastPathUplinks uplinks = Uplinks(ends);
         Link[] ports = [.. ends.Where(link => !uplinks.Has(link.Index))];
         HashSet<MacAddress> direct = uplinks.Direct == 0 ? [] : [.. netlink.Fdb.ListPinned(uplinks.Direct).Select(station => station.Mac)];
@@ -157,10 +157,10 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             _tables = FastPathTables.Adopt(Hook(ends[0]), uplinks);
         }
 
-        int? changed = _tables?.GoesWith(shortcut) == true ? _tables.Fill(wanted) : null;
+        int? changed = _tables?.GoesWith(flowCache) == true ? _tables.Fill(wanted) : null;
         if (changed is null)
         {
-            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.Stations.Count), shortcut);
+            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.Stations.Count), flowCache);
             made.Fill(wanted);
             _tables?.Dispose();
             _tables = made;
@@ -178,7 +178,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     {
         _tables?.Dispose();
         _tables = null;
-        int left = Ends(hasShortcut: false).Count(link => Hook(link).Clear(link.Index, FastPathTables.IsOurs));
+        int left = Ends(hasFlowCache: false).Count(link => Hook(link).Clear(link.Index, FastPathTables.IsOurs));
         return left == 0 ? OverlayOutcome.Nothing : new OverlayOutcome { Repairs = [$"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path"] };
     }
 
@@ -191,21 +191,21 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         return new(
             vxlan.Index,
             ends.FirstOrDefault(link => link.Name == OverlayNames.DirectPort)?.Index ?? 0,
-            ends[0] is { Name: OverlayNames.ShortcutPort, PeerIndex: { } hostEnd } && vxlan.Vxlan is { } settings ? new(ends[0].Index, hostEnd, settings.Vni) : null);
+            ends[0] is { Name: OverlayNames.FlowCachePort, PeerIndex: { } hostEnd } && vxlan.Vxlan is { } settings ? new(ends[0].Index, hostEnd, settings.Vni) : null);
     }
 
     /// <summary>The ways to other hosts and the containers' links. What the host itself says, as a gateway, takes the bridge.</summary>
-    /// <param name="hasShortcut">No bridge is behind the shortcut's link. So it is the first to get a program, and keeps it to its end.</param>
-    private Link[] Ends(bool hasShortcut) =>
+    /// <param name="hasFlowCache">No bridge is behind the shortcut's link. So it is the first to get a program, and keeps it to its end.</param>
+    private Link[] Ends(bool hasFlowCache) =>
     [
         .. netlink.Links.List()
             .Where(link => link.Name switch
             {
                 OverlayNames.Vxlan => true,
-                OverlayNames.ShortcutPort => hasShortcut,
+                OverlayNames.FlowCachePort => hasFlowCache,
                 OverlayNames.GatewayPort => false,
                 _ => link.Kind == "veth" && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix),
             })
-            .OrderBy(link => link.Name != OverlayNames.ShortcutPort),
+            .OrderBy(link => link.Name != OverlayNames.FlowCachePort),
     ];
 }

@@ -10,7 +10,7 @@ public static class OverlayTableSamples
 
     public static ImmutableArray<TableSample> All =>
     [
-        TableSample.Of("anti-spoofing", StationRules.Table, StationRules.Body, StationRules.Spoofed),
+        TableSample.Of("anti-spoofing", SpoofingRules.Table, SpoofingRules.Body, SpoofingRules.Spoofed),
         TableSample.Of("the VXLAN port's guard", UnderlayRules.Table(AnyPort), UnderlayRules.Body(AnyPort), UnderlayRules.Strangers, UnderlayRules.Containers),
         .. Optional.Select(sample => sample with { IsOptional = true }),
     ];

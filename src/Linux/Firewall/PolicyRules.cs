@@ -16,7 +16,7 @@ internal static class PolicyRules
 
     private const string Peers = "peers";
     private const string Callers = "callers";
-    private const string Doors = "doors";
+    private const string Listeners = "doors";
 
     /// <param name="verdict">What becomes of a packet that was not allowed: "drop", or "accept" in a dry run.</param>
     public static string Body(string verdict) => $$"""
@@ -29,7 +29,7 @@ internal static class PolicyRules
         set {{Callers}} {
             typeof oifname . ether saddr . meta l4proto . th dport
         }
-        set {{Doors}} {
+        set {{Listeners}} {
             typeof oifname . meta l4proto . th dport
         }
         # What a container has asked whom: the answer comes from there, to the port that asked.
@@ -71,7 +71,7 @@ internal static class PolicyRules
             frag frag-off != 0 accept
             oifname . ether saddr @{{Peers}} accept
             oifname . ether saddr . meta l4proto . th dport @{{Callers}} accept
-            oifname . meta l4proto . th dport @{{Doors}} accept
+            oifname . meta l4proto . th dport @{{Listeners}} accept
             oifname . ether saddr . meta l4proto . th sport . th dport @asked accept
             goto refuse
         }
@@ -87,20 +87,20 @@ internal static class PolicyRules
     /// <summary>The elements, by set, that close the ports of those stations that do not let in everything.</summary>
     public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> stations)
     {
-        ImmutableArray<(string Port, Admission Admission)> admitted =
-            [.. stations.SelectMany(station => station.Admissions ?? [], (station, admission) => (station.LinkName, admission))];
+        ImmutableArray<(string Port, AllowEntry AllowEntry)> admitted =
+            [.. stations.SelectMany(station => station.AllowEntries ?? [], (station, allowEntry) => (station.LinkName, allowEntry))];
         return new()
         {
-            [Closed] = Texts(stations.Where(station => station.Admissions is not null).Select(station => station.LinkName)),
-            [Peers] = Texts(admitted.Where(one => one.Admission.Protocol.Length == 0).Select(one => $"{one.Port} . {one.Admission.From}")),
-            [Callers] = Texts(admitted.Where(one => one.Admission.Protocol.Length > 0 && one.Admission.From != MacAddress.Zero)
-                .Select(one => $"{one.Port} . {one.Admission.From} . {Service(one.Admission)}")),
-            [Doors] = Texts(admitted.Where(one => one.Admission.Protocol.Length > 0 && one.Admission.From == MacAddress.Zero)
-                .Select(one => $"{one.Port} . {Service(one.Admission)}")),
+            [Closed] = Texts(stations.Where(station => station.AllowEntries is not null).Select(station => station.LinkName)),
+            [Peers] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length == 0).Select(one => $"{one.Port} . {one.AllowEntry.From}")),
+            [Callers] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From != MacAddress.Zero)
+                .Select(one => $"{one.Port} . {one.AllowEntry.From} . {Service(one.AllowEntry)}")),
+            [Listeners] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From == MacAddress.Zero)
+                .Select(one => $"{one.Port} . {Service(one.AllowEntry)}")),
         };
     }
 
-    private static string Service(Admission admission) => string.Create(CultureInfo.InvariantCulture, $"{admission.Protocol} . {admission.Port}");
+    private static string Service(AllowEntry allowEntry) => string.Create(CultureInfo.InvariantCulture, $"{allowEntry.Protocol} . {allowEntry.Port}");
 
     private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
 }

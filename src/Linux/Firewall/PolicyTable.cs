@@ -37,14 +37,14 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     /// <summary>The plan, with those stations closed as well that <see cref="Ensure"/> has not opened yet: no way may lead past their rules.</summary>
     public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
     {
-        Stations = [.. plan.Stations.Select(station => IsInherited(PolicyRules.Closed, station.LinkName) ? station with { Admissions = [] } : station)],
+        Stations = [.. plan.Stations.Select(station => IsInherited(PolicyRules.Closed, station.LinkName) ? station with { AllowEntries = [] } : station)],
     };
 
     /// <summary>Called before its link is made, so that nothing comes in that it does not allow.</summary>
     /// <exception cref="NftablesException">The packet filter refused.</exception>
     public void Add(OverlayPlan plan, EndpointVeth station)
     {
-        if (station.Admissions is not null)
+        if (station.AllowEntries is not null)
         {
             (plan.CountsOnly ? _counting : _enforcing).Ensure(PolicyRules.Elements([station]), (_, _) => true);
         }

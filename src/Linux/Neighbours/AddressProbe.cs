@@ -19,7 +19,7 @@ public static class AddressProbe
     private const int Tries = 3;
 
     /// <summary>After each question. A machine on the same link answers within a millisecond.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(70);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMilliseconds(70);
 
     /// <summary>The same on the host that the calling thread is on.</summary>
     public static async Task<MacAddress?> FindHereAsync(IPAddress address, CancellationToken cancellation)
@@ -57,7 +57,7 @@ public static class AddressProbe
     {
         byte[] frame = new byte[FrameBytes];
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        limit.CancelAfter(s_timeout);
         try
         {
             while (true)

@@ -22,7 +22,7 @@ public readonly record struct FdbEdit(EditKind Kind, MacAddress Mac, IPAddress? 
 /// <summary>A station behind a port of a bridge.</summary>
 /// <param name="PortIndex">The port's link.</param>
 /// <param name="Mac">The station's.</param>
-public readonly record struct PortStation(int PortIndex, MacAddress Mac)
+public readonly record struct PortMac(int PortIndex, MacAddress Mac)
 {
     /// <summary>In messages: "pin 02:42:0a:00:00:02 to port 4".</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"pin {Mac} to port {PortIndex}");

@@ -33,14 +33,14 @@ public sealed class FdbOperations(NetlinkSocket socket)
     /// Tells the bridge that each MAC is behind its port, for as long as the port lives. Otherwise it learns that from what the station
     /// sends, and one that came from another host may be silent for long. Repeating it changes nothing.
     /// </summary>
-    public IReadOnlyList<BatchFailure<PortStation>> Pin(IEnumerable<PortStation> stations)
+    public IReadOnlyList<BatchFailure<PortMac>> Pin(IEnumerable<PortMac> stations)
     {
         ArgumentNullException.ThrowIfNull(stations);
         return socket.ExecuteBatch(stations, Write, station => station.ToString());
     }
 
     /// <summary>Has the bridge forget what <see cref="Pin"/> told it, where the station is not behind another port by now.</summary>
-    public IReadOnlyList<BatchFailure<PortStation>> Unpin(IEnumerable<PortStation> stations)
+    public IReadOnlyList<BatchFailure<PortMac>> Unpin(IEnumerable<PortMac> stations)
     {
         ArgumentNullException.ThrowIfNull(stations);
         return [.. socket.ExecuteBatch(stations, (request, station) => Write(request, EditKind.Delete, station), station => $"un{station}")
@@ -49,7 +49,7 @@ public sealed class FdbOperations(NetlinkSocket socket)
 
     /// <summary>What the bridge was told about a port, and did not learn.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    public IReadOnlyList<PortStation> ListPinned(int portIndex)
+    public IReadOnlyList<PortMac> ListPinned(int portIndex)
     {
         NetlinkWriter request = new();
         using (request.Message(RTM_GETNEIGH, 0))
@@ -60,10 +60,10 @@ public sealed class FdbOperations(NetlinkSocket socket)
         return socket.Dump(
             request,
             $"list what is pinned to port {portIndex}",
-            (in NetlinkMessage message, out PortStation station) => TryReadPinned(message, portIndex, out station));
+            (in NetlinkMessage message, out PortMac station) => TryReadPinned(message, portIndex, out station));
     }
 
-    private static bool TryReadPinned(in NetlinkMessage message, int portIndex, out PortStation station)
+    private static bool TryReadPinned(in NetlinkMessage message, int portIndex, out PortMac station)
     {
         station = default;
         NeighbourHeader header = message.Structure<NeighbourHeader>();
@@ -84,9 +84,9 @@ public sealed class FdbOperations(NetlinkSocket socket)
         return false;
     }
 
-    private static void Write(NetlinkWriter request, PortStation station) => Write(request, EditKind.Replace, station);
+    private static void Write(NetlinkWriter request, PortMac station) => Write(request, EditKind.Replace, station);
 
-    private static void Write(NetlinkWriter request, EditKind kind, PortStation station)
+    private static void Write(NetlinkWriter request, EditKind kind, PortMac station)
     {
         using (request.Message(kind.ToMessageType(), kind.ToFlags()))
         {

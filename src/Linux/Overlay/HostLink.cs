@@ -35,8 +35,8 @@ internal sealed class HostLink(OverlayHost host, LinkOperations inside, string p
         }
 
         // On a routed network the ways to other hosts and the one to this host are for the containers alone, not for each other.
-        string?[] mended = [LinkDrift.Mend(inside, port, plan.Mtu, bridge, isIsolated: plan.IsRouted), LinkDrift.Mend(outside, end, plan.Mtu, masterIndex: null, mac)];
-        repairs.AddRange(mended.OfType<string>());
+        string?[] repaired = [LinkDrift.Repair(inside, port, plan.Mtu, bridge, isIsolated: plan.IsRouted), LinkDrift.Repair(outside, end, plan.Mtu, masterIndex: null, mac)];
+        repairs.AddRange(repaired.OfType<string>());
         return (port, end);
     }
 }

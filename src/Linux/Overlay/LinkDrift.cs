@@ -14,7 +14,7 @@ internal static class LinkDrift
     /// <param name="isIsolated">From other isolated ports of the bridge; false: either way.</param>
     /// <returns>What was done, in words, or null when nothing had to be.</returns>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    public static string? Mend(LinkOperations links, Link link, int mtu, int? masterIndex, MacAddress? mac = null, bool isIsolated = false)
+    public static string? Repair(LinkOperations links, Link link, int mtu, int? masterIndex, MacAddress? mac = null, bool isIsolated = false)
     {
         LinkChange change = new()
         {

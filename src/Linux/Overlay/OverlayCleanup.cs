@@ -34,7 +34,7 @@ public static class OverlayCleanup
         }
 
         // Its links may have ended with their namespaces.
-        report = report.Then(Try("removed the programs at the host's interface", () => Shortcut.Release(host)) with { Repairs = [] });
+        report = report.Then(Try("removed the programs at the host's interface", () => FlowCache.Release(host)) with { Repairs = [] });
 
         if (Directory.Exists(host.NamespaceDirectory) && !Directory.EnumerateFileSystemEntries(host.NamespaceDirectory).Any())
         {

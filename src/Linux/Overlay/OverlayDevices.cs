@@ -51,7 +51,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
             // Only our end is checked: where Docker put the other is Docker's concern. Both ends have the same MTU and change it together.
             if (links.TryGetValue(endpoint.LinkName, out Link? link))
             {
-                Try(() => Mend(link, mtu: 0, bridge));
+                Try(() => Repair(link, mtu: 0, bridge));
             }
             else
             {
@@ -61,11 +61,11 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
 
         // Last: a port that is on no bridge can be told of no station.
         Pin(plan.Stations.Where(station => links.ContainsKey(station.LinkName))
-            .Select(station => new PortStation(links[station.LinkName].Index, station.Mac)));
+            .Select(station => new PortMac(links[station.LinkName].Index, station.Mac)));
     }
 
     /// <summary>What the bridge has learnt is not checked: it is simply told again.</summary>
-    private void Pin(IEnumerable<PortStation> stations) =>
+    private void Pin(IEnumerable<PortMac> stations) =>
         _errors.AddRange(hidden.Netlink.Fdb.Pin(stations).Select(failure => failure.Error.Message));
 
     /// <summary>Removes the links of ours that belong to no endpoint of the plan.</summary>
@@ -74,7 +74,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         HashSet<string> known = plan.Veths.Select(endpoint => endpoint.LinkName).ToHashSet();
         List<Link> unknown = Links.List()
             .Where(link => link.Kind == "veth" && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix) && !known.Contains(link.Name)
-                && link.Name is not (OverlayNames.DirectPort or OverlayNames.GatewayPort or OverlayNames.ShortcutPort))
+                && link.Name is not (OverlayNames.DirectPort or OverlayNames.GatewayPort or OverlayNames.FlowCachePort))
             .OrderBy(link => link.Name, StringComparer.Ordinal)
             .ToList();
         if (unknown.Count == 0)
@@ -99,7 +99,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         }
         if (link is not null)
         {
-            Mend(link, mtu, masterIndex: null, mac);
+            Repair(link, mtu, masterIndex: null, mac);
             return link.Index;
         }
         Links.CreateBridge(new NewLink { Name = OverlayNames.Bridge, Mtu = mtu, Mac = mac, Up = true, Group = OverlayNames.LinkGroup });
@@ -127,7 +127,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         reason ??= link is null ? null : VxlanComparison.Incompatibility(link, wanted);
         if (link is not null && reason is null)
         {
-            Mend(link, plan.VxlanMtu, bridge);
+            Repair(link, plan.VxlanMtu, bridge);
             return link.Index;
         }
         if (link is not null)
@@ -150,9 +150,9 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         return index;
     }
 
-    private void Mend(Link link, int mtu, int? masterIndex, MacAddress? mac = null)
+    private void Repair(Link link, int mtu, int? masterIndex, MacAddress? mac = null)
     {
-        if (LinkDrift.Mend(Links, link, mtu, masterIndex, mac) is { } edit)
+        if (LinkDrift.Repair(Links, link, mtu, masterIndex, mac) is { } edit)
         {
             _repairs.Add(edit);
         }

@@ -22,7 +22,7 @@ public static class OverlayDiff
     /// <param name="added">Came, or changed to this.</param>
     /// <param name="removed">Went.</param>
     public static OverlayEdits Incremental(
-        OverlayPlan plan, IReadOnlyCollection<RemoteStation> added, IReadOnlyCollection<RemoteStation> removed)
+        OverlayPlan plan, IReadOnlyCollection<RemotePort> added, IReadOnlyCollection<RemotePort> removed)
     {
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(added);
@@ -32,7 +32,7 @@ public static class OverlayDiff
             .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (address, endpoint.Mac))
             .Where(pair => !target.Neighbours.ContainsKey(pair.address))
             .DistinctBy(pair => pair.address);
-        IEnumerable<RemoteStation> goneMacs = removed.Where(endpoint => !target.Fdb.ContainsKey(endpoint.Mac)).DistinctBy(endpoint => endpoint.Mac);
+        IEnumerable<RemotePort> goneMacs = removed.Where(endpoint => !target.Fdb.ContainsKey(endpoint.Mac)).DistinctBy(endpoint => endpoint.Mac);
         return new OverlayEdits
         {
             Neighbours = [.. target.Neighbours.Select(pair => new NeighbourEdit(EditKind.Replace, pair.Key, pair.Value))],

@@ -35,16 +35,16 @@ public static class OverlayNames
     public const string GatewayLinkPrefix = "mnr";
 
     /// <summary>The link in an overlay's namespace by which packets go past its VXLAN device.</summary>
-    public const string ShortcutPort = "mnx0";
+    public const string FlowCachePort = "mnx0";
 
     /// <summary>What its other end, in the host's namespace, is called: this, and digits of the network's id.</summary>
-    public const string ShortcutLinkPrefix = "mnx";
+    public const string FlowCacheLinkPrefix = "mnx";
 
     /// <summary>The tables that send packets to the segment without VXLAN.</summary>
     public const string DirectTable = "meshnet_direct";
 
     /// <summary>The table of the packet filter, in the overlay's namespace, that lets containers speak only for themselves.</summary>
-    public const string StationTable = "meshnet_stations";
+    public const string SpoofingTable = "meshnet_stations";
 
     /// <summary>The table there that lets into containers only what they allow.</summary>
     public const string PolicyTable = "meshnet_policy";
@@ -74,7 +74,7 @@ public static class OverlayNames
     /// <summary>What an overlay may have in the host's namespace.</summary>
     /// <param name="network">The name of its namespace's file.</param>
     public static ImmutableArray<string> HostLinksOf(string network) =>
-        [DirectLinkPrefix + DigitsOf(network), GatewayLinkPrefix + DigitsOf(network), ShortcutLinkPrefix + DigitsOf(network)];
+        [DirectLinkPrefix + DigitsOf(network), GatewayLinkPrefix + DigitsOf(network), FlowCacheLinkPrefix + DigitsOf(network)];
 
     /// <summary>What tells a network's objects in the host's namespace from those of others: as much of its id as fits into a link's name.</summary>
     internal static string DigitsOf(string network) => network.Length > DigitsMax ? network[^DigitsMax..] : network;

@@ -10,7 +10,7 @@ internal sealed class OverlayNamespace : IDisposable
     private readonly string _path;
     private readonly NetworkNamespace _namespace;
     private Announcer? _announcer;
-    private StationTable? _stations;
+    private SpoofingTable? _stations;
     private PolicyTable? _policy;
     private MulticastSnooping? _multicast;
     private OverlayFastPath? _fastPath;
@@ -28,7 +28,7 @@ internal sealed class OverlayNamespace : IDisposable
 
     public Announcer Announcer => _announcer ??= Announcer.Open(_namespace);
 
-    public StationTable Stations => _stations ??= new(_namespace, Netlink.Links);
+    public SpoofingTable Stations => _stations ??= new(_namespace, Netlink.Links);
 
     public PolicyTable Policy => _policy ??= new(_namespace, Netlink.Links);
 

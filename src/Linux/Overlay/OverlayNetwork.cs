@@ -80,7 +80,7 @@ public sealed class OverlayNetwork : IDisposable
 
     /// <summary>Programs endpoints of other hosts that changed since <see cref="Apply"/>, at the cost of the change alone.</summary>
     /// <exception cref="InvalidOperationException">Nothing was applied yet.</exception>
-    public OverlayOutcome ApplyRemoteChanges(IReadOnlyCollection<RemoteStation> added, IReadOnlyCollection<RemoteStation> removed)
+    public OverlayOutcome ApplyRemoteChanges(IReadOnlyCollection<RemotePort> added, IReadOnlyCollection<RemotePort> removed)
     {
         lock (_lock)
         {
@@ -123,7 +123,7 @@ public sealed class OverlayNetwork : IDisposable
     }
 
     /// <summary>Why all packets take the bridge although the plan wants the fast path, as of the last comparison; null when they need not.</summary>
-    public string? FastPathObstacle => _hidden?.FastPath.Obstacle;
+    public string? FastPathError => _hidden?.FastPath.Error;
 
     /// <summary>Frames dropped because a container sent them from another's address, as of the last comparison.</summary>
     public long SpoofedFrames => _hidden?.Stations.Spoofed ?? 0;
@@ -166,7 +166,7 @@ public sealed class OverlayNetwork : IDisposable
     }
 
     /// <summary>Whether streams to a MAC also go past the VXLAN device.</summary>
-    public bool TakesShortcut(uint vni, MacAddress to) => new Shortcut(_host, Name).Leads(vni, to);
+    public bool UsesFlowCache(uint vni, MacAddress to) => new FlowCache(_host, Name).Leads(vni, to);
 
     /// <summary>Makes an endpoint's veth, if missing; the other end waits in the host's namespace for Docker to move it.</summary>
     public void CreateHostLink(EndpointVeth endpoint)
@@ -248,7 +248,7 @@ public sealed class OverlayNetwork : IDisposable
         {
             return _hidden?.Netlink.Links.Find(linkIndex) is { } link
                 && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix)
-                && (link.Name == OverlayNames.ShortcutPort
+                && (link.Name == OverlayNames.FlowCachePort
                     ? !link.HasCarrier
                     : !link.IsUp || (link.Name != OverlayNames.Bridge && link.MasterIndex != _bridgeIndex));
         }
@@ -291,7 +291,7 @@ public sealed class OverlayNetwork : IDisposable
             }
             Close();
             NamespaceFile.Delete(_path);
-            Shortcut.Release(_host);
+            FlowCache.Release(_host);
         }
     }
 
@@ -333,7 +333,7 @@ public sealed class OverlayNetwork : IDisposable
         plan.Direct is null ? OverlayOutcome.Nothing : new DirectPath(_host, _hidden!, Name).Ensure(plan);
 
     private OverlayOutcome Hasten(OverlayPlan plan) =>
-        _hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new Shortcut(_host, Name));
+        _hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new FlowCache(_host, Name));
 
     private OverlayTables ReadTables(OverlayNamespace hidden) =>
         new(hidden.Netlink.Neighbours.List(_vxlanIndex), hidden.Netlink.Fdb.List(_vxlanIndex));

@@ -49,7 +49,7 @@ public sealed record OverlayPlan
     /// <summary>What needs no look from the bridge goes past it, where the kernel can do that.</summary>
     public bool HasFastPath { get; init; }
 
-    public ImmutableArray<RemoteStation> Remotes { get; init; } = [];
+    public ImmutableArray<RemotePort> Remotes { get; init; } = [];
 
     /// <summary>The hosts that get a copy of every broadcast and of what has no entry (head-end replication); none unless the network asks.</summary>
     public ImmutableArray<IPAddress> FloodVteps { get; init; } = [];
@@ -75,7 +75,7 @@ public sealed record OverlayPlan
 /// <param name="Mac">Its MAC.</param>
 /// <param name="Vtep">The underlay address of its host.</param>
 /// <param name="Addresses">Its addresses: IPv4, IPv6 or one of each.</param>
-public sealed record RemoteStation(MacAddress Mac, IPAddress Vtep, params ImmutableArray<IPAddress> Addresses)
+public sealed record RemotePort(MacAddress Mac, IPAddress Vtep, params ImmutableArray<IPAddress> Addresses)
 {
     public override string ToString() => $"{string.Join(", ", Addresses)} ({Mac}) on {Vtep}";
 }
@@ -96,7 +96,7 @@ public sealed record EndpointVeth
     public ImmutableArray<IPNetwork> OtherSubnets { get; init; } = [];
 
     /// <summary>What the container lets in besides answers; null: everything.</summary>
-    public ImmutableArray<Admission>? Admissions { get; init; }
+    public ImmutableArray<AllowEntry>? AllowEntries { get; init; }
 }
 
 /// <summary>An address and the length of its subnet's prefix.</summary>

@@ -17,7 +17,7 @@ internal sealed class OverlayTarget
     public ImmutableArray<string> Conflicts => _conflicts.ToImmutable();
 
     public static OverlayTarget Of(
-        IEnumerable<RemoteStation> remotes, ImmutableArray<EndpointVeth> veths, IPAddress localVtep)
+        IEnumerable<RemotePort> remotes, ImmutableArray<EndpointVeth> veths, IPAddress localVtep)
     {
         OverlayTarget target = new();
         Dictionary<IPAddress, string> localAddresses = veths
@@ -25,7 +25,7 @@ internal sealed class OverlayTarget
             .DistinctBy(pair => pair.Address)
             .ToDictionary();
         HashSet<MacAddress> localMacs = veths.Select(endpoint => endpoint.Mac).ToHashSet();
-        foreach (RemoteStation endpoint in remotes)
+        foreach (RemotePort endpoint in remotes)
         {
             if (endpoint.Vtep.Equals(localVtep))
             {
@@ -43,7 +43,7 @@ internal sealed class OverlayTarget
         return target;
     }
 
-    private bool TryAddMac(RemoteStation endpoint)
+    private bool TryAddMac(RemotePort endpoint)
     {
         if (Fdb.TryAdd(endpoint.Mac, endpoint.Vtep) || Fdb[endpoint.Mac].Equals(endpoint.Vtep))
         {
@@ -54,7 +54,7 @@ internal sealed class OverlayTarget
         return false;
     }
 
-    private void AddAddresses(RemoteStation endpoint, Dictionary<IPAddress, string> localAddresses)
+    private void AddAddresses(RemotePort endpoint, Dictionary<IPAddress, string> localAddresses)
     {
         foreach (IPAddress address in endpoint.Addresses)
         {

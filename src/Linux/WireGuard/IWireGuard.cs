@@ -10,7 +10,7 @@ public interface IWireGuard
     string Kind { get; }
 
     /// <summary>Why it cannot be used on this host, with what to do about it; null when it can.</summary>
-    string? FindObstacle();
+    string? FindError();
 
     /// <summary>Makes a device, down and without a key, whose UDP socket is in the host's namespace.</summary>
     /// <param name="host">The host's namespace.</param>

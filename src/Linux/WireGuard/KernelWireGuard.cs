@@ -13,7 +13,7 @@ public sealed class KernelWireGuard : IWireGuard
 
     public string Kind => WG_GENL_NAME;
 
-    public string? FindObstacle()
+    public string? FindError()
     {
         try
         {

@@ -15,11 +15,11 @@ public sealed class ProgramWireGuard : IWireGuard
     private const string SocketDirectory = "/var/run/wireguard";
     private const string TunnelDevice = "/dev/net/tun";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     public string Kind => "tun";
 
-    public string? FindObstacle()
+    public string? FindError()
     {
         string[] places = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries);
         return !places.Any(place => IsExecutable(Path.Combine(place, Program))) ? $"the program {Program} is not installed: on Debian, 'apt install {Program}'"
@@ -33,7 +33,7 @@ public sealed class ProgramWireGuard : IWireGuard
         ArgumentNullException.ThrowIfNull(device);
         // It goes into the background by itself once the device is there.
         CommandResult result = Command.Run(
-            "nsenter", [$"--net=/proc/{Environment.ProcessId}/fd/{host.DescriptorNumber}", Program, device.Name], Patience);
+            "nsenter", [$"--net=/proc/{Environment.ProcessId}/fd/{host.DescriptorNumber}", Program, device.Name], Timeout);
         GC.KeepAlive(host);
         if (!result.IsSuccess)
         {
@@ -60,7 +60,7 @@ public sealed class ProgramWireGuard : IWireGuard
         const string Verdict = "errno=";
         try
         {
-            using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { ReceiveTimeout = (int)Patience.TotalMilliseconds };
+            using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { ReceiveTimeout = (int)Timeout.TotalMilliseconds };
             socket.Connect(new UnixDomainSocketEndPoint($"{SocketDirectory}/{name}.sock"));
             socket.Send(Encoding.ASCII.GetBytes(request));
             StringBuilder answer = new();

@@ -28,11 +28,11 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
 
     /// <summary>Why this host can have no encrypted overlay, with what to do about it; null when it can.</summary>
     /// <remarks>A device that is there goes on without the program that made it.</remarks>
-    public string? FindObstacle()
+    public string? FindError()
     {
         lock (_lock)
         {
-            return IsMade() ? null : wireGuard.FindObstacle();
+            return IsMade() ? null : wireGuard.FindError();
         }
     }
 
@@ -42,7 +42,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         lock (_lock)
         {
-            return FindObstacle() is { } obstacle ? throw new IOException(obstacle) : Opened([]);
+            return FindError() is { } error ? throw new IOException(error) : DisposeStack([]);
         }
     }
 
@@ -54,7 +54,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         lock (_lock)
         {
             List<string> edits = [];
-            OverlayNamespace inside = Opened(edits);
+            OverlayNamespace inside = DisposeStack(edits);
             if (!IsMade())
             {
                 // The settings may have named the other WireGuard before.
@@ -92,9 +92,9 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
 
     /// <summary>Whether another host answers a ping through the tunnel between the two; null where there is none to it.</summary>
     /// <param name="vtep">The other host's address.</param>
-    /// <param name="patience">The first packet waits until the two have agreed on keys, and the next attempt at that comes after five seconds.</param>
+    /// <param name="timeout">The first packet waits until the two have agreed on keys, and the next attempt at that comes after five seconds.</param>
     /// <exception cref="IOException">The device does not say whom it has a tunnel to.</exception>
-    public bool? Reaches(IPAddress vtep, TimeSpan patience)
+    public bool? Reaches(IPAddress vtep, TimeSpan timeout)
     {
         if (Read() is not { } device || !device.Peers.Any(peer => peer.Allowed.Contains(Whole(vtep))))
         {
@@ -106,7 +106,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             using Ping ping = new();
             try
             {
-                return ping.Send(vtep, (int)patience.TotalMilliseconds).Status == IPStatus.Success;
+                return ping.Send(vtep, (int)timeout.TotalMilliseconds).Status == IPStatus.Success;
             }
             catch (PingException)
             {
@@ -153,7 +153,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
     }
 
-    private OverlayNamespace Opened(List<string> edits)
+    private OverlayNamespace DisposeStack(List<string> edits)
     {
         if (_inside is not null && _inside.Restore())
         {

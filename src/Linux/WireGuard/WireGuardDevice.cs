@@ -41,7 +41,7 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     private static readonly TimeSpan SessionLife = TimeSpan.FromMinutes(3);
 
     /// <summary>Translators remember a way for 30 s at least.</summary>
-    public static readonly TimeSpan TranslatorPatience = TimeSpan.FromSeconds(25);
+    public static readonly TimeSpan TranslatorTimeout = TimeSpan.FromSeconds(25);
 
     /// <summary>Null for none.</summary>
     public WireGuardSecret? Shared { get; init; }
@@ -66,14 +66,14 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     internal WireGuardPeer Following(WireGuardPeer wanted, DateTimeOffset now)
     {
         bool isElsewhere = Endpoint is not null && !Endpoint.Equals(wanted.Endpoint) && now - LastHandshake < SessionLife && Allowed.SequenceEqual(wanted.Allowed);
-        return isElsewhere ? wanted with { Endpoint = Endpoint, Keepalive = TranslatorPatience } : wanted;
+        return isElsewhere ? wanted with { Endpoint = Endpoint, Keepalive = TranslatorTimeout } : wanted;
     }
 
     /// <summary>
     /// A host with a new key holds its packets back until there is a handshake, and its own next attempt comes after five seconds. A peer that
     /// gets a keepalive begins one at once; the next comparison takes the keepalive away again.
     /// </summary>
-    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = TranslatorPatience };
+    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = TranslatorTimeout };
 
     /// <summary>Whether this peer, as a device has it, is the wanted one.</summary>
     internal bool Serves(WireGuardPeer wanted) =>

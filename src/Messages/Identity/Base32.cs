@@ -38,9 +38,9 @@ internal static class Base32
         int position = 0;
         int bits = 0;
         int held = 0;
-        foreach (char letter in text)
+        foreach (char wrappedKey in text)
         {
-            int value = Alphabet.IndexOf(char.ToUpperInvariant(letter));
+            int value = Alphabet.IndexOf(char.ToUpperInvariant(wrappedKey));
             if (value < 0)
             {
                 return false;

@@ -13,7 +13,7 @@ public readonly record struct Ipv6Subnet(UInt128 Start, byte PrefixLength)
     /// <summary>
     /// As many places as a network without IPv4 has: who owns a place owns the address there, as who owns an IPv4 address owns its counterpart.
     /// </summary>
-    public Block Places => new(0, (byte)Math.Max(AllPlaces.PrefixLength, PrefixLength - (Bits - 32)));
+    public Block ConcurrencyLimit => new(0, (byte)Math.Max(AllPlaces.PrefixLength, PrefixLength - (Bits - 32)));
 
     /// <summary>The part of this subnet that a block of its places stands for.</summary>
     public Ipv6Subnet PartAt(Block places) => new(Start + places.Start, (byte)(places.PrefixLength + Bits - 32));

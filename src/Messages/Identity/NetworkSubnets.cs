@@ -21,7 +21,7 @@ public readonly record struct NetworkSubnets(Block First, ImmutableArray<Network
     public IEnumerable<Block> All => Further.Select(further => further.Subnet).Prepend(First);
 
     /// <summary>How many places there are; some of them may be between two subnets.</summary>
-    public ulong Places => Further.Aggregate(First.Size, (end, further) => Begin(end, further.Subnet) + further.Subnet.Size);
+    public ulong ConcurrencyLimit => Further.Aggregate(First.Size, (end, further) => Begin(end, further.Subnet) + further.Subnet.Size);
 
     /// <summary>The subnet that an address is in.</summary>
     public Block? Holding(uint address)

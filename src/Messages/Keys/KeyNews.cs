@@ -6,15 +6,15 @@ namespace MeshNet.Messages;
 /// </summary>
 /// <param name="By">Who made the key and wrote the letters.</param>
 /// <param name="Ephemeral">The public half of the key pair that was made for these letters alone.</param>
-/// <param name="Letters">In the order of their recipients.</param>
-public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, ImmutableArray<KeyLetter> Letters) : IWireMessage
+/// <param name="WrappedKeys">In the order of their recipients.</param>
+public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, ImmutableArray<WrappedKey> WrappedKeys) : IWireMessage
 {
     public WireType Type => WireType.KeyNews;
 
-    public KeyLetter? For(NodeId member)
+    public WrappedKey? For(NodeId member)
     {
-        int index = Letters.AsSpan().BinarySearch(new KeyLetter(member, []), KeyLetter.ByRecipient);
-        return index < 0 ? null : Letters[index];
+        int index = WrappedKeys.AsSpan().BinarySearch(new WrappedKey(member, []), WrappedKey.ByRecipient);
+        return index < 0 ? null : WrappedKeys[index];
     }
 
     public void Write(WireWriter writer)
@@ -22,11 +22,11 @@ public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, Immutabl
         Key.Write(writer);
         writer.Node(By);
         writer.Raw(Ephemeral.Bytes);
-        writer.Varint((ulong)Letters.Length);
-        foreach (KeyLetter letter in Letters)
+        writer.Varint((ulong)WrappedKeys.Length);
+        foreach (WrappedKey wrappedKey in WrappedKeys)
         {
-            writer.Node(letter.To);
-            writer.Raw(letter.Sealed.AsSpan());
+            writer.Node(wrappedKey.To);
+            writer.Raw(wrappedKey.Sealed.AsSpan());
         }
     }
 
@@ -35,25 +35,25 @@ public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, Immutabl
         KeyId key = KeyId.Read(ref reader);
         NodeId by = reader.Node();
         PublicKey ephemeral = new(reader.Raw(PublicKey.Length));
-        KeyLetter[] letters = new KeyLetter[reader.Count(16 + KeyLetter.SealedBytes)];
-        for (int i = 0; i < letters.Length; i++)
+        WrappedKey[] wrappedKeys = new WrappedKey[reader.Count(16 + WrappedKey.SealedBytes)];
+        for (int i = 0; i < wrappedKeys.Length; i++)
         {
-            letters[i] = new(reader.Node(), [.. reader.Raw(KeyLetter.SealedBytes)]);
-            if (i > 0 && letters[i].To <= letters[i - 1].To)
+            wrappedKeys[i] = new(reader.Node(), [.. reader.Raw(WrappedKey.SealedBytes)]);
+            if (i > 0 && wrappedKeys[i].To <= wrappedKeys[i - 1].To)
             {
                 throw new WireFormatException("the letters of a new key are not in the order of their recipients");
             }
         }
 
-        return new(key, by, ephemeral, [.. letters]);
+        return new(key, by, ephemeral, [.. wrappedKeys]);
     }
 }
 
 /// <summary>The mesh's new secret, sealed for one member.</summary>
-public sealed record KeyLetter(NodeId To, ImmutableArray<byte> Sealed)
+public sealed record WrappedKey(NodeId To, ImmutableArray<byte> Sealed)
 {
     /// <summary>The secret and the seal's tag.</summary>
     public const int SealedBytes = ClusterSecret.Length + 16;
 
-    internal static readonly IComparer<KeyLetter> ByRecipient = Comparer<KeyLetter>.Create((left, right) => left.To.CompareTo(right.To));
+    internal static readonly IComparer<WrappedKey> ByRecipient = Comparer<WrappedKey>.Create((left, right) => left.To.CompareTo(right.To));
 }

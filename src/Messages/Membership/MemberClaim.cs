@@ -44,7 +44,7 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
             claim.Node(Accuser);
         }
 
-        claim.UInt64(((ulong)Member.Admin.Start << 32) | Member.Admin.Island);
+        claim.UInt64(((ulong)Member.Admin.Start << 32) | Member.Admin.Partition);
         Member.Later.Write(claim);
         writer.Bytes(claim.Written);
     }

@@ -5,8 +5,8 @@ namespace MeshNet.Messages;
 /// <param name="Wanted">The very block that is wanted (<c>--ip</c>, <c>--subnet</c>), or null for any.</param>
 /// <param name="PrefixLength">If any block will do: the smallest useful one has this prefix length.</param>
 /// <param name="Known">How much of the donor's log the asker has: the answer's delta begins there.</param>
-/// <param name="Resting">A resting block will do too: all owners have been asked for a free one already.</param>
-public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte PrefixLength, LogVersion Known, bool Resting = false) : IWireMessage
+/// <param name="RecentlyReleased">A resting block will do too: all owners have been asked for a free one already.</param>
+public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte PrefixLength, LogVersion Known, bool RecentlyReleased = false) : IWireMessage
 {
     private const int BlockBytes = 5;
 
@@ -27,9 +27,9 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
         writer.Byte(PrefixLength);
         writer.Version(Known);
         // Left out otherwise: earlier versions had no such fields.
-        if (Resting || !Within.IsEmpty)
+        if (RecentlyReleased || !Within.IsEmpty)
         {
-            writer.Boolean(Resting);
+            writer.Boolean(RecentlyReleased);
             writer.Boolean(!Within.IsEmpty);
         }
 
@@ -57,7 +57,7 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
         }
 
         LogVersion known = reader.Version();
-        bool resting = !reader.AtEnd && reader.Boolean();
+        bool recentlyReleased = !reader.AtEnd && reader.Boolean();
         List<Block> within = [];
         if (!reader.AtEnd && reader.Boolean())
         {
@@ -68,7 +68,7 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
             }
         }
 
-        return new(space, askId, given ? wanted : null, prefixLength, known, resting) { Within = [.. within] };
+        return new(space, askId, given ? wanted : null, prefixLength, known, recentlyReleased) { Within = [.. within] };
     }
 }
 

@@ -71,16 +71,16 @@ public sealed record EpochRecord(ulong Number, ImmutableArray<NodeId> Voters, Im
 
 /// <summary>One node's removal, as an epoch decided it.</summary>
 /// <param name="Name">The removed host's name, for people: its own record is not shown any more.</param>
-/// <param name="Heir">The node that gets its blocks and networks; if that one is removed too, its own heir does (R20).</param>
+/// <param name="Successor">The node that gets its blocks and networks; if that one is removed too, its own heir does (R20).</param>
 /// <param name="Epoch">The number of the epoch that decided it.</param>
 /// <param name="By">The name of the host on which the removal was asked for.</param>
-public sealed record Removal(NodeId Node, string Name, NodeId Heir, ulong Epoch, string By)
+public sealed record Removal(NodeId Node, string Name, NodeId Successor, ulong Epoch, string By)
 {
     public void Write(WireWriter writer)
     {
         writer.Node(Node);
         writer.Text(Name);
-        writer.Node(Heir);
+        writer.Node(Successor);
         writer.Varint(Epoch);
         writer.Text(By);
     }

@@ -4,7 +4,7 @@ namespace MeshNet.Messages;
 /// <param name="Name">What <c>docker network ls</c> shows.</param>
 /// <param name="Lamport">The creator's clock, for <see cref="Stamp"/>.</param>
 /// <param name="Subnet">
-/// The IPv4 subnet of its containers, the lowest if it has several; on a network without IPv4, the <see cref="Ipv6Subnet.Places"/> of its addresses.
+/// The IPv4 subnet of its containers, the lowest if it has several; on a network without IPv4, the <see cref="Ipv6Subnet.ConcurrencyLimit"/> of its addresses.
 /// </param>
 /// <param name="Gateway">The subnet's gateway address: reserved on every host. Each answers there to its own containers.</param>
 /// <param name="Vni">The VXLAN network identifier, 1 … 2^24 − 1.</param>
@@ -163,7 +163,7 @@ public enum NetworkTraits : ulong
     /// Stands for the addresses of another driver's networks with this subnet, on any host: it has no name and no overlay, and each host
     /// with such a network holds the record in its own log.
     /// </summary>
-    Guest = 4,
+    IpamOnly = 4,
 
     /// <summary>Its packets cross the underlay only through WireGuard.</summary>
     Encrypted = 8,

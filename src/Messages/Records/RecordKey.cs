@@ -50,7 +50,7 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
 
     public static RecordKey AssertedOff(NodeId removed) => new(RecordKind.AssertedOff, removed.Value, 0);
 
-    public static RecordKey EstateTaken(NodeId removed) => new(RecordKind.EstateTaken, removed.Value, 0);
+    public static RecordKey OrphansAdopted(NodeId removed) => new(RecordKind.OrphansAdopted, removed.Value, 0);
 
     public NetworkId NetworkId => new(First);
 
@@ -153,7 +153,7 @@ public enum RecordKind : byte
     AssertedOff = 19,
 
     /// <summary>In an heir's log: the removed node's blocks and networks are the heir's now (R20).</summary>
-    EstateTaken = 20,
+    OrphansAdopted = 20,
 
     /// <summary>Containers of this host that refer to a network, running or not (R13).</summary>
     NetworkUse = 24,

@@ -65,12 +65,12 @@ public sealed record AssertedOff(string By)
 /// Zero until it has left; then how far the heir's log was when it held everything. A replica that ended the leaver's records before it
 /// had that much would for a while lack networks that live on.
 /// </param>
-public sealed record LeavingRecord(NodeId Heir, LogVersion InheritedAt)
+public sealed record LeavingRecord(NodeId Successor, LogVersion InheritedAt)
 {
     public byte[] Encode()
     {
         WireWriter writer = new();
-        writer.Node(Heir);
+        writer.Node(Successor);
         writer.Version(InheritedAt);
         return writer.ToArray();
     }

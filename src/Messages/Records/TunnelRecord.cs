@@ -5,8 +5,8 @@ namespace MeshNet.Messages;
 /// </summary>
 /// <param name="Key">Of its WireGuard device; null while the mesh has no encrypted network, or there is an obstacle.</param>
 /// <param name="Port">The UDP port of that device.</param>
-/// <param name="Obstacle">Why the host can have no such network, and what to do about it; empty where it can.</param>
-public sealed record TunnelRecord(WireGuardKey? Key, ushort Port, string Obstacle)
+/// <param name="Error">Why the host can have no such network, and what to do about it; empty where it can.</param>
+public sealed record TunnelRecord(WireGuardKey? Key, ushort Port, string Error)
 {
     /// <summary>
     /// Stands where earlier versions expect the obstacle, which they read only of their own host. One that knows encryption therefore replaces the
@@ -32,7 +32,7 @@ public sealed record TunnelRecord(WireGuardKey? Key, ushort Port, string Obstacl
             writer.Text(Marker);
         }
 
-        writer.Text(Obstacle);
+        writer.Text(Error);
         return writer.ToArray();
     }
 
@@ -43,6 +43,6 @@ public sealed record TunnelRecord(WireGuardKey? Key, ushort Port, string Obstacl
             reader.Boolean() ? new WireGuardKey(reader.Raw(WireGuardKey.Length)) : null,
             PortRange.Port(reader.Varint()),
             reader.Text());
-        return record.Obstacle == Marker && !reader.AtEnd ? record with { Obstacle = reader.Text() } : record with { NeedsRevision = false };
+        return record.Error == Marker && !reader.AtEnd ? record with { Error = reader.Text() } : record with { NeedsRevision = false };
     }
 }

@@ -35,7 +35,7 @@ public sealed record RequestAddress(string PoolId, uint? Address, bool ForGatewa
 public sealed record AddressGranted(uint Address, Block Subnet)
 {
     /// <summary>It is for a container on another driver's network, where there may be machines that MeshNet does not know.</summary>
-    public bool IsGuest { get; init; }
+    public bool IsIpamOnly { get; init; }
 }
 
 /// <summary>IpamDriver.RequestAddress for IPv6, after that for IPv4. Answer: <see cref="Ipv6AddressGranted"/>.</summary>

@@ -23,8 +23,8 @@ public sealed record JoinSecret(ClusterSecret Secret);
 /// <summary>The mesh's newest key that this host knows of, and how far each member is with it.</summary>
 /// <param name="MadeBy">The name of the host that made it; empty for the one that the mesh was founded with.</param>
 /// <param name="Since">How long this host has had it, in this start.</param>
-/// <param name="Trouble">Why this host has no newer key although there is one, or null.</param>
-public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, string? Trouble, ImmutableArray<HostKey> Hosts);
+/// <param name="Error">Why this host has no newer key although there is one, or null.</param>
+public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, string? Error, ImmutableArray<HostKey> Hosts);
 
 /// <param name="Reachable">Only those who can be reached are waited for.</param>
 public sealed record HostKey(NodeId Node, string Name, bool Reachable, KeyProgress Progress);

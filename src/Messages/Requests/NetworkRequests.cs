@@ -84,7 +84,7 @@ public sealed record AdoptNetwork(string EngineNetworkId, NetworkId Network) : I
 /// </summary>
 /// <param name="Auxiliary">Addresses that no container may have, by name; those of the first host with this subnet count.</param>
 /// <param name="Gateway">As the engine has it, null where it has none; that of the first host with this subnet counts.</param>
-public sealed record HostGuest(
+public sealed record AdoptIpamOnlyNetwork(
     string EngineNetworkId, Block Subnet, ImmutableArray<KeyValuePair<string, string>> Auxiliary, uint? Gateway = null) : IMeshRequest
 {
     /// <summary>Docker's <c>--ip-range</c>; null: the whole subnet. Each host has its own.</summary>

@@ -18,8 +18,8 @@ public sealed record AddressSpaceReport(string Space, Block Root, ImmutableArray
 }
 
 /// <param name="Used">How many units of the block are in use or rest, as far as this node's replica knows.</param>
-/// <param name="Resting">How many of them rest: they were released a moment ago and are used last.</param>
-public sealed record OwnedBlock(Block Block, NodeId Owner, string OwnerName, ulong Version, ulong Used, ulong Resting)
+/// <param name="RecentlyReleased">How many of them rest: they were released a moment ago and are used last.</param>
+public sealed record OwnedBlock(Block Block, NodeId Owner, string OwnerName, ulong Version, ulong Used, ulong RecentlyReleased)
 {
     /// <summary>Addresses in it that no container gets, each with what it is: <c>10.50.0.1 gateway</c>.</summary>
     public ImmutableArray<string> Reserved { get; init; } = [];
@@ -36,7 +36,7 @@ public sealed record GetEpoch : IMeshRequest
 public sealed record EpochReport(ulong Number, ImmutableSortedSet<NodeId> Voters, ImmutableArray<RemovalReport> Removals);
 
 /// <summary>How far a removal has come.</summary>
-/// <param name="Heir">The name of the host that takes the blocks and networks over, or has done so.</param>
+/// <param name="Successor">The name of the host that takes the blocks and networks over, or has done so.</param>
 /// <param name="Settled">The heir has taken them.</param>
 /// <param name="WaitsFor">What is missing until then, each as a phrase.</param>
-public sealed record RemovalReport(NodeId Node, string Name, ulong Epoch, string By, string Heir, bool Settled, ImmutableArray<string> WaitsFor);
+public sealed record RemovalReport(NodeId Node, string Name, ulong Epoch, string By, string Successor, bool Settled, ImmutableArray<string> WaitsFor);

@@ -45,13 +45,13 @@ public sealed record NetworkView(
     bool NameLoses,
     SharedDictionary<EndpointId, EndpointView> Endpoints)
 {
-    /// <summary>Only its addresses are ours: see <see cref="NetworkTraits.Guest"/>.</summary>
-    public bool IsGuest => Record.Traits.HasFlag(NetworkTraits.Guest);
+    /// <summary>Only its addresses are ours: see <see cref="NetworkTraits.IpamOnly"/>.</summary>
+    public bool IsIpamOnly => Record.Traits.HasFlag(NetworkTraits.IpamOnly);
 
     public bool IsEncrypted => Record.Traits.HasFlag(NetworkTraits.Encrypted);
 
     /// <summary>What sentences call it.</summary>
-    public string Title => IsGuest ? $"another driver's network ({Record.Subnet})" : $"network {Record.Name} ({Record.Subnets})";
+    public string Title => IsIpamOnly ? $"another driver's network ({Record.Subnet})" : $"network {Record.Name} ({Record.Subnets})";
 
     /// <summary>The containers that refer to it, running or not, by host (R13).</summary>
     public ImmutableSortedDictionary<NodeId, NetworkUse> Uses { get; init; } = ImmutableSortedDictionary<NodeId, NetworkUse>.Empty;

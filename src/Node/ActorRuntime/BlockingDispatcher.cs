@@ -22,7 +22,7 @@ public sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurat
 internal sealed class BlockingDispatcher : MessageDispatcher
 {
     /// <summary>A thread without work for that long ends.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
     private readonly object _gate = new();
     private readonly Queue<IRunnable> _work = new();
@@ -74,7 +74,7 @@ internal sealed class BlockingDispatcher : MessageDispatcher
             while (_work.Count == 0)
             {
                 _sleeping++;
-                bool isWoken = Monitor.Wait(_gate, s_patience);
+                bool isWoken = Monitor.Wait(_gate, s_timeout);
                 _sleeping--;
                 if (!isWoken && _work.Count == 0)
                 {

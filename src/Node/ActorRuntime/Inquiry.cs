@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace MeshNet.Node.ActorRuntime;
 
 /// <summary>Questions to several actors at once. One that does not answer in time holds up nobody, and is named.</summary>
-internal sealed class Inquiry(TimeSpan patience, CancellationToken cancellation)
+internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
 {
     private readonly List<string> _missing = [];
 
@@ -25,7 +25,7 @@ internal sealed class Inquiry(TimeSpan patience, CancellationToken cancellation)
     {
         try
         {
-            return await actor.Ask<object>(question, patience, cancellation).ConfigureAwait(false) switch
+            return await actor.Ask<object>(question, timeout, cancellation).ConfigureAwait(false) switch
             {
                 T answer => answer,
                 // Over a disk that takes nothing all but the view is refused, and the gossip's own status says so.
@@ -37,7 +37,7 @@ internal sealed class Inquiry(TimeSpan patience, CancellationToken cancellation)
         {
             lock (_missing)
             {
-                _missing.Add($"{whom} gave no answer within {patience.TotalSeconds:0.#} s: see the daemon's log; "
+                _missing.Add($"{whom} gave no answer within {timeout.TotalSeconds:0.#} s: see the daemon's log; "
                     + "to restart it without disturbing any container, run 'systemctl restart meshnet'");
             }
 

@@ -9,17 +9,17 @@ public static class Question
     /// <param name="whom">Who is asked, for the sentence that says that nobody answered.</param>
     /// <exception cref="ControlException">No answer in time, or a refusal.</exception>
     public static async Task<T> AskAsync<T>(
-        this IActorRef actor, string whom, object question, TimeSpan patience, CancellationToken cancellation)
+        this IActorRef actor, string whom, object question, TimeSpan timeout, CancellationToken cancellation)
     {
         object answer;
         try
         {
-            answer = await actor.Ask<object>(question, patience, cancellation).ConfigureAwait(false);
+            answer = await actor.Ask<object>(question, timeout, cancellation).ConfigureAwait(false);
         }
         catch (AskTimeoutException late)
         {
             throw ControlException.Late(
-                $"{whom} gave no answer within {patience.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log", late);
+                $"{whom} gave no answer within {timeout.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log", late);
         }
 
         return answer switch

@@ -12,7 +12,7 @@ namespace MeshNet.Node.ActorRuntime;
 /// wake the thread pool at each tick, and waking up is most of what an idle daemon does. While the admin cluster is calm, what Akka repeats for ever it
 /// repeats rarely. Akka makes it by its name in akka.conf.
 /// </summary>
-public sealed class SleepingScheduler : SchedulerBase, ICalmScheduler, IDisposable
+public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposable
 {
     /// <summary>Between two looks of a calm cluster.</summary>
     private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(30);

@@ -6,27 +6,27 @@ using MeshNet.Node.Lifecycle;
 namespace MeshNet.Node.AdminCluster;
 
 /// <summary>Asks the hosts that membership knows. Who is silent, and why, is part of the answer.</summary>
-internal sealed class MeshHosts(MeshPlace place) : IMeshHosts
+internal sealed class MeshHosts(MeshPresence place) : IMeshHosts
 {
     private const int DigitsMin = 4;
 
     public async IAsyncEnumerable<HostResult> AskAllAsync(
-        HostQuestion question, TimeSpan patience, [EnumeratorCancellation] CancellationToken cancellation)
+        HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
         AdminSystem admin = place.Admin();
         Member[] members = await MembersAsync(cancellation).ConfigureAwait(false);
-        Task<HostResult>[] asked = [.. members.Select(member => AskAsync(admin, member, question, patience, cancellation))];
+        Task<HostResult>[] asked = [.. members.Select(member => AskAsync(admin, member, question, timeout, cancellation))];
         await foreach (Task<HostResult> answered in Task.WhenEach(asked).WithCancellation(cancellation).ConfigureAwait(false))
         {
             yield return await answered.ConfigureAwait(false);
         }
     }
 
-    public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         AdminSystem admin = place.Admin();
         Member member = Find(await MembersAsync(cancellation).ConfigureAwait(false), host);
-        return await AskAsync(admin, member, question, patience, cancellation).ConfigureAwait(false);
+        return await AskAsync(admin, member, question, timeout, cancellation).ConfigureAwait(false);
     }
 
     private async Task<Member[]> MembersAsync(CancellationToken cancellation)
@@ -52,7 +52,7 @@ internal sealed class MeshHosts(MeshPlace place) : IMeshHosts
     }
 
     private async Task<HostResult> AskAsync(
-        AdminSystem admin, Member member, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+        AdminSystem admin, Member member, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         if (member.Status == MemberStatus.Dead)
         {
@@ -61,7 +61,7 @@ internal sealed class MeshHosts(MeshPlace place) : IMeshHosts
 
         try
         {
-            return new(member, await admin.AskAsync(member.Id, question, patience, cancellation).ConfigureAwait(false), null);
+            return new(member, await admin.AskAsync(member.Id, question, timeout, cancellation).ConfigureAwait(false), null);
         }
         catch (ActorNotFoundException) when (member.Admin == AdminPlace.None)
         {
@@ -74,7 +74,7 @@ internal sealed class MeshHosts(MeshPlace place) : IMeshHosts
         }
         catch (Exception late) when (late is ActorNotFoundException or AskTimeoutException)
         {
-            return new(member, null, $"{member.Name} ({member.Address}) gave no answer within {patience.TotalSeconds:0.###} s: see 'meshnet status' there");
+            return new(member, null, $"{member.Name} ({member.Address}) gave no answer within {timeout.TotalSeconds:0.###} s: see 'meshnet status' there");
         }
     }
 

@@ -14,11 +14,11 @@ namespace MeshNet.Node.Api;
 /// </summary>
 public static class HostsRoutes
 {
-    private const string Patience = "patience";
+    private const string Timeout = "patience";
 
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Post];
-    private static readonly TimeSpan PatienceDefault = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
 
     public static void Map(IEndpointRouteBuilder routes, IMeshHosts hosts)
     {
@@ -30,9 +30,9 @@ public static class HostsRoutes
 
     private static async Task AskAllAsync(HttpContext context, IMeshHosts hosts)
     {
-        (HostQuestion question, TimeSpan patience) = await ReadAsync(context).ConfigureAwait(false);
+        (HostQuestion question, TimeSpan timeout) = await ReadAsync(context).ConfigureAwait(false);
         context.Response.ContentType = "application/x-ndjson";
-        await foreach (HostResult result in hosts.AskAllAsync(question, patience, context.RequestAborted).ConfigureAwait(false))
+        await foreach (HostResult result in hosts.AskAllAsync(question, timeout, context.RequestAborted).ConfigureAwait(false))
         {
             byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(Line(result), LineJson.Sentences.HostLine), (byte)'\n'];
             await context.Response.Body.WriteAsync(line, context.RequestAborted).ConfigureAwait(false);
@@ -42,37 +42,37 @@ public static class HostsRoutes
 
     private static async Task AskAsync(HttpContext context, IMeshHosts hosts)
     {
-        (HostQuestion question, TimeSpan patience) = await ReadAsync(context).ConfigureAwait(false);
+        (HostQuestion question, TimeSpan timeout) = await ReadAsync(context).ConfigureAwait(false);
         string host = (string?)context.GetRouteValue("host") ?? "";
-        HostResult result = await hosts.AskAsync(host, question, patience, context.RequestAborted).ConfigureAwait(false);
+        HostResult result = await hosts.AskAsync(host, question, timeout, context.RequestAborted).ConfigureAwait(false);
         HostAnswer answer = result.Answer ?? throw ControlException.Late(result.Error!);
         context.Response.StatusCode = answer.Status;
         context.Response.ContentType = "application/json; charset=utf-8";
         await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted).ConfigureAwait(false);
     }
 
-    private static async Task<(HostQuestion Question, TimeSpan Patience)> ReadAsync(HttpContext context)
+    private static async Task<(HostQuestion Question, TimeSpan Timeout)> ReadAsync(HttpContext context)
     {
         HttpRequest request = context.Request;
-        QueryBuilder query = new(request.Query.Where(pair => pair.Key != Patience));
+        QueryBuilder query = new(request.Query.Where(pair => pair.Key != Timeout));
         using MemoryStream body = new();
         await request.Body.CopyToAsync(body, context.RequestAborted).ConfigureAwait(false);
         string path = new PathString($"/meshnet/{context.GetRouteValue("path")}").ToUriComponent();
-        return (new HostQuestion(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()), ReadPatience(request.Query[Patience]));
+        return (new HostQuestion(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()), ReadTimeout(request.Query[Timeout]));
     }
 
-    private static TimeSpan ReadPatience(string? text)
+    private static TimeSpan ReadTimeout(string? text)
     {
         if (string.IsNullOrEmpty(text))
         {
-            return PatienceDefault;
+            return TimeoutDefault;
         }
 
         try
         {
-            TimeSpan patience = HoconReader.FromValue(Patience, text, "the query").GetTimeSpan(Patience, allowInfinite: false);
-            return patience > TimeSpan.Zero && patience <= PatienceMax ? patience
-                : throw ControlException.BadRequest($"patience is {text}: give a time up to {PatienceMax.TotalSeconds:0}s, for example 2s");
+            TimeSpan timeout = HoconReader.FromValue(Timeout, text, "the query").GetTimeSpan(Timeout, allowInfinite: false);
+            return timeout > TimeSpan.Zero && timeout <= TimeoutMax ? timeout
+                : throw ControlException.BadRequest($"patience is {text}: give a time up to {TimeoutMax.TotalSeconds:0}s, for example 2s");
         }
         catch (HoconException error)
         {

@@ -5,15 +5,15 @@ namespace MeshNet.Node.Api;
 public interface IMeshHosts
 {
     /// <summary>Asks every host of the mesh at once, this one included.</summary>
-    /// <param name="question">A request that <see cref="Node.Cluster.AskableRoutes"/> lists.</param>
-    /// <param name="patience">After this time a host counts as silent.</param>
+    /// <param name="question">A request that <see cref="AdminCluster.AskableRoutes"/> lists.</param>
+    /// <param name="timeout">After this time a host counts as silent.</param>
     /// <returns>One result for each host, in the order in which they come.</returns>
-    IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan patience, CancellationToken cancellation);
+    IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Asks one host.</summary>
     /// <param name="host">Its name, or its id or the beginning of it.</param>
     /// <exception cref="ControlException">Also: there is no such host.</exception>
-    Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation);
+    Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation);
 }
 
 /// <summary>What came of asking one host.</summary>

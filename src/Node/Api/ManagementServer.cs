@@ -28,7 +28,7 @@ public sealed class ManagementServer : IAsyncDisposable
     private const int LocalStreamsMax = 256;
 
     /// <summary>For requests under way when the daemon ends; then they are broken off.</summary>
-    private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(5);
 
     private readonly RequestFailures _failures;
     private readonly MetricsPage _metrics;
@@ -107,12 +107,12 @@ public sealed class ManagementServer : IAsyncDisposable
                 }
             }).ConfigureAwait(false);
         }
-        catch (Exception trouble) when (trouble is IOException or SocketException)
+        catch (Exception error) when (error is IOException or SocketException)
         {
             throw ControlException.Unavailable(
-                $"the management API cannot be served at {settings.Listen}: {trouble.Message.TrimEnd('.')}. "
+                $"the management API cannot be served at {settings.Listen}: {error.Message.TrimEnd('.')}. "
                 + "Correct meshnet.management.host and port, or stop what uses the port ('ss -lntp' shows it)",
-                trouble);
+                error);
         }
     }
 
@@ -161,7 +161,7 @@ public sealed class ManagementServer : IAsyncDisposable
             listen(kestrel);
         });
         builder.Services.AddRoutingCore();
-        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownPatience);
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownTimeout);
         WebApplication application = builder.Build();
         _failures.Use(application);
         if (basePath.Length > 0)

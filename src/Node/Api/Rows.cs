@@ -26,17 +26,17 @@ public static class Rows
         epoch.Voters.Count,
         [
             .. epoch.Removals.OrderBy(removal => removal.Epoch).Select(removal => new RemovalRow(
-                removal.Node.ToString(), removal.Name, removal.Epoch, removal.By, removal.Heir, removal.Settled, removal.WaitsFor)),
+                removal.Node.ToString(), removal.Name, removal.Epoch, removal.By, removal.Successor, removal.Settled, removal.WaitsFor)),
         ]);
 
     public static KeyStatus Key(KeyReport report) => new(
         report.Key.ToString(),
         report.MadeBy,
         (long)report.Since.TotalSeconds,
-        report.Trouble ?? "",
-        [.. report.Hosts.Select(host => new HostKeyRow(host.Node.ToString(), host.Name, host.Reachable, Words(host.Progress)))]);
+        report.Error ?? "",
+        [.. report.Hosts.Select(host => new HostKeyRow(host.Node.ToString(), host.Name, host.Reachable, Message(host.Progress)))]);
 
-    private static string Words(KeyProgress progress) => progress switch
+    private static string Message(KeyProgress progress) => progress switch
     {
         KeyProgress.Switched => HostKeyRow.Uses,
         KeyProgress.Installed => HostKeyRow.Has,
@@ -101,7 +101,7 @@ public static class Rows
             block.OwnerName,
             block.Block.Size,
             block.Used,
-            block.Resting,
+            block.RecentlyReleased,
             block.Version,
             block.Reserved)),
     ];

@@ -21,12 +21,12 @@ internal static class ServerCertificate
                 ServerCertificateChain = chain,
             };
         }
-        catch (Exception trouble) when (trouble is CryptographicException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is CryptographicException or IOException or UnauthorizedAccessException)
         {
             throw ControlException.Unavailable(
-                $"the management API cannot be served with certificate {files.Certificate} and key {files.Key}: {trouble.Message.TrimEnd('.')}. "
+                $"the management API cannot be served with certificate {files.Certificate} and key {files.Key}: {error.Message.TrimEnd('.')}. "
                 + "Both are PEM files, the first with the certificate and those it was issued by, the second with its unencrypted private key",
-                trouble);
+                error);
         }
     }
 }

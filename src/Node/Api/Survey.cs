@@ -8,18 +8,18 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// What the <see cref="Page.PageRoutes">page</see> asks all hosts. Whoever may read may ask it: nothing is changed, no secret is told, and many
+/// What the <see cref="WebPage.PageRoutes">page</see> asks all hosts. Whoever may read may ask it: nothing is changed, no secret is told, and many
 /// readers together make the hosts no more work than one.
 /// </summary>
 internal sealed class Survey(IMeshControl control) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>A host takes two seconds to try its ways.</summary>
-    private static readonly TimeSpan PatienceForWays = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PathProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SharedAnswers<ProblemRow[]> _problems = new(TimeSpan.FromSeconds(4));
-    private readonly SharedAnswers<PathRow[]> _ways = new(TimeSpan.FromSeconds(50));
+    private readonly SharedAnswers<PathRow[]> _paths = new(TimeSpan.FromSeconds(50));
 
     /// <summary>Whoever has mended something wants to see what became of it.</summary>
     private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
@@ -31,7 +31,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         ManagementRoutes.Get(routes, "/meshnet/survey/ways/{host}", ModelJson.Default.PathRowArray, context =>
         {
             string host = ManagementRoutes.Value(context, "host");
-            return _ways.GetAsync(host, () => WaysAsync(host, context.RequestAborted), context.RequestAborted);
+            return _paths.GetAsync(host, () => ProbePathsAsync(host, context.RequestAborted), context.RequestAborted);
         });
         ManagementRoutes.Get(routes, "/meshnet/survey/trace/{from}/{to}", ModelJson.Default.TraceReport, context =>
         {
@@ -43,7 +43,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     public void Dispose()
     {
         _problems.Dispose();
-        _ways.Dispose();
+        _paths.Dispose();
         _traces.Dispose();
     }
 
@@ -51,7 +51,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     private async Task<ProblemRow[]> ProblemsAsync(CancellationToken cancellation)
     {
         List<(string Text, string Host)> found = [];
-        await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), Patience, cancellation).ConfigureAwait(false))
+        await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), Timeout, cancellation).ConfigureAwait(false))
         {
             (StatusReport? status, string error) = Read(result, ModelJson.Default.StatusReport);
             // Of one that has gone, the others tell.
@@ -68,9 +68,9 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         ];
     }
 
-    private async Task<PathRow[]> WaysAsync(string host, CancellationToken cancellation)
+    private async Task<PathRow[]> ProbePathsAsync(string host, CancellationToken cancellation)
     {
-        HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get("/meshnet/paths"), PatienceForWays, cancellation).ConfigureAwait(false);
+        HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get("/meshnet/paths"), PathProbeTimeout, cancellation).ConfigureAwait(false);
         return Read(result, ModelJson.Default.PathRowArray).Answer ?? [];
     }
 
@@ -80,7 +80,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         return await TraceRun.FollowAsync(TraceSearch.Find(view, from, to).Show(view), async (own, peer) =>
         {
             HostQuestion question = HostQuestion.Get($"/meshnet/{TraceRun.PathOfHalf(own, peer)}");
-            HostResult result = await control.Hosts.AskAsync(own.Node, question, TraceRun.Patience, cancellation).ConfigureAwait(false);
+            HostResult result = await control.Hosts.AskAsync(own.Node, question, TraceRun.Timeout, cancellation).ConfigureAwait(false);
             (TraceHalf? half, string error) = Read(result, ModelJson.Default.TraceHalf);
             return new TraceAnswer(own.Node, half, error);
         }).ConfigureAwait(false);

@@ -39,7 +39,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             }
         }
 
-        Lead([.. ToBridges(plan, detours, journal).Concat(ToNetworks(plan, detours, journal)).Select(way => way with { LinkIndex = link })], journal);
+        Lead([.. ToBridges(plan, detours, journal).Concat(ToNetworks(plan, detours, journal)).Select(path => path with { LinkIndex = link })], journal);
     }
 
     public void Remove(GatewayJournal journal)
@@ -80,12 +80,12 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         foreach (RoutedNetwork network in plan.Networks.Where(network => !network.Parts.IsEmpty))
         {
             string what = $"this host does not reach containers of network {network.Name}";
-            if (network.HasIpv4 && Obstacle(network.Subnet) is { } obstacle)
+            if (network.HasIpv4 && Error(network.Subnet) is { } error)
             {
                 journal.Failed(
                     KernelObject.Bridge,
                     $"{network.Subnet}",
-                    $"{what} on other hosts: it has the route {obstacle}, which overlaps {network.Subnet}. Remove the route, or the network");
+                    $"{what} on other hosts: it has the route {error}, which overlaps {network.Subnet}. Remove the route, or the network");
                 continue;
             }
 
@@ -138,7 +138,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         new(subnet.ToNetwork()) { Gateway = host.Vtep, IsOurs = true };
 
     /// <summary>A route of somebody else's to a part of a subnet: ours would take its packets.</summary>
-    private Route? Obstacle(Block subnet)
+    private Route? Error(Block subnet)
     {
         Dictionary<int, Link> links = netlink.Links.List().ToDictionary(link => link.Index);
         return netlink.Routes.List().FirstOrDefault(route =>

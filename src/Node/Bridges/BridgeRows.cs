@@ -15,7 +15,7 @@ internal static class BridgeRows
            from bridge in host.Value
            let subnet = bridge.Subnet.ToString()
            select new BridgeRow(
-               bridge.Name, view.Nodes[host.Key].Name, subnet, string.Join("; ", status.Faults.Where(fault => fault.Key == subnet).Select(fault => fault.Words))),
+               bridge.Name, view.Nodes[host.Key].Name, subnet, string.Join("; ", status.Faults.Where(fault => fault.Key == subnet).Select(fault => fault.Message))),
     ];
 
     /// <exception cref="ControlException">This host has no such bridge.</exception>

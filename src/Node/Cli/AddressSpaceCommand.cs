@@ -24,7 +24,7 @@ public static class AddressSpaceCommand
                     block.Node,
                     block.Addresses.ToString(CultureInfo.InvariantCulture),
                     block.Used.ToString(CultureInfo.InvariantCulture),
-                    block.Resting.ToString(CultureInfo.InvariantCulture),
+                    block.RecentlyReleased.ToString(CultureInfo.InvariantCulture),
                     block.Version.ToString(CultureInfo.InvariantCulture),
                     string.Join(", ", block.Reserved),
                 })));

@@ -9,22 +9,22 @@ namespace MeshNet.Node.Cli;
 internal sealed class AllHosts
 {
     private readonly Option<bool> _all = new("--all") { Description = "Ask every host of the mesh; exit code 1 if one is unreachable or unhealthy" };
-    private readonly Option<string> _patience;
+    private readonly Option<string> _timeout;
 
-    private AllHosts(string patience) => _patience = HostReplies.Patience(patience, "With --all: timeout for each host, up to 1m");
+    private AllHosts(string timeout) => _timeout = HostReplies.Timeout(timeout, "With --all: timeout for each host, up to 1m");
 
-    /// <param name="patience">By default; more where an answer takes its time.</param>
-    public static AllHosts AddTo(Command command, string patience = "2s")
+    /// <param name="timeout">By default; more where an answer takes its time.</param>
+    public static AllHosts AddTo(Command command, string timeout = "2s")
     {
-        AllHosts all = new(patience);
+        AllHosts all = new(timeout);
         command.Add(all._all);
-        command.Add(all._patience);
+        command.Add(all._timeout);
         return all;
     }
 
     /// <exception cref="CliException">There is a time to wait for other hosts, but they are not to be asked.</exception>
     public bool AreAsked(ParseResult parsed) => parsed.GetValue(_all)
-        || (parsed.GetResult(_patience) is { Implicit: false }
+        || (parsed.GetResult(_timeout) is { Implicit: false }
             ? throw new CliException("--patience says how long to wait for other hosts: add --all to ask them, or leave it out")
             : false);
 
@@ -47,7 +47,7 @@ internal sealed class AllHosts
         }
 
         ImmutableArray<HostReply<T[]>> replies = await ShowAsync(context, parsed, question, null, type, PrintNamed, cancellation).ConfigureAwait(false);
-        Judge(replies, _ => true);
+        Evaluate(replies, _ => true);
 
         void PrintNamed(TextWriter output, string host, T[] rows)
         {
@@ -71,9 +71,9 @@ internal sealed class AllHosts
     {
         TextWriter output = parsed.InvocationConfiguration.Output;
         ImmutableArray<HostReply<T>>.Builder replies = ImmutableArray.CreateBuilder<HostReply<T>>();
-        TimeSpan patience = HostReplies.ReadPatience(parsed.GetValue(_patience)!);
+        TimeSpan timeout = HostReplies.ReadTimeout(parsed.GetValue(_timeout)!);
         using DaemonClient daemon = context.Connect(parsed);
-        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, question, body, type, patience, cancellation).ConfigureAwait(false))
+        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, question, body, type, timeout, cancellation).ConfigureAwait(false))
         {
             replies.Add(reply);
             if (parsed.GetValue(context.Json))
@@ -94,14 +94,14 @@ internal sealed class AllHosts
     }
 
     /// <exception cref="CliException">A host did not answer, refused, or is not well: its name.</exception>
-    public static void Judge<T>(ImmutableArray<HostReply<T>> replies, Func<T, bool> isWell)
+    public static void Evaluate<T>(ImmutableArray<HostReply<T>> replies, Func<T, bool> isHealthy)
         where T : class
     {
         string[] faults =
         [
             .. Named("no answer from", reply => reply is { Answer: null, Line.Status: null }),
             .. Named("refused by", reply => reply is { Answer: null, Line.Status: not null }),
-            .. Named("something is wrong on", reply => reply.Answer is { } answer && !isWell(answer)),
+            .. Named("something is wrong on", reply => reply.Answer is { } answer && !isHealthy(answer)),
         ];
         if (faults.Length > 0)
         {

@@ -50,7 +50,7 @@ public static class BridgeCommands
             context.Show(parsed, rows, ModelJson.Default.BridgeRowArray, output => Table.Print(
                 output,
                 ["BRIDGE", "HOST", "SUBNET", "FROM THIS HOST"],
-                rows.Select(row => new[] { row.Name, row.Host, row.Subnet, row.Trouble.Length > 0 ? row.Trouble : "works" })));
+                rows.Select(row => new[] { row.Name, row.Host, row.Subnet, row.Error.Length > 0 ? row.Error : "works" })));
         }));
         return command;
     }

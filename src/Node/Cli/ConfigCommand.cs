@@ -89,7 +89,7 @@ public static class ConfigCommand
             Print(parsed.InvocationConfiguration.Output, replies);
         }
 
-        AllHosts.Judge(replies, _ => true);
+        AllHosts.Evaluate(replies, _ => true);
     }
 
     private static void Print(TextWriter output, ImmutableArray<HostReply<SettingRow[]>> replies)

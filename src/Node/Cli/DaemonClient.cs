@@ -10,7 +10,7 @@ namespace MeshNet.Node.Cli;
 public sealed class DaemonClient : IDisposable
 {
     /// <summary>Longer than the daemon takes for anything, so that the daemon says what took too long.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(150);
 
     private readonly HttpClient _http;
     private readonly string _socketPath;
@@ -18,7 +18,7 @@ public sealed class DaemonClient : IDisposable
     public DaemonClient(string socketPath)
     {
         _socketPath = socketPath;
-        _http = new HttpClient(OwnSocket.Handler(socketPath)) { BaseAddress = new Uri("http://meshnet"), Timeout = Patience };
+        _http = new HttpClient(OwnSocket.Handler(socketPath)) { BaseAddress = new Uri("http://meshnet"), Timeout = Timeout };
     }
 
     public Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
@@ -75,7 +75,7 @@ public sealed class DaemonClient : IDisposable
         }
         catch (TaskCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new CliException($"the daemon at {_socketPath} did not answer within {Patience.TotalSeconds:0} s: see its log");
+            throw new CliException($"the daemon at {_socketPath} did not answer within {Timeout.TotalSeconds:0} s: see its log");
         }
     }
 

@@ -18,7 +18,7 @@ public static class DoctorCommand
             context.Json,
         };
         SettingsOptions settings = SettingsOptions.AddTo(command);
-        AllHosts hosts = AllHosts.AddTo(command, patience: "20s");
+        AllHosts hosts = AllHosts.AddTo(command, timeout: "20s");
         command.SetAction(CliContext.Run((parsed, cancellation) => hosts.AreAsked(parsed)
             ? ExamineAllAsync(context, hosts, settings, parsed, cancellation)
             : ExamineAsync(context, settings, parsed, cancellation)));
@@ -31,10 +31,10 @@ public static class DoctorCommand
         MeshNetSettings used = settings.Load(parsed);
         using DaemonClient daemon = context.Connect(parsed);
         using DockerClient docker = EngineClient.Open(used.DockerSocket);
-        EngineEdge engine = new(docker, TimeProvider.System);
-        Diagnosis[] all = [.. await new Examination(used, daemon, engine).RunAsync(cancellation).ConfigureAwait(false)];
+        EngineAdapter engine = new(docker, TimeProvider.System);
+        Diagnosis[] all = [.. await new DoctorRun(used, daemon, engine).RunAsync(cancellation).ConfigureAwait(false)];
         context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(output, all));
-        string[] ill = [.. all.Where(diagnosis => !diagnosis.IsWell).Select(diagnosis => diagnosis.Matter)];
+        string[] ill = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
         if (ill.Length > 0)
         {
             throw new CliException($"something is wrong with: {string.Join(", ", ill)}");
@@ -62,7 +62,7 @@ public static class DoctorCommand
                 Print(output, all);
             },
             cancellation).ConfigureAwait(false);
-        AllHosts.Judge(replies, all => all.All(diagnosis => diagnosis.IsWell));
+        AllHosts.Evaluate(replies, all => all.All(diagnosis => diagnosis.IsHealthy));
     }
 
     private static void Print(TextWriter output, Diagnosis[] all)
@@ -77,7 +77,7 @@ public static class DoctorCommand
             foreach (Finding finding in diagnosis.Findings)
             {
                 output.WriteLine($"{(finding.IsHarmless ? "note  " : "WRONG ")}  {diagnosis.Matter}: {finding.What}");
-                output.WriteLine($"        fix: {finding.Mend}");
+                output.WriteLine($"        fix: {finding.Repair}");
             }
         }
     }

@@ -15,26 +15,26 @@ internal static class HostReplies
     /// <summary>For the daemon of this host to say who was silent.</summary>
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
 
-    public static Option<string> Patience(string usual, string description) =>
+    public static Option<string> Timeout(string usual, string description) =>
         new("--patience") { Description = description, DefaultValueFactory = _ => usual };
 
     /// <exception cref="CliException">It is not a time that can be waited for.</exception>
-    public static TimeSpan ReadPatience(string text)
+    public static TimeSpan ReadTimeout(string text)
     {
-        TimeSpan patience;
+        TimeSpan timeout;
         try
         {
-            patience = HoconReader.FromValue("patience", text, "--patience").GetTimeSpan("patience", allowInfinite: false);
+            timeout = HoconReader.FromValue("patience", text, "--patience").GetTimeSpan("patience", allowInfinite: false);
         }
         catch (HoconException)
         {
-            patience = TimeSpan.Zero;
+            timeout = TimeSpan.Zero;
         }
 
-        return patience > TimeSpan.Zero && patience <= PatienceMax
-            ? patience
+        return timeout > TimeSpan.Zero && timeout <= TimeoutMax
+            ? timeout
             : throw new CliException($"--patience is '{text}': give a time up to 1m, for example 500ms or 2s");
     }
 
@@ -45,16 +45,16 @@ internal static class HostReplies
         string question,
         HttpContent? body,
         JsonTypeInfo<T> type,
-        TimeSpan patience,
+        TimeSpan timeout,
         [EnumeratorCancellation] CancellationToken cancellation)
         where T : class
     {
         NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
-        string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{question}?patience={patience.TotalMilliseconds:0}ms");
+        string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{question}?patience={timeout.TotalMilliseconds:0}ms");
         long began = Stopwatch.GetTimestamp();
         using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, path) { Content = body };
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience + Slack);
+        limit.CancelAfter(timeout + Slack);
         using StreamReader lines = new(await InTimeAsync(() => daemon.OpenAsync(request, limit.Token), cancellation).ConfigureAwait(false));
         while (await InTimeAsync(() => lines.ReadLineAsync(limit.Token).AsTask(), cancellation).ConfigureAwait(false) is { } text)
         {

@@ -36,13 +36,13 @@ public static class ImportCommand
             string old = parsed.GetValue(network)!;
             Wish wish = new(source, old, parsed.GetValue(name) ?? source.NewName(old), parsed.GetValue(subnet)!, parsed.GetValue(disconnect));
             using DockerClient docker = EngineClient.Open(settings.Load(parsed).DockerSocket);
-            EngineEdge engine = new(docker, TimeProvider.System);
+            EngineAdapter engine = new(docker, TimeProvider.System);
             await RunAsync(engine, wish, parsed.GetValue(apply), parsed.InvocationConfiguration.Output, cancellation).ConfigureAwait(false);
         }));
         return command;
     }
 
-    private static async Task RunAsync(EngineEdge engine, Wish wish, bool apply, TextWriter output, CancellationToken cancellation)
+    private static async Task RunAsync(EngineAdapter engine, Wish wish, bool apply, TextWriter output, CancellationToken cancellation)
     {
         ImportPlan plan = await PlanAsync(engine, wish, cancellation).ConfigureAwait(false);
         foreach (string remark in plan.Remarks)
@@ -62,7 +62,7 @@ public static class ImportCommand
         output.WriteLine(apply || plan.Steps.IsEmpty ? $"# {Next(wish)}" : "# nothing was changed: add --apply to do it");
     }
 
-    private static async Task<ImportPlan> PlanAsync(EngineEdge engine, Wish wish, CancellationToken cancellation)
+    private static async Task<ImportPlan> PlanAsync(EngineAdapter engine, Wish wish, CancellationToken cancellation)
     {
         try
         {
@@ -75,7 +75,7 @@ public static class ImportCommand
         }
     }
 
-    private static async Task StepAsync(EngineEdge engine, ImportPlan plan, int done, CancellationToken cancellation)
+    private static async Task StepAsync(EngineAdapter engine, ImportPlan plan, int done, CancellationToken cancellation)
     {
         try
         {

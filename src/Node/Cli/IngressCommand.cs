@@ -18,5 +18,5 @@ public static class IngressCommand
     private static void Print(TextWriter output, IngressRow[] rows) => Table.Print(
         output,
         ["PORT", "SERVICE", "CONTAINERS", "ON THIS HOST"],
-        rows.Select(row => new[] { row.Port, row.Service, string.Join(", ", row.Containers), row.Trouble.Length > 0 ? row.Trouble : "works" }));
+        rows.Select(row => new[] { row.Port, row.Service, string.Join(", ", row.Containers), row.Error.Length > 0 ? row.Error : "works" }));
 }

@@ -20,7 +20,7 @@ public static class LogLevelCommand
             if (hosts.AreAsked(parsed))
             {
                 using JsonContent body = JsonContent.Create(request, RequestJson.Default.LogLevelRequest);
-                AllHosts.Judge(
+                AllHosts.Evaluate(
                     await hosts.ShowAsync(
                         context,
                         parsed,

@@ -8,44 +8,44 @@ public static class NodeListCommand
 {
     public static Command Create(CliContext context)
     {
-        Option<string> patience = HostReplies.Patience("2s", "Timeout for each host's uptime, memory and clock, up to 1m");
-        Command command = new("ls", "List the hosts of the mesh") { context.Json, patience };
+        Option<string> timeout = HostReplies.Timeout("2s", "Timeout for each host's uptime, memory and clock, up to 1m");
+        Command command = new("ls", "List the hosts of the mesh") { context.Json, timeout };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
-            TimeSpan limit = HostReplies.ReadPatience(parsed.GetValue(patience)!);
+            TimeSpan limit = HostReplies.ReadTimeout(parsed.GetValue(timeout)!);
             using DaemonClient daemon = context.Connect(parsed);
             NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
             EpochRow epoch = await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation).ConfigureAwait(false);
-            string trouble = "";
+            string error = "";
             try
             {
                 nodes = await WithVitalsAsync(daemon, nodes, limit, cancellation).ConfigureAwait(false);
             }
             catch (CliException silence)
             {
-                trouble = $"uptime, memory and clocks are not known: {silence.Message}";
+                error = $"uptime, memory and clocks are not known: {silence.Message}";
             }
 
-            context.Show(parsed, nodes, ModelJson.Default.NodeRowArray, output => Print(output, nodes, epoch, trouble));
+            context.Show(parsed, nodes, ModelJson.Default.NodeRowArray, output => Print(output, nodes, epoch, error));
         }));
         return command;
     }
 
-    private static async Task<NodeRow[]> WithVitalsAsync(DaemonClient daemon, NodeRow[] nodes, TimeSpan patience, CancellationToken cancellation)
+    private static async Task<NodeRow[]> WithVitalsAsync(DaemonClient daemon, NodeRow[] nodes, TimeSpan timeout, CancellationToken cancellation)
     {
         List<HostReply<VitalsRow>> replies = [];
         await foreach (HostReply<VitalsRow> reply in HostReplies.AskAsync(
-            daemon, "vitals", null, ModelJson.Default.VitalsRow, patience, cancellation).ConfigureAwait(false))
+            daemon, "vitals", null, ModelJson.Default.VitalsRow, timeout, cancellation).ConfigureAwait(false))
         {
             replies.Add(reply);
         }
 
         HostReply<VitalsRow>? own = replies.Find(reply => nodes.Any(node => node.Self && node.Id == reply.Line.Node));
-        return [.. nodes.Select(node => node with { Vitals = Judge(replies.Find(reply => reply.Line.Node == node.Id), own) })];
+        return [.. nodes.Select(node => node with { Vitals = Evaluate(replies.Find(reply => reply.Line.Node == node.Id), own) })];
     }
 
     /// <summary>Both clocks were read between the question and the later answer, so a smaller difference says nothing.</summary>
-    private static NodeVitals? Judge(HostReply<VitalsRow>? reply, HostReply<VitalsRow>? own)
+    private static NodeVitals? Evaluate(HostReply<VitalsRow>? reply, HostReply<VitalsRow>? own)
     {
         if (reply?.Answer is not { } vitals)
         {
@@ -57,7 +57,7 @@ public static class NodeListCommand
         return new(vitals.UptimeSeconds, vitals.MemoryBytes, isKnown ? (long)ahead.TotalMilliseconds : 0);
     }
 
-    private static void Print(TextWriter output, NodeRow[] nodes, EpochRow epoch, string trouble)
+    private static void Print(TextWriter output, NodeRow[] nodes, EpochRow epoch, string error)
     {
         Table.Print(
             output,
@@ -76,9 +76,9 @@ public static class NodeListCommand
                 node.Vitals is { } memory ? string.Create(CultureInfo.InvariantCulture, $"{memory.MemoryBytes / 1_000_000} MB") : "-",
                 node.Vitals is { } clock ? string.Create(CultureInfo.InvariantCulture, $"{clock.ClockAheadMilliseconds / 1000.0:+0.0;-0.0;0} s") : "-",
             }));
-        if (trouble.Length > 0)
+        if (error.Length > 0)
         {
-            output.WriteLine(trouble);
+            output.WriteLine(error);
         }
 
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"epoch {epoch.Epoch}, {epoch.Voters} voters"));

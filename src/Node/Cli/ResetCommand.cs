@@ -27,7 +27,7 @@ public static class ResetCommand
     {
         RootUser.Require("reset removes kernel objects", "reset");
         using DockerClient docker = EngineClient.Open(settings.DockerSocket);
-        EngineEdge engine = new(docker, TimeProvider.System);
+        EngineAdapter engine = new(docker, TimeProvider.System);
         EngineNetworks networks = new(engine);
         if (!force && await ResetPermission.ObjectionAsync(settings, networks, cancellation).ConfigureAwait(false) is { } objection)
         {
@@ -54,7 +54,7 @@ public static class ResetCommand
     }
 
     private static async Task<ResetReport> RemoveNetworksAsync(
-        MeshNetSettings settings, EngineEdge engine, EngineNetworks networks, CancellationToken cancellation)
+        MeshNetSettings settings, EngineAdapter engine, EngineNetworks networks, CancellationToken cancellation)
     {
         AbsentPlugin plugin = await AbsentPlugin.StartAsync(settings, engine, cancellation).ConfigureAwait(false);
         await using (plugin.ConfigureAwait(false))

@@ -34,7 +34,7 @@ public static class StatusCommand
             PrintProblems(parsed.InvocationConfiguration.Output, replies);
         }
 
-        AllHosts.Judge(replies, status => status.Problems.IsEmpty);
+        AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
     }
 
     private static void PrintLine(TextWriter output, string host, StatusReport status) => output.WriteLine(string.Create(
@@ -76,9 +76,9 @@ public static class StatusCommand
             Line("fast path", status.FastPath);
         }
 
-        foreach (WayRow way in status.Ways)
+        foreach (WayRow path in status.Paths)
         {
-            Line("way", $"{way.Network} to {way.Host}: {(way.Reason.Length == 0 ? "direct" : $"through VXLAN, because {way.Reason}")}");
+            Line("way", $"{path.Network} to {path.Host}: {(path.Reason.Length == 0 ? "direct" : $"through VXLAN, because {path.Reason}")}");
         }
 
         foreach (PublishedRow port in status.Published)

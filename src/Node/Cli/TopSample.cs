@@ -10,7 +10,7 @@ internal sealed record TopSample(
     long Timestamp, StatusReport Status, NodeRow[] Nodes, NetworkRow[] Networks, ImmutableSortedDictionary<string, StatusReport> Reports)
 {
     /// <summary>A host that is slower than this has no rates for once.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     public static async Task<TopSample> TakeAsync(DaemonClient daemon, CancellationToken cancellation)
     {
@@ -27,7 +27,7 @@ internal sealed record TopSample(
     {
         ImmutableSortedDictionary<string, StatusReport> reports = ImmutableSortedDictionary.Create<string, StatusReport>(StringComparer.Ordinal);
         await foreach (HostReply<StatusReport> reply in HostReplies
-            .AskAsync(daemon, "status", null, ModelJson.Default.StatusReport, Patience, cancellation).ConfigureAwait(false))
+            .AskAsync(daemon, "status", null, ModelJson.Default.StatusReport, Timeout, cancellation).ConfigureAwait(false))
         {
             reports = reply.Answer is { } report ? reports.SetItem(reply.Line.Node, report) : reports;
         }

@@ -32,7 +32,7 @@ public static class TraceCommand
             context.Show(parsed, report, ModelJson.Sentences.TraceReport, output => Print(output, report));
             if (report.Fault is { } fault)
             {
-                throw new CliException($"{fault.What}. To mend it, on {fault.Node}: {fault.Mend}");
+                throw new CliException($"{fault.What}. To mend it, on {fault.Node}: {fault.Repair}");
             }
         }));
         return command;
@@ -41,7 +41,7 @@ public static class TraceCommand
     private static async Task<TraceAnswer> AskAsync(DaemonClient daemon, TraceEnd own, TraceEnd peer, CancellationToken cancellation)
     {
         string half = TraceRun.PathOfHalf(own, peer);
-        string path = own.IsHere ? $"/meshnet/{half}" : $"/meshnet/hosts/{Uri.EscapeDataString(own.Node)}/{half}?patience={TraceRun.Patience.TotalSeconds:0}s";
+        string path = own.IsHere ? $"/meshnet/{half}" : $"/meshnet/hosts/{Uri.EscapeDataString(own.Node)}/{half}?patience={TraceRun.Timeout.TotalSeconds:0}s";
         try
         {
             return new(own.Node, await daemon.GetAsync(path, ModelJson.Default.TraceHalf, cancellation).ConfigureAwait(false));

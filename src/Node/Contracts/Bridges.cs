@@ -1,8 +1,10 @@
+using System.Text.Json.Serialization;
+
 namespace MeshNet.Node.Contracts;
 
 /// <summary>One line of <c>meshnet bridge ls</c>.</summary>
-/// <param name="Trouble">Why this host does not reach its containers; empty where it does.</param>
-public sealed record BridgeRow(string Name, string Host, string Subnet, string Trouble);
+/// <param name="Error">Why this host does not reach its containers; empty where it does.</param>
+public sealed record BridgeRow(string Name, string Host, string Subnet, [property: JsonPropertyName("Trouble")] string Error);
 
 /// <summary>Which bridge of this host to export.</summary>
 public sealed record BridgeRequest(string Name);

@@ -1,11 +1,13 @@
+using System.Text.Json.Serialization;
+
 namespace MeshNet.Node.Contracts;
 
 /// <summary>What <c>meshnet key status</c> shows.</summary>
 /// <param name="Key">A number that rises with every change, and a fingerprint of the secret.</param>
 /// <param name="MadeBy">The host that made it; empty for the one that the mesh began with.</param>
 /// <param name="Seconds">How long this host has had it, at most since its daemon started.</param>
-/// <param name="Trouble">Why this host has no newer key although there is one, or empty.</param>
-public sealed record KeyStatus(string Key, string MadeBy, long Seconds, string Trouble, ImmutableArray<HostKeyRow> Hosts)
+/// <param name="Error">Why this host has no newer key although there is one, or empty.</param>
+public sealed record KeyStatus(string Key, string MadeBy, long Seconds, [property: JsonPropertyName("Trouble")] string Error, ImmutableArray<HostKeyRow> Hosts)
 {
     /// <summary>Between hosts that answer, a change takes seconds.</summary>
     private const long StuckAfterSeconds = 30;
@@ -22,9 +24,9 @@ public sealed record KeyStatus(string Key, string MadeBy, long Seconds, string T
     /// <summary>What somebody has to do something about.</summary>
     public IEnumerable<string> Problems()
     {
-        if (Trouble.Length > 0)
+        if (Error.Length > 0)
         {
-            yield return Trouble;
+            yield return Error;
         }
 
         if (IsChanging && Seconds >= StuckAfterSeconds)

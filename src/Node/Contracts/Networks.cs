@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace MeshNet.Node.Contracts;
 
 /// <summary>One line of <c>meshnet network ls</c>.</summary>
@@ -21,4 +23,4 @@ public sealed record EndpointRow(string Id, string Network, string Name, string 
 }
 
 /// <summary>One line of <c>meshnet address-space</c>.</summary>
-public sealed record BlockRow(string Block, string Node, ulong Addresses, ulong Used, ulong Resting, ulong Version, ImmutableArray<string> Reserved);
+public sealed record BlockRow(string Block, string Node, ulong Addresses, ulong Used, [property: JsonPropertyName("Resting")] ulong RecentlyReleased, ulong Version, ImmutableArray<string> Reserved);

@@ -33,13 +33,13 @@ public sealed record RemovalRow(
     string Name,
     ulong Epoch,
     string By,
-    string Heir,
+    [property: JsonPropertyName("Heir")] string Successor,
     bool Settled,
     ImmutableArray<string> WaitsFor)
 {
     /// <summary>A sentence about a removal that is not settled yet.</summary>
     public string Describe() =>
-        $"{Name} ({Id[..8]}) was removed by {By} in epoch {Epoch}: {Heir} takes over its addresses and networks"
+        $"{Name} ({Id[..8]}) was removed by {By} in epoch {Epoch}: {Successor} takes over its addresses and networks"
         + (WaitsFor.IsEmpty ? " soon" : $" after {string.Join(", ", WaitsFor)}");
 }
 

@@ -29,7 +29,8 @@ public sealed record StatusReport(
     public int Mtu { get; init; }
 
     /// <summary>Of the networks in direct mode that have containers here: how their packets reach the other hosts. An earlier version says nothing.</summary>
-    public ImmutableArray<WayRow> Ways { get; init => field = value.IsDefault ? [] : value; } = [];
+    [JsonPropertyName("Ways")]
+    public ImmutableArray<WayRow> Paths { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Whether packets of containers go past the overlays' bridges, and where not and why; empty without containers on a network.</summary>
     public string FastPath { get; init => field = value ?? ""; } = "";
@@ -47,9 +48,9 @@ public sealed record StatusReport(
 }
 
 /// <summary>How packets of a network go to another host.</summary>
-/// <param name="Way">"direct" or "vxlan".</param>
+/// <param name="Path">"direct" or "vxlan".</param>
 /// <param name="Reason">Why not directly, as a sentence about the host; empty when they do.</param>
-public sealed record WayRow(string Network, string Host, string Way, string Reason);
+public sealed record WayRow(string Network, string Host, [property: JsonPropertyName("Way")] string Path, string Reason);
 
 /// <summary>A port of this host that leads to a container.</summary>
 /// <param name="Host">Address and port.</param>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Contracts;
@@ -38,8 +39,8 @@ public sealed record TraceNetwork(string Id, string Name, string Subnet, uint Vn
 /// <summary>A container as a host's replica has it.</summary>
 /// <param name="Vtep">The underlay address of its host; empty while that is not known.</param>
 /// <param name="Names">What it can be asked for by in the network.</param>
-/// <param name="Obstacle">Why this host does not send to it, as the rest of a sentence about it; empty where nothing stands in the way.</param>
-public sealed record TraceStation(string Name, string Node, string Vtep, string Address, string Mac, ImmutableArray<string> Names, string Obstacle)
+/// <param name="Error">Why this host does not send to it, as the rest of a sentence about it; empty where nothing stands in the way.</param>
+public sealed record TraceStation(string Name, string Node, string Vtep, string Address, string Mac, ImmutableArray<string> Names, [property: JsonPropertyName("Obstacle")] string Error)
 {
     /// <summary>It does not let in everything from the other container.</summary>
     public bool RefusesPings { get; init; }
@@ -89,7 +90,7 @@ public sealed record TraceRules(string Input, string Output);
 /// <param name="OtherTable">A table of rules that is not ours, as nft names it; empty for none.</param>
 /// <param name="IsDirect">What is for the other container's MAC goes to its host without VXLAN.</param>
 /// <param name="IsFast">What is for the other container's MAC goes past the bridge.</param>
-/// <param name="HasShortcut">Of those packets, the ones that follow each other quickly may also go past the VXLAN device.</param>
+/// <param name="HasFlowCache">Of those packets, the ones that follow each other quickly may also go past the VXLAN device.</param>
 /// <param name="IsTcpOnly">Both hold only for established TCP connections: a container's policy has to see the rest.</param>
 public sealed record TraceOverlay(
     string Namespace,
@@ -102,7 +103,7 @@ public sealed record TraceOverlay(
     string OtherTable = "",
     bool IsDirect = false,
     bool IsFast = false,
-    bool HasShortcut = false,
+    [property: JsonPropertyName("HasShortcut")] bool HasFlowCache = false,
     bool IsTcpOnly = false);
 
 /// <param name="IsOnBridge">True for the bridge itself.</param>
@@ -117,7 +118,7 @@ public sealed record TraceLink(string Name, bool IsUp, bool IsOnBridge, int Mtu)
 /// <param name="LetsPeerIn">The rules in front of the VXLAN port pass what comes from the other host.</param>
 /// <param name="PacketBytesWanted">The size on the underlay of the largest packet that the container may send.</param>
 /// <param name="PacketBytesMax">The largest that the other host answered, up to that size; null when it answered no ping.</param>
-/// <param name="Ways">What arrives in each direction; tried only when the containers do not hear each other.</param>
+/// <param name="Paths">What arrives in each direction; tried only when the containers do not hear each other.</param>
 /// <param name="LetsOut">This host's own rules pass what it sends to the other's VXLAN port.</param>
 /// <param name="Detour">The route that leads astray what is for the other host, for <c>ip route del</c>; empty for none.</param>
 /// <param name="FixedNeighbour">The next hop whose MAC somebody has set by hand, for <c>ip neigh del</c>; empty for none.</param>
@@ -134,7 +135,7 @@ public sealed record TraceUnderlay(
     bool LetsPeerIn,
     int PacketBytesWanted,
     int? PacketBytesMax,
-    PathRow? Ways,
+    [property: JsonPropertyName("Ways")] PathRow? Paths,
     bool LetsOut = true,
     string Detour = "",
     string FixedNeighbour = "",
@@ -171,5 +172,5 @@ public sealed record TraceEcho(int PacketBytes, double? Milliseconds);
 public sealed record TraceReport(bool Works, TraceFault? Fault, TraceEnds Ends, ImmutableArray<TraceStep> Steps, ImmutableArray<TraceHalf> Halves);
 
 /// <param name="Node">The host on which it is mended.</param>
-/// <param name="Mend">The command, or what to do where no command can.</param>
-public sealed record TraceFault(string Node, string What, string Mend);
+/// <param name="Repair">The command, or what to do where no command can.</param>
+public sealed record TraceFault(string Node, string What, [property: JsonPropertyName("Mend")] string Repair);

@@ -31,7 +31,7 @@ namespace MeshNet.Node.Daemon;
 /// <summary><c>meshnet node</c>: opens the store and the sockets, and runs until it is told to stop.</summary>
 public static class DaemonHost
 {
-    private static readonly TimeSpan PluginPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PluginTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A look costs some milliseconds, and a problem is told when two in a row have found it.</summary>
     private static readonly TimeSpan HostWatchInterval = TimeSpan.FromSeconds(5);
@@ -55,7 +55,7 @@ public static class DaemonHost
         {
             using SqliteStore store = new(settings.StateDirectory);
             using DockerClient docker = EngineClient.Open(settings.DockerSocket, activation: new(settings.DockerSocket));
-            EngineEdge engine = new(docker, TimeProvider.System);
+            EngineAdapter engine = new(docker, TimeProvider.System);
             using DaemonLog lines = DaemonLog.OnStandardError(settings.LogLevel, settings.LogFormat);
             using ActorSystem system = ActorSystems.Create("meshnet", lines);
             foreach (string complaint in NeighbourLimits.Raise())
@@ -64,13 +64,13 @@ public static class DaemonHost
             }
 
             EventJournal events = OpenJournal(settings, system);
-            system.Scheduler.Advanced.ScheduleRepeatedly(TrimDelay, TrimInterval, SpareMemory.GiveBack);
+            system.Scheduler.Advanced.ScheduleRepeatedly(TrimDelay, TrimInterval, HeapTrimmer.GiveBack);
             using SocketHandover handover = new(
                 new(Environment.GetEnvironmentVariable, system.Log), InheritedSockets.All(Environment.GetEnvironmentVariable, Environment.ProcessId), TimeProvider.System);
-            HostEdges edges = new(settings, engine, handover);
-            SettingsReload reload = new(started, again, changed => Apply(changed, edges, lines), () => edges.Listening, system.Log);
+            HostAdapters adapters = new(settings, engine, handover);
+            SettingsReload reload = new(started, again, changed => Apply(changed, adapters, lines), () => adapters.Listening, system.Log);
             signals.OnHangUp(reload.Run);
-            await ServeAsync(settings, store, edges, engine, system, events, reload, signals, stop).ConfigureAwait(false);
+            await ServeAsync(settings, store, adapters, engine, system, events, reload, signals, stop).ConfigureAwait(false);
             system.Log.Info("stopped; the containers keep their networks");
             await system.Terminate().ConfigureAwait(false);
         }
@@ -84,33 +84,33 @@ public static class DaemonHost
     {
         EventJournal journal = new(settings.RunDirectory, Environment.MachineName, TimeProvider.System, system.Log);
         journal.Add([new(EventKind.DaemonStarted, "", $"meshnet {ProductVersion.Text} started")]);
-        system.ActorOf(Made.By(() => new EventsActor(journal)), "events");
+        system.ActorOf(PropsFactory.Create(() => new EventsActor(journal)), "events");
         return journal;
     }
 
-    private static void Apply(MeshNetSettings changed, HostEdges edges, DaemonLog log)
+    private static void Apply(MeshNetSettings changed, HostAdapters adapters, DaemonLog log)
     {
         log.Level = changed.LogLevel;
-        edges.Use(changed);
+        adapters.Use(changed);
     }
 
     private static async Task ServeAsync(
         MeshNetSettings settings,
         SqliteStore store,
-        HostEdges edges,
-        EngineEdge engine,
+        HostAdapters adapters,
+        EngineAdapter engine,
         ActorSystem system,
         EventJournal events,
         SettingsReload reload,
         Signals signals,
         CancellationToken stop)
     {
-        ContainerProcesses processes = ContainerProcesses.OfThisHost(settings.Driver.StartPatience);
+        ContainerProcesses processes = ContainerProcesses.OfThisHost(settings.Driver.StartTimeout);
         bool ownGateway = settings.GatewayBridge.Gateway == GatewayKind.MeshNet;
         PluginOptions pluginBehaviour = new()
         {
             OwnGateway = ownGateway,
-            HasIpv6WayOut = (ownGateway ? settings.GatewayBridge.Bridges.OwnIpv6Subnet : settings.GatewayBridge.Bridges.EngineIpv6Subnet) is not null,
+            HasIpv6Egress = (ownGateway ? settings.GatewayBridge.Bridges.OwnIpv6Subnet : settings.GatewayBridge.Bridges.EngineIpv6Subnet) is not null,
         };
         IActorRef plugin = system.ActorOf(PluginActor.Props(engine, processes, pluginBehaviour), "plugin");
         ILoggingAdapter log = system.Log;
@@ -122,14 +122,14 @@ public static class DaemonHost
         await using (pluginServer.ConfigureAwait(false))
         {
             ManagementPort port = new(log, PortInterval);
-            MeshGround ground = new(
+            DaemonContext context = new(
                 system,
                 settings,
                 new MeasuredStore(store),
                 new NodeIdentityStore(store, new StartWitnessFile(settings.StateDirectory)),
                 MachineFingerprint.Read(),
-                edges,
-                setup => Made.By(() => new MeshNodeActor(setup)))
+                adapters,
+                setup => PropsFactory.Create(() => new MeshNodeActor(setup)))
             {
                 Reload = reload,
                 Port = port,
@@ -137,12 +137,12 @@ public static class DaemonHost
                 Events = events,
                 Admin = settings.Admin ? (node, parts) => AdminSystem.Start(system, node, parts.Transport, parts.Membership, cliSocket) : null,
             };
-            NodeDaemon daemon = new(ground, plugin);
+            NodeDaemon daemon = new(context, plugin);
             await using (daemon.ConfigureAwait(false))
             {
                 await daemon.ResumeAsync().ConfigureAwait(false);
                 ServiceManager manager = new(Environment.GetEnvironmentVariable, log);
-                system.ActorOf(Made.By(() => new WatchdogActor(manager, plugin)), "watchdog");
+                system.ActorOf(PropsFactory.Create(() => new WatchdogActor(manager, plugin)), "watchdog");
                 HostWatch watch = new(daemon, system, HostWatchInterval);
                 await using ConfiguredAsyncDisposable watching = watch.ConfigureAwait(false);
                 ManagementServer management = await ManagementServer.StartAsync(cliSocket, null, daemon, RequestLog.On(log)).ConfigureAwait(false);
@@ -153,7 +153,7 @@ public static class DaemonHost
                     log.Info("meshnet {0} serves Docker at {1} and its command line at {2}", ProductVersion.Text, settings.PluginSocket, cliSocket);
                     manager.TellReady();
                     await signals.UntilStopAsync(stop).ConfigureAwait(false);
-                    edges.PrepareToStop();
+                    adapters.PrepareToStop();
                     await daemon.EndChangesAsync().ConfigureAwait(false);
                 }
             }
@@ -171,7 +171,7 @@ public static class DaemonHost
         return PluginServer.StartAsync(
             options,
             new PluginHandler(
-                new LoggedCalls(new PluginCalls(plugin, PluginPatience), LogLines.OfActor(system, plugin, typeof(PluginActor))), AddressProbe.FindHereAsync),
+                new LoggedCalls(new PluginCalls(plugin, PluginTimeout), LogLines.OfActor(system, plugin, typeof(PluginActor))), AddressProbe.FindHereAsync),
             (method, defect) => system.Log.Error(defect, "the call {0} failed because of a bug", method),
             stop);
     }

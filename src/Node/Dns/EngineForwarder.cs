@@ -7,7 +7,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
 {
     private static readonly IPAddress Address = IPAddress.Parse("127.0.0.11");
 
-    private readonly SemaphoreSlim _opening = new(1);
+    private readonly SemaphoreSlim _firewallRemedy = new(1);
     private DatagramChannel? _channel;
     private bool _closed;
 
@@ -66,7 +66,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
             return open;
         }
 
-        await _opening.WaitAsync(cancellation).ConfigureAwait(false);
+        await _firewallRemedy.WaitAsync(cancellation).ConfigureAwait(false);
         try
         {
             if (_channel is { IsBroken: false } opened)
@@ -92,7 +92,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
         }
         finally
         {
-            _opening.Release();
+            _firewallRemedy.Release();
         }
     }
 

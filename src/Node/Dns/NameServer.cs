@@ -29,7 +29,7 @@ internal sealed class NameServer : INameServer
     private readonly SocketHandover? _handover;
     private readonly SandboxSockets _sockets;
     private readonly SandboxRules _rules;
-    private readonly VirtualAddressRules _virtual;
+    private readonly VirtualIpRules _virtual;
     private readonly SandboxResolver _resolver;
     private readonly DatagramService _datagrams;
 
@@ -40,13 +40,13 @@ internal sealed class NameServer : INameServer
     private int _beats;
     private int _absences;
     private long _repairs;
-    private volatile string? _trouble;
+    private volatile string? _error;
     private bool _closed;
     private Task? _disposal;
 
     private NameServer(NetworkNamespace @namespace, NameSandbox sandbox, IReadOnlyList<IPAddress> otherServers, NameTable table, SharedParts shared)
     {
-        (NameServerSettings settings, NameCounters counters, IForwarder upstreams, Places connections, _, _handover) = shared;
+        (NameServerSettings settings, NameCounters counters, IForwarder upstreams, ConcurrencyLimit connections, _, _handover) = shared;
         _sandbox = sandbox;
         _namespace = @namespace;
         _engine = sandbox.EngineResolver ? new EngineForwarder(@namespace) : null;
@@ -57,8 +57,8 @@ internal sealed class NameServer : INameServer
         _bypass = sandbox.IsResolverFileForeign && byIsIpv4[false].FirstOrDefault() is { } ipv6
             ? $"the container mounts {sandbox.ResolverFile}, whose IPv6 name server {ipv6} does not know the mesh's names: mount a file with IPv4 servers only"
             : null;
-        _virtual = new VirtualAddressRules(@namespace);
-        KeptRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
+        _virtual = new VirtualIpRules(@namespace);
+        CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
         _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token);
         _datagrams = new(_sockets.Datagrams, _resolver, counters, _stopping.Token);
         StreamService streams = new(_sockets.Listener, _resolver, settings, counters, connections, _stopping.Token);
@@ -67,7 +67,7 @@ internal sealed class NameServer : INameServer
 
     public string Path => _sandbox.Path;
 
-    public string? Trouble => _trouble ?? _virtual.Trouble ?? _bypass;
+    public string? Error => _error ?? _virtual.Error ?? _bypass;
 
     /// <summary>The container's resolv.conf, if we may write to it.</summary>
     private string? OwnResolverFile => _sandbox.IsResolverFileForeign ? null : _sandbox.ResolverFile;
@@ -90,7 +90,7 @@ internal sealed class NameServer : INameServer
             server._datagrams.Begin(shared.Loop);
             server._rules.Install();
             installed = true;
-            server._virtual.Follow(table.VirtualAddresses);
+            server._virtual.Follow(table.VirtualIps);
             if (server.OwnResolverFile is { } own)
             {
                 ContainerResolverFile.Redirect(own);
@@ -119,7 +119,7 @@ internal sealed class NameServer : INameServer
     public void Publish(NameTable table)
     {
         _resolver.Publish(table);
-        _virtual.Follow(table.VirtualAddresses);
+        _virtual.Follow(table.VirtualIps);
     }
 
     public ValueTask DisposeAsync() => new(CloseAsync(Undo));
@@ -153,13 +153,13 @@ internal sealed class NameServer : INameServer
             switch (_rules.Beat())
             {
                 case BeatOutcome.InPlace:
-                    _trouble = null;
+                    _error = null;
                     break;
                 case BeatOutcome.Missing:
                     _repair = OwnThread.RunAsync(Repair);
                     break;
                 case BeatOutcome.Unsent:
-                    _trouble = $"the heartbeat could not be sent in {_sandbox.Path}: check that its loopback is up";
+                    _error = $"the heartbeat could not be sent in {_sandbox.Path}: check that its loopback is up";
                     break;
             }
         }
@@ -181,7 +181,7 @@ internal sealed class NameServer : INameServer
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
             // Tried again at the next heartbeat.
-            _trouble = $"the rules in {_sandbox.Path} were gone and could not be restored: {exception.Message}";
+            _error = $"the rules in {_sandbox.Path} were gone and could not be restored: {exception.Message}";
         }
     }
 

@@ -12,10 +12,10 @@ internal static class SandboxNamespace
 {
     /// <summary>Waits until the file is there and a namespace is mounted on it.</summary>
     /// <exception cref="SandboxGoneException">That has not happened in time.</exception>
-    public static async Task<NetworkNamespace> OpenAsync(string path, TimeSpan patience, CancellationToken cancellation)
+    public static async Task<NetworkNamespace> OpenAsync(string path, TimeSpan timeout, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         long began = Stopwatch.GetTimestamp();
         try
         {
@@ -32,7 +32,7 @@ internal static class SandboxNamespace
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new SandboxGoneException(
-                $"serve names in {path}: no network namespace appeared there within {patience.TotalSeconds} s; did the container start?");
+                $"serve names in {path}: no network namespace appeared there within {timeout.TotalSeconds} s; did the container start?");
         }
     }
 

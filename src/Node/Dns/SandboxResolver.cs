@@ -18,8 +18,8 @@ internal sealed class SandboxResolver(
     [ThreadStatic]
     private static char[]? s_name;
 
-    private readonly Places _forwards = new(settings.ForwardsPerSandboxMax);
-    private readonly Places _waits = new(settings.ForwardsPerSandboxMax);
+    private readonly ConcurrencyLimit _forwards = new(settings.ForwardsPerSandboxMax);
+    private readonly ConcurrencyLimit _waits = new(settings.ForwardsPerSandboxMax);
     private volatile NameTable _table = table;
     private volatile TaskCompletionSource _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -111,10 +111,10 @@ internal sealed class SandboxResolver(
     {
         if (_table.Find(question).IsEarly && _waits.TryEnter())
         {
-            Task patience = Task.Delay(settings.StartWait, stopping);
-            for (Task next = _published.Task; _table.Find(question).IsEarly && !patience.IsCompleted; next = _published.Task)
+            Task timeout = Task.Delay(settings.StartWait, stopping);
+            for (Task next = _published.Task; _table.Find(question).IsEarly && !timeout.IsCompleted; next = _published.Task)
             {
-                await Task.WhenAny(next, patience).ConfigureAwait(false);
+                await Task.WhenAny(next, timeout).ConfigureAwait(false);
             }
 
             _waits.Leave();
@@ -177,7 +177,7 @@ internal sealed class SandboxResolver(
         }
 
         (string v4, string v6) = await readRoutes().ConfigureAwait(false);
-        return SandboxRoutes.Judge(v4, v6, table);
+        return SandboxRoutes.Evaluate(v4, v6, table);
     }
 
     /// <summary>Docker's resolver answers at once what it knows itself; for the rest it waits for an outside that is not there.</summary>

@@ -14,7 +14,7 @@ internal static class SandboxRoutes
     public static (string V4, string V6) Read() => (File.ReadAllText(ReadV4), File.Exists(ReadV6) ? File.ReadAllText(ReadV6) : "");
 
     /// <param name="table">The networks that are the mesh's own.</param>
-    public static Surroundings Judge(string v4, string v6, NameTable table)
+    public static Surroundings Evaluate(string v4, string v6, NameTable table)
     {
         Surroundings found = Surroundings.Nothing;
         foreach (string[] words in Rows(v4).Where(words => words.Length >= 8 && words[0] != Loopback))

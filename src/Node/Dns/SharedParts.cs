@@ -6,4 +6,4 @@ namespace MeshNet.Node.Dns;
 /// <param name="Connections">Bounds their TCP connections together.</param>
 /// <param name="Handover">Null: sockets end with their server.</param>
 internal sealed record SharedParts(
-    NameServerSettings Settings, NameCounters Counters, IForwarder Upstreams, Places Connections, DatagramLoop Loop, SocketHandover? Handover = null);
+    NameServerSettings Settings, NameCounters Counters, IForwarder Upstreams, ConcurrencyLimit Connections, DatagramLoop Loop, SocketHandover? Handover = null);

@@ -4,12 +4,12 @@ namespace MeshNet.Node.Dns;
 
 /// <summary>Takes queries by TCP: a bounded number of connections, the queries of each in their order.</summary>
 internal sealed class StreamService(
-    Socket listener, SandboxResolver resolver, NameServerSettings settings, NameCounters counters, Places ofAllSandboxes, CancellationToken stopping)
+    Socket listener, SandboxResolver resolver, NameServerSettings settings, NameCounters counters, ConcurrencyLimit ofAllSandboxes, CancellationToken stopping)
 {
     /// <summary>How long after the host ran out of descriptors or memory the next connection is taken.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly Places _connections = new(settings.ConnectionsPerSandboxMax, ofAllSandboxes);
+    private readonly ConcurrencyLimit _connections = new(settings.ConnectionsPerSandboxMax, ofAllSandboxes);
 
     /// <summary>Runs until the server stops.</summary>
     public async Task RunAsync()

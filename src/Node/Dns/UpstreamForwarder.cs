@@ -15,14 +15,14 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
     private const int ReplyBytesMax = 8192;
 
     private readonly HostNameServers _servers = new(settings);
-    private readonly Places _places = new(settings.UpstreamQueriesMax);
+    private readonly ConcurrencyLimit _concurrencyLimit = new(settings.UpstreamQueriesMax);
 
     public void Use(IReadOnlyList<IPEndPoint> servers) => _servers.Use(servers);
 
     /// <summary>Gives the first answer; where all fail, the last failure.</summary>
     public async Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation)
     {
-        if (!_places.TryEnter())
+        if (!_concurrencyLimit.TryEnter())
         {
             return null;
         }
@@ -50,7 +50,7 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
         }
         finally
         {
-            _places.Leave();
+            _concurrencyLimit.Leave();
         }
     }
 

@@ -6,13 +6,13 @@ namespace MeshNet.Node.Docker;
 
 /// <summary>The engine's containers while they start: containerd's directories tell of them, and the kernel holds them.</summary>
 /// <param name="processes">Finds their processes.</param>
-/// <param name="patience">How long one is held at most; zero: none is.</param>
+/// <param name="timeout">How long one is held at most; zero: none is.</param>
 /// <param name="containerdStates">containerd's state directories.</param>
-public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan patience, IReadOnlyList<string> containerdStates) : IContainerProcesses
+public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, IReadOnlyList<string> containerdStates) : IContainerProcesses
 {
     /// <summary>Those of the engine whose daemon this is.</summary>
-    public static ContainerProcesses OfThisHost(TimeSpan patience) =>
-        new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), patience, BundleWatch.States);
+    public static ContainerProcesses OfThisHost(TimeSpan timeout) =>
+        new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, BundleWatch.States);
 
     public IDisposable WatchStarts(Action<string> starting, Action<string> unwatched) =>
         BundleWatch.Open(containerdStates, starting, unwatched);
@@ -38,14 +38,14 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan patie
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
     {
         int process = await processes.FindAsync(containerId, cancellationToken).ConfigureAwait(false);
-        if (process == 0 || patience == TimeSpan.Zero)
+        if (process == 0 || timeout == TimeSpan.Zero)
         {
             return new(process);
         }
 
         try
         {
-            ProcessHold hold = await ProcessHold.TakeAsync(process, patience).ConfigureAwait(false);
+            ProcessHold hold = await ProcessHold.TakeAsync(process, timeout).ConfigureAwait(false);
             return new(process, Hold: hold, HasGoneOn: () => hold.HasExpired);
         }
         catch (SystemCallException refused)

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
+using ContainerHealth = Docker.DotNet.Models.Health;
 using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
 
 namespace MeshNet.Node.Docker;
@@ -236,7 +237,7 @@ internal static class EngineRecords
         attachment.Name ?? "",
         WithoutPrefix(attachment.IPv4Address));
 
-    private static EndpointHealth HealthOf(Health? health) => health?.Status switch
+    private static EndpointHealth HealthOf(ContainerHealth? health) => health?.Status switch
     {
         "starting" => EndpointHealth.Starting,
         "healthy" => EndpointHealth.Healthy,

@@ -113,7 +113,7 @@ public sealed record SubnetFacts(ImmutableArray<(string Name, Block Subnet)> Ove
 /// <param name="StreamRefusal">Why no TCP connection to its gossip port was made; null when one was.</param>
 /// <param name="PacketBytesWanted">The underlay's MTU as this host has it.</param>
 /// <param name="PacketBytesMax">The largest packet that came back unfragmented, in bytes; 0 when none did.</param>
-/// <param name="Ways">What the two daemons heard of each other; null where this host's did not try.</param>
+/// <param name="Paths">What the two daemons heard of each other; null where this host's did not try.</param>
 public sealed record PeerPath(
     string Name,
     IPEndPoint Address,
@@ -121,7 +121,7 @@ public sealed record PeerPath(
     string? StreamRefusal,
     int PacketBytesWanted,
     int PacketBytesMax,
-    PathRow? Ways)
+    PathRow? Paths)
 {
     /// <summary>Whether it answers through the tunnel of encrypted networks; null where there is none to it.</summary>
     public bool? AnswersInTunnel { get; init; }

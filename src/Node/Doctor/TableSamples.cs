@@ -26,7 +26,7 @@ internal static class TableSamples
 
     private static ImmutableArray<TableSample> Optional =>
     [
-        new("virtual IPs", $"ip {VirtualAddressRules.Table}", VirtualAddressRules.Rules([new(Ipv4.ToUnit(s_server.Address), [Ipv4.ToUnit(s_server.Address)])])),
+        new("virtual IPs", $"ip {VirtualIpRules.Table}", VirtualIpRules.Rules([new(Ipv4.ToUnit(s_server.Address), [Ipv4.ToUnit(s_server.Address)])])),
         new("ingress ports", IngressRules.Table, IngressRules.Render([new IngressRoute("tcp", 80, [new(s_server.Address, 80, Members: 2, IsHere: false)])])),
         TableSample.Of("exported bridges and routed networks", BridgeRules.Table, BridgeRules.Body),
         TableSample.Of("routed IPv6 networks", Ipv6Rules.Table, Ipv6Rules.Body),

@@ -67,7 +67,7 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
             try
             {
                 SocketReceiveFromResult received = await socket.ReceiveFromAsync(packet, SocketFlags.None, any).ConfigureAwait(false);
-                if (Trial(packet.AsSpan(0, received.ReceivedBytes), isIPv6) is { } trial)
+                if (ProbeId(packet.AsSpan(0, received.ReceivedBytes), isIPv6) is { } trial)
                 {
                     heard(((IPEndPoint)received.RemoteEndPoint).Address, trial);
                 }
@@ -81,7 +81,7 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
     }
 
     /// <summary>The number in a packet that <see cref="Send(IPAddress, ulong)"/> made; null of any other. IPv4's raw sockets give the IP header as well.</summary>
-    private ulong? Trial(ReadOnlySpan<byte> packet, bool isIPv6)
+    private ulong? ProbeId(ReadOnlySpan<byte> packet, bool isIPv6)
     {
         if (!isIPv6)
         {

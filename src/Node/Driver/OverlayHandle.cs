@@ -86,7 +86,7 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         _rules?.Dispose();
         _rules = NftablesMonitor.Open(
             hidden,
-            table => table is OverlayNames.StationTable or OverlayNames.PolicyTable or OverlayNames.DirectTable or OverlayNames.MulticastTable,
+            table => table is OverlayNames.SpoofingTable or OverlayNames.PolicyTable or OverlayNames.DirectTable or OverlayNames.MulticastTable,
             deleted);
         _monitor = NetworkMonitor.Open(hidden, watchTables: true);
         _watched = hidden.Inode;

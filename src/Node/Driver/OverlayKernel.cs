@@ -43,7 +43,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         {
             Ports = ports,
             Groups = [.. handle.Network.Groups()],
-            FastPathObstacle = OverlayPlans.FastPathObstacle(plan, settings) ?? handle.Network.FastPathObstacle ?? "",
+            FastPathError = OverlayPlans.FastPathError(plan, settings) ?? handle.Network.FastPathError ?? "",
         };
     });
 
@@ -77,7 +77,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         }
         else
         {
-            _ = Ipv6Keeper.Run(processId, Attach, reason => warn(
+            _ = Ipv6Enabler.Run(processId, Attach, reason => warn(
                 $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name} has lost IPv6 while it started: {reason}; start it again"));
         }
 

@@ -22,7 +22,7 @@ internal static class OverlayPlans
         IsEncrypted = plan.IsEncrypted,
         Veths = [.. ports.Select(port => new EndpointVeth { LinkName = port.Name, Mac = MacAddress.Zero })],
         AllowsSpoofing = plan.AllowsSpoofing,
-        HasFastPath = FastPathObstacle(plan, settings) is null,
+        HasFastPath = FastPathError(plan, settings) is null,
         Stations = [.. plan.Stations.Values.Select(station => Veth(plan, station))],
         Remotes = [.. From(plan, plan.Remotes)],
         FloodVteps = plan.FloodVteps,
@@ -34,13 +34,13 @@ internal static class OverlayPlans
     };
 
     /// <summary>Why all packets of a network are to take the bridge, whatever the kernel can do; null when they need not.</summary>
-    public static string? FastPathObstacle(NetworkPlan plan, OverlaySettings settings) =>
+    public static string? FastPathError(NetworkPlan plan, OverlaySettings settings) =>
         !settings.HasFastPath ? "meshnet.driver.fast-path says so"
         : plan.AllowsSpoofing ? "containers may speak for others"
         : null;
 
-    public static IReadOnlyCollection<RemoteStation> From(NetworkPlan plan, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> endpoints) =>
-        [.. endpoints.Select(pair => new RemoteStation(pair.Value.Mac, pair.Value.Vtep, [.. Addresses(plan, pair.Key).Select(own => own.Address)]))];
+    public static IReadOnlyCollection<RemotePort> From(NetworkPlan plan, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> endpoints) =>
+        [.. endpoints.Select(pair => new RemotePort(pair.Value.Mac, pair.Value.Vtep, [.. Addresses(plan, pair.Key).Select(own => own.Address)]))];
 
     private static DirectPlan From(DirectMode direct) => new(
         direct.LinkName,
@@ -53,7 +53,7 @@ internal static class OverlayPlans
         Mac = link.Mac,
         Addresses = [.. Addresses(plan, link.Address)],
         OtherSubnets = [.. plan.SubnetsBeside(link.Address).Select(subnet => subnet.ToNetwork())],
-        Admissions = plan.Admissions.TryGetValue(link.Endpoint, out ImmutableArray<Admission> admissions) ? admissions : null,
+        AllowEntries = plan.AllowEntries.TryGetValue(link.Endpoint, out ImmutableArray<AllowEntry> allowEntries) ? allowEntries : null,
     };
 
     private static IEnumerable<SubnetAddress> Addresses(NetworkPlan plan, uint address)

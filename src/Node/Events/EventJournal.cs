@@ -85,7 +85,7 @@ public sealed class EventJournal : IEventJournal
 
     /// <summary>How long ago it was; nothing for a time to come.</summary>
     /// <param name="since">As <see cref="EventStart"/> reads it.</param>
-    /// <exception cref="Management.ControlException">It is no time.</exception>
+    /// <exception cref="Api.ControlException">It is no time.</exception>
     public TimeSpan Age(string since)
     {
         DateTime now = Now();
@@ -104,7 +104,7 @@ public sealed class EventJournal : IEventJournal
 
     /// <summary>What was written down since a time, oldest first.</summary>
     /// <param name="since">As <see cref="EventStart"/> reads it.</param>
-    /// <exception cref="Management.ControlException">It is no time.</exception>
+    /// <exception cref="Api.ControlException">It is no time.</exception>
     public ImmutableArray<EventRow> Since(string since)
     {
         DateTime start = EventStart.Parse(since, Now());
@@ -127,7 +127,7 @@ public sealed class EventJournal : IEventJournal
     }
 
     /// <summary>Ends when the event with this number is no longer the newest, or after so long.</summary>
-    public async Task WaitAsync(ulong number, TimeSpan patience, CancellationToken cancellation)
+    public async Task WaitAsync(ulong number, TimeSpan timeout, CancellationToken cancellation)
     {
         Task grown;
         lock (_gate)
@@ -137,7 +137,7 @@ public sealed class EventJournal : IEventJournal
 
         try
         {
-            await grown.WaitAsync(patience, _clock, cancellation).ConfigureAwait(false);
+            await grown.WaitAsync(timeout, _clock, cancellation).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

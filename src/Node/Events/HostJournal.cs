@@ -10,7 +10,7 @@ namespace MeshNet.Node.Events;
 internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> age, Func<DateTime> now)
 {
     /// <summary>For one answer. A host that needs longer is asked again.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private ulong? _last;
     private bool _isSilent;
@@ -42,7 +42,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     {
         try
         {
-            return await hosts.AskAsync(host.Id.ToString(), question, Patience, cancellation).ConfigureAwait(false);
+            return await hosts.AskAsync(host.Id.ToString(), question, Timeout, cancellation).ConfigureAwait(false);
         }
         catch (ControlException gone) when (gone.Status == (int)HttpStatusCode.NotFound)
         {

@@ -15,7 +15,7 @@ public sealed class HostWatch : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _looking;
 
-    /// <param name="system">Each <see cref="HostLook"/> is published on its event stream.</param>
+    /// <param name="system">Each <see cref="HostSnapshot"/> is published on its event stream.</param>
     /// <param name="interval">Between two looks. Each asks all parts of the daemon.</param>
     public HostWatch(IMeshControl control, ActorSystem system, TimeSpan interval)
     {
@@ -65,7 +65,7 @@ public sealed class HostWatch : IAsyncDisposable
         Figures figures = await _control.FiguresAsync(_stop.Token).ConfigureAwait(false);
         StatusReport status = figures.Status;
         EpochReport? epoch = status.NodeId.Length > 0 ? await EpochAsync().ConfigureAwait(false) : null;
-        _system.EventStream.Publish(new HostLook([.. status.Problems.Except(status.MeshProblems)], epoch)
+        _system.EventStream.Publish(new HostSnapshot([.. status.Problems.Except(status.MeshProblems)], epoch)
         {
             IsAnswered = figures.Told is null or { Missing.IsEmpty: true },
         });

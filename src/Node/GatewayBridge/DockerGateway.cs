@@ -6,7 +6,7 @@ using MeshNet.Node.Docker;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>Docker's own gateway bridge through the engine's API.</summary>
-public sealed class DockerGateway(EngineEdge engine) : IEngineGateway
+public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
 {
     private const string Name = EngineGateway.NetworkName;
     private const string IsolationOption = "com.docker.network.bridge.enable_icc";

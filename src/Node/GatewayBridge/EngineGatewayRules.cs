@@ -14,7 +14,7 @@ internal sealed class EngineGatewayRules(IptablesCommand iptables)
     private const string Isolation = $"-i {Bridge} -o {Bridge} -j DROP";
 
     /// <returns>What was restored, in words; empty if nothing was missing.</returns>
-    public IEnumerable<string> Mend(Block subnet)
+    public IEnumerable<string> Repair(Block subnet)
     {
         // Without its own chain, Docker does not use iptables here or has lost everything, which only a restart of Docker repairs.
         if (!iptables.Run("-t", "filter", "-S", "DOCKER").IsSuccess)

@@ -21,7 +21,7 @@ internal static class GatewayContainer
         Link? inside = container.Netlink.Links.List().FirstOrDefault(link => link.Mac == mac);
         if (port is not null && inside is not null && port.PeerIndex == inside.Index && inside.PeerIndex == port.Index)
         {
-            devices.MendPort(port, bridge, journal);
+            devices.RepairPort(port, bridge, journal);
         }
         else
         {
@@ -50,7 +50,7 @@ internal static class GatewayContainer
     {
         if (isNew)
         {
-            _ = Ipv6Keeper.Run(
+            _ = Ipv6Enabler.Run(
                 lease.ProcessId,
                 () => ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName),
                 reason => devices.Warn($"container {ShortId(lease)} has lost its way out by IPv6 while it started: {reason}; start it again"));

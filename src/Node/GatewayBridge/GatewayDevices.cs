@@ -113,7 +113,7 @@ internal sealed class GatewayDevices(GatewayHost host)
     }
 
     /// <summary>Repairs what somebody changed on our end.</summary>
-    public void MendPort(Link port, int bridge, GatewayJournal journal)
+    public void RepairPort(Link port, int bridge, GatewayJournal journal)
     {
         LinkChange change = new()
         {

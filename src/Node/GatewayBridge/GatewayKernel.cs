@@ -68,7 +68,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         }
     }
 
-    public string? PortObstacle(PublishedPort port) => HostPorts.Obstacle(_host.Namespace, port);
+    public string? PortError(PublishedPort port) => HostPorts.Error(_host.Namespace, port);
 
     public GatewayReport Apply(GatewayPlan plan) => Stand(plan, isTrusting: true);
 
@@ -101,12 +101,12 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         return journal.ToReport();
     }
 
-    public GatewayReport MendEngineGateway(Block subnet)
+    public GatewayReport RepairEngineGateway(Block subnet)
     {
         GatewayJournal journal = new();
         journal.Try(KernelObject.Rules, EngineGateway.NetworkName, () =>
         {
-            foreach (string edit in _engineRules.Mend(subnet))
+            foreach (string edit in _engineRules.Repair(subnet))
             {
                 journal.Edited(edit);
             }

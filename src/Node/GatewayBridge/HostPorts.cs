@@ -6,7 +6,7 @@ namespace MeshNet.Node.GatewayBridge;
 internal static class HostPorts
 {
     /// <returns>Null if it is; otherwise the end of a sentence about the port.</returns>
-    public static string? Obstacle(NetworkNamespace host, PublishedPort port)
+    public static string? Error(NetworkNamespace host, PublishedPort port)
     {
         if (port.Protocol == "sctp")
         {

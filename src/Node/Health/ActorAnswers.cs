@@ -25,16 +25,16 @@ public sealed record ActorAnswers(
     TransportStatus? Transport,
     DriverStatus? Driver,
     GatewayStatus? Gateway,
-    NamesStatus? Names,
+    DnsStatus? Names,
     DockerStatus? Docker,
     IngressStatus? Ingress,
     BridgesStatus? Bridges,
     TunnelStatus? Tunnel,
     ImmutableArray<string> Missing)
 {
-    public static async Task<ActorAnswers> GatherAsync(MeshNodeParts parts, TimeSpan patience, CancellationToken cancellation)
+    public static async Task<ActorAnswers> GatherAsync(MeshNodeParts parts, TimeSpan timeout, CancellationToken cancellation)
     {
-        Inquiry inquiry = new(patience, cancellation);
+        Inquiry inquiry = new(timeout, cancellation);
         MeshActors actors = parts.Actors;
         Task<MeshView?> view = inquiry.AskAsync<MeshView>("the mesh's view", actors.Mesh, GetMeshView.Instance);
         Task<GossipStatus?> gossip = inquiry.AskAsync<GossipStatus>("the gossip", actors.Mesh, new GetGossipStatus());
@@ -45,8 +45,8 @@ public sealed record ActorAnswers(
         Task<TransportStatus?> transport = inquiry.AskAsync<TransportStatus>("the transport", parts.Transport, new GetTransportStatus());
         Task<DriverStatus?> driver = inquiry.AskAsync<DriverStatus>("the driver", actors.Driver, new GetDriverStatus());
         Task<GatewayStatus?> gateway = inquiry.AskAsync<GatewayStatus>("the gateway bridge", actors.Gateway, new GetGatewayStatus());
-        Task<NamesStatus?> names = inquiry.AskAsync<NamesStatus>("the name service", actors.Names, new GetNamesStatus());
-        Task<DockerStatus?> docker = inquiry.AskAsync<DockerStatus>("the watch over docker", parts.DockerEvents, new GetDockerStatus());
+        Task<DnsStatus?> names = inquiry.AskAsync<DnsStatus>("the name service", actors.Names, new GetDnsStatus());
+        Task<DockerStatus?> docker = inquiry.AskAsync<DockerStatus>("the watch over docker", parts.Docker, new GetDockerStatus());
         Task<IngressStatus?> ingress = inquiry.AskAsync<IngressStatus>("the ports of services", parts.Ingress, new GetIngressStatus());
         Task<BridgesStatus?> bridges = inquiry.AskAsync<BridgesStatus>("the exported bridges", parts.Bridges, new GetBridges());
         Task<TunnelStatus?> tunnel = inquiry.AskAsync<TunnelStatus>("the tunnel of encrypted networks", parts.Tunnel, new GetTunnel());

@@ -50,12 +50,12 @@ public static class StatusReporter
             Underlay = Underlay(mesh.Underlay),
             Mtu = told.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
             MeshProblems = [.. MeshProblems(told)],
-            Ways =
+            Paths =
             [
                 .. from network in told.Driver?.Networks ?? []
                    from peer in network.Direct?.Peers ?? []
                    orderby network.Name, peer.Name
-                   select new WayRow(network.Name, peer.Name, peer.IsReached ? "direct" : "vxlan", peer.Obstacle),
+                   select new WayRow(network.Name, peer.Name, peer.IsReached ? "direct" : "vxlan", peer.Error),
             ],
             FastPath = FastPath(told.Driver),
             Published = [.. Published(told)],
@@ -72,10 +72,10 @@ public static class StatusReporter
 
     private static string FastPath(DriverStatus? driver)
     {
-        NetworkStatus[] networks = [.. (driver?.Networks ?? []).Where(network => network.FastPathObstacle is not null)];
-        ILookup<string, string> slow = networks.Where(network => network.FastPathObstacle!.Length > 0)
+        NetworkStatus[] networks = [.. (driver?.Networks ?? []).Where(network => network.FastPathError is not null)];
+        ILookup<string, string> slow = networks.Where(network => network.FastPathError!.Length > 0)
             .OrderBy(network => network.Name, StringComparer.Ordinal)
-            .ToLookup(network => network.FastPathObstacle!, network => network.Name);
+            .ToLookup(network => network.FastPathError!, network => network.Name);
         return networks.Length == 0 ? ""
             : slow.Count == 0 ? "on"
             : slow.Count == 1 && slow.Single().Count() == networks.Length ? $"off, because {slow.Single().Key}"
@@ -104,21 +104,21 @@ public static class StatusReporter
     private static string Docker(DockerStatus? docker) => docker switch
     {
         null => "not known",
-        { Reachable: true } => EngineDescription.InWords(docker.Version),
+        { Reachable: true } => EngineDescription.Describe(docker.Version),
         { Error: "" } => "not asked yet",
         _ => docker.Error,
     };
 
     private static IEnumerable<string> Problems(ActorAnswers told)
     {
-        IEnumerable<string?> own = [told.Gossip?.Quarantine, told.Gossip?.StoreTrouble, .. told.Gossip?.Unreadable ?? []];
+        IEnumerable<string?> own = [told.Gossip?.Quarantine, told.Gossip?.StoreError, .. told.Gossip?.Unreadable ?? []];
         IEnumerable<string> kernel = (told.Driver?.Networks ?? []).SelectMany(network => network.Objects
             .Where(item => item.State != ObjectState.Done)
             .Select(item => $"network {network.Name}: {item.Name}: {item.Reason}"));
-        kernel = kernel.Concat((told.Driver?.Guard.Faults ?? []).Select(fault => $"the VXLAN port is not guarded: {fault.Words}"));
+        kernel = kernel.Concat((told.Driver?.Guard.Faults ?? []).Select(fault => $"the VXLAN port is not guarded: {fault.Message}"));
         return own.OfType<string>().Concat(MeshProblems(told)).Concat(kernel)
             .Concat(GatewayObjects(told.Gateway)).Concat(Resolvers(told.Names)).Concat(told.Ingress?.Problems ?? [])
-            .Concat((told.Bridges?.Faults ?? []).Concat(told.Tunnel?.Faults ?? []).Select(fault => fault.Words)).Concat(Engine(told.Docker));
+            .Concat((told.Bridges?.Faults ?? []).Concat(told.Tunnel?.Faults ?? []).Select(fault => fault.Message)).Concat(Engine(told.Docker));
     }
 
     /// <summary>What other hosts say too.</summary>
@@ -141,10 +141,10 @@ public static class StatusReporter
         ? []
         : gateway.Ours.Append(gateway.Engine).Where(item => item.State == ObjectState.Error).Select(item => $"{item.Name}: {item.Reason}");
 
-    private static IEnumerable<string> Resolvers(NamesStatus? names) => names is null
+    private static IEnumerable<string> Resolvers(DnsStatus? names) => names is null
         ? []
-        : names.Sandboxes.Where(sandbox => sandbox.Trouble is not null).Select(sandbox => $"names in {sandbox.Path}: {sandbox.Trouble}")
-            .Concat(names.Trouble is null ? [] : [$"names: {names.Trouble}"]);
+        : names.Sandboxes.Where(sandbox => sandbox.Error is not null).Select(sandbox => $"names in {sandbox.Path}: {sandbox.Error}")
+            .Concat(names.Error is null ? [] : [$"names: {names.Error}"]);
 
     private static IEnumerable<string> Engine(DockerStatus? docker) => docker is null
         ? []
@@ -155,7 +155,7 @@ public static class StatusReporter
                 .Concat(docker.CutOff)
                 .Where(error => error.Length > 0));
 
-    private static IEnumerable<string> Encryption(ActorAnswers told) => told.Tunnel is { IsWanted: true, Obstacle: { Length: > 0 } obstacle }
+    private static IEnumerable<string> Encryption(ActorAnswers told) => told.Tunnel is { IsWanted: true, Error: { Length: > 0 } obstacle }
         ? [$"containers of this host cannot be in encrypted networks: {obstacle}"]
         : [];
 

@@ -5,14 +5,14 @@ using MeshNet.Node.Daemon;
 namespace MeshNet.Node.Health;
 
 /// <summary>
-/// Tells the service manager that the daemon lives, each time that all of its parts have answered: first those that <see cref="HostLook"/>
+/// Tells the service manager that the daemon lives, each time that all of its parts have answered: first those that <see cref="HostSnapshot"/>
 /// has asked, then the plugin, which dockerd depends on. A daemon with a part that stays stuck is so restarted, which no container notices.
 /// </summary>
 internal sealed class WatchdogActor : ReceiveActor
 {
     public WatchdogActor(ServiceManager manager, IActorRef plugin)
     {
-        Receive<HostLook>(look =>
+        Receive<HostSnapshot>(look =>
         {
             if (look.IsAnswered)
             {
@@ -28,5 +28,5 @@ internal sealed class WatchdogActor : ReceiveActor
         });
     }
 
-    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(HostLook));
+    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(HostSnapshot));
 }

@@ -9,7 +9,7 @@ public abstract record ImportStep
 {
     public abstract string Command { get; }
 
-    public abstract Task RunAsync(EngineEdge engine, CancellationToken cancellation);
+    public abstract Task RunAsync(EngineAdapter engine, CancellationToken cancellation);
 }
 
 /// <summary>Makes the new network, on all hosts.</summary>
@@ -29,7 +29,7 @@ public sealed record CreateStep(EngineNetworkSpec Network) : ImportStep
         }
     }
 
-    public override Task RunAsync(EngineEdge engine, CancellationToken cancellation) => engine.CreateNetworkAsync(Network, cancellation);
+    public override Task RunAsync(EngineAdapter engine, CancellationToken cancellation) => engine.CreateNetworkAsync(Network, cancellation);
 }
 
 /// <summary>Connects a container to the new network. It keeps the old one.</summary>
@@ -38,7 +38,7 @@ public sealed record ConnectStep(string Network, string Container, ImmutableArra
     public override string Command =>
         ShellCommand.Of($"docker network connect {Aliases.SelectMany(alias => new[] { "--alias", alias }).Append(Network)} {Container}");
 
-    public override Task RunAsync(EngineEdge engine, CancellationToken cancellation) =>
+    public override Task RunAsync(EngineAdapter engine, CancellationToken cancellation) =>
         engine.ConnectAsync(Network, Container, Aliases, cancellation);
 }
 
@@ -47,5 +47,5 @@ public sealed record DisconnectStep(string Network, string Container) : ImportSt
 {
     public override string Command => ShellCommand.Of($"docker network disconnect {Network} {Container}");
 
-    public override Task RunAsync(EngineEdge engine, CancellationToken cancellation) => engine.DisconnectAsync(Network, Container, cancellation);
+    public override Task RunAsync(EngineAdapter engine, CancellationToken cancellation) => engine.DisconnectAsync(Network, Container, cancellation);
 }

@@ -5,7 +5,7 @@ using MeshNet.Node.Docker;
 namespace MeshNet.Node.Import;
 
 /// <summary>Reads the networks that can be imported from this host's engine.</summary>
-internal sealed class OldOverlays(EngineEdge engine)
+internal sealed class OldOverlays(EngineAdapter engine)
 {
     private const string ServiceLabel = "com.docker.swarm.service.name";
     private const int ShortIdLength = 12;

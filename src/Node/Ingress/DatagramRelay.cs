@@ -7,9 +7,9 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Node.Ingress;
 
 /// <summary>Carries what clients send over UDP, each to one container or host for as long as he goes on, and the answers back.</summary>
-/// <param name="door">Bound to the port.</param>
+/// <param name="listener">Bound to the port.</param>
 /// <param name="route">Where it leads now.</param>
-internal sealed class DatagramRelay(NetworkNamespace host, Socket door, Func<IngressRoute> route)
+internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func<IngressRoute> route)
 {
     private const int DatagramBytes = 64 * 1024;
 
@@ -23,12 +23,12 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket door, Func<Ing
     public async Task RunAsync()
     {
         byte[] datagram = new byte[DatagramBytes];
-        IPEndPoint anybody = new(door.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
+        IPEndPoint anybody = new(listener.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
         while (true)
         {
             try
             {
-                SocketReceiveMessageFromResult got = await door.ReceiveMessageFromAsync(datagram, SocketFlags.None, anybody).ConfigureAwait(false);
+                SocketReceiveMessageFromResult got = await listener.ReceiveMessageFromAsync(datagram, SocketFlags.None, anybody).ConfigureAwait(false);
                 Relay((IPEndPoint)got.RemoteEndPoint, got.PacketInformation.Address, datagram.AsSpan(0, got.ReceivedBytes));
             }
             catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
@@ -74,7 +74,7 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket door, Func<Ing
             known.Dispose();
         }
 
-        if (targets.Length == 0 || !DoorRoom.TryEnter())
+        if (targets.Length == 0 || !ConnectionLimit.TryEnter())
         {
             return null;
         }
@@ -101,7 +101,7 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket door, Func<Ing
         catch
         {
             socket?.Dispose();
-            DoorRoom.Leave();
+            ConnectionLimit.Leave();
             throw;
         }
     }
@@ -114,13 +114,13 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket door, Func<Ing
             while (true)
             {
                 int length = await session.ReceiveAsync(answer).ConfigureAwait(false);
-                if (door.AddressFamily == AddressFamily.InterNetwork)
+                if (listener.AddressFamily == AddressFamily.InterNetwork)
                 {
-                    door.SendTo(answer.AsSpan(0, length), client);
+                    listener.SendTo(answer.AsSpan(0, length), client);
                 }
                 else
                 {
-                    SourcedDatagram.Send(door, answer.AsSpan(0, length), client, asked);
+                    SourcedDatagram.Send(listener, answer.AsSpan(0, length), client, asked);
                 }
             }
         }
@@ -132,7 +132,7 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket door, Func<Ing
         {
             _sessions.TryRemove(KeyValuePair.Create((client, asked), session));
             session.Dispose();
-            DoorRoom.Leave();
+            ConnectionLimit.Leave();
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
     private readonly ForwardRules _forward = new(host.Iptables, IngressRules.Chain);
     private readonly IngressConnections _connections = new(host.Namespace);
     private readonly LeaseDirectory _leases = new(host.Directory);
-    private readonly SortedDictionary<string, IngressDoor> _doors = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, ProxyListener> _listeners = new(StringComparer.Ordinal);
     private ImmutableArray<string> _forwarded = [];
 
     public IngressPlace Locate(int processId)
@@ -26,19 +26,19 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         try
         {
             using ContainerSide container = ContainerSide.Open(processId);
-            Route? way = container.Netlink.Routes.List().FirstOrDefault(route => route is { IsDefault: true, Gateway.AddressFamily: AddressFamily.InterNetwork });
-            if (way is null)
+            Route? path = container.Netlink.Routes.List().FirstOrDefault(route => route is { IsDefault: true, Gateway.AddressFamily: AddressFamily.InterNetwork });
+            if (path is null)
             {
                 return new(null, "has no way out: put it on a network without --internal as well");
             }
 
-            if (!host.Netlink.Addresses.List().Any(address => address.Address.Equals(way.Gateway)))
+            if (!host.Netlink.Addresses.List().Any(address => address.Address.Equals(path.Gateway)))
             {
-                return new(null, $"goes out through {way.Gateway}, which is not this host: put it on a network of another driver");
+                return new(null, $"goes out through {path.Gateway}, which is not this host: put it on a network of another driver");
             }
 
             InterfaceAddress? own = container.Netlink.Addresses.List().FirstOrDefault(address =>
-                address.LinkIndex == way.LinkIndex && address.Address.AddressFamily == AddressFamily.InterNetwork);
+                address.LinkIndex == path.LinkIndex && address.Address.AddressFamily == AddressFamily.InterNetwork);
             return own is null ? new(null, "has no IPv4 address on its way out") : new(Ipv4.ToUnit(own.Address));
         }
         catch (IOException gone)
@@ -57,12 +57,12 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
     /// <summary>The ports are free again; what the packet filter does stays (I3).</summary>
     public void Dispose()
     {
-        foreach (IngressDoor door in _doors.Values)
+        foreach (ProxyListener listener in _listeners.Values)
         {
-            door.Dispose();
+            listener.Dispose();
         }
 
-        _doors.Clear();
+        _listeners.Clear();
     }
 
     private IngressReport Stand(ImmutableArray<IngressRoute> routes, bool isTrusting)
@@ -85,9 +85,9 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         }
 
         journal.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
-        if (!isTrusting && DoorRoom.TakeRefused() is > 0 and var refused)
+        if (!isTrusting && ConnectionLimit.TakeRefused() is > 0 and var refused)
         {
-            string count = string.Create(CultureInfo.InvariantCulture, $"{refused} connections, of which the daemon carries {DoorRoom.Max} at most, were");
+            string count = string.Create(CultureInfo.InvariantCulture, $"{refused} connections, of which the daemon carries {ConnectionLimit.Max} at most, were");
             journal.Failed(
                 KernelObject.Port,
                 "daemon",
@@ -109,25 +109,25 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
     /// <returns>The routes whose ports this host holds.</returns>
     private ImmutableArray<IngressRoute> Hold(ImmutableArray<IngressRoute> routes, GatewayJournal journal)
     {
-        foreach (string gone in _doors.Keys.Except(routes.Select(PlaceOf)).ToArray())
+        foreach (string gone in _listeners.Keys.Except(routes.Select(PlaceOf)).ToArray())
         {
-            _doors[gone].Dispose();
-            _doors.Remove(gone);
+            _listeners[gone].Dispose();
+            _listeners.Remove(gone);
         }
 
         List<IngressRoute> open = [];
-        GatewayLease[] leases = routes.All(route => _doors.ContainsKey(PlaceOf(route))) ? [] : [.. _leases.Read().Leases];
+        GatewayLease[] leases = routes.All(route => _listeners.ContainsKey(PlaceOf(route))) ? [] : [.. _leases.Read().Leases];
         foreach (IngressRoute route in routes)
         {
             string place = PlaceOf(route);
-            if (_doors.TryGetValue(place, out IngressDoor? door))
+            if (_listeners.TryGetValue(place, out ProxyListener? listener))
             {
-                door.Route = route;
+                listener.Route = route;
                 open.Add(route);
             }
-            else if (Obstacle(route, leases) is { } obstacle)
+            else if (Error(route, leases) is { } error)
             {
-                journal.Failed(KernelObject.Port, place, obstacle);
+                journal.Failed(KernelObject.Port, place, error);
             }
             else
             {
@@ -139,7 +139,7 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
     }
 
     /// <returns>Null when the port is held from now on; otherwise the end of a sentence about it.</returns>
-    private string? Obstacle(IngressRoute route, GatewayLease[] leases)
+    private string? Error(IngressRoute route, GatewayLease[] leases)
     {
         GatewayLease? rival = leases.FirstOrDefault(lease => lease.Ports.Any(port => port.Protocol == route.Protocol && port.HostPort == route.Port));
         if (rival is not null)
@@ -149,7 +149,7 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
 
         try
         {
-            _doors.Add(PlaceOf(route), IngressDoor.Open(host.Namespace, route));
+            _listeners.Add(PlaceOf(route), ProxyListener.Open(host.Namespace, route));
             return null;
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)

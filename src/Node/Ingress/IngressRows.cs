@@ -12,12 +12,12 @@ public static class IngressRows
         port.Service.Place,
         port.Service.Name,
         [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
-        port.Trouble.Length > 0 ? port.Trouble : port.Route.Targets.IsEmpty ? "has no container that can be reached" : ""));
+        port.Error.Length > 0 ? port.Error : port.Route.Targets.IsEmpty ? "has no container that can be reached" : ""));
 
     private static string Describe(IngressMember member, MeshView view)
     {
         string host = view.Nodes.TryGetValue(member.Host, out NodeRecord? node) ? node.Name : member.Host.ToShortString();
-        string health = member.Endpoint.IsOnDeadHost ? " (host dead)" : member.IsWell ? "" : $" ({member.Endpoint.Record.Health.ToString().ToLowerInvariant()})";
+        string health = member.Endpoint.IsOnDeadHost ? " (host dead)" : member.IsHealthy ? "" : $" ({member.Endpoint.Record.Health.ToString().ToLowerInvariant()})";
         return $"{TracePair.NameOf(member.Endpoint)} on {host}{health}";
     }
 }

@@ -22,7 +22,7 @@ internal static class IngressRules
 
     /// <summary>
     /// Containers of this host come back to where they asked by a way of their own, and 127.0.0.1 and IPv6 cannot be translated to where the
-    /// services are: these arrive at the port itself, where <see cref="IngressDoor"/> takes them.
+    /// services are: these arrive at the port itself, where <see cref="ProxyListener"/> takes them.
     /// </summary>
     public static string Render(IReadOnlyCollection<IngressRoute> routes)
     {

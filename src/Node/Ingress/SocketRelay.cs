@@ -10,7 +10,7 @@ internal static class SocketRelay
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>A lost first packet is repeated after a second.</summary>
-    private static readonly TimeSpan s_connectPatience = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(2.5);
 
     /// <returns>Null where nobody answers.</returns>
     public static async Task<Socket?> ConnectAsync(NetworkNamespace host, IPEndPoint target)
@@ -19,7 +19,7 @@ internal static class SocketRelay
         try
         {
             socket = host.CreateSocket(target.AddressFamily, SocketType.Stream);
-            using CancellationTokenSource limit = new(s_connectPatience);
+            using CancellationTokenSource limit = new(s_connectTimeout);
             await socket.ConnectAsync(target, limit.Token).ConfigureAwait(false);
             return socket;
         }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Event;
 using MeshNet.Actors.Identity;
+using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
@@ -11,21 +12,21 @@ using MeshNet.Protocol.Random;
 namespace MeshNet.Node.Lifecycle;
 
 /// <summary>How this host comes to be in a mesh: it founds one, or joins one. What fails on the way, or is interrupted, leaves nothing behind.</summary>
-internal sealed class MeshEntry(MeshGround ground, MeshPlace place)
+internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
 {
-    private readonly ILoggingAdapter _log = ground.System.Log;
+    private readonly ILoggingAdapter _log = context.System.Log;
 
     private volatile bool _isEntering;
 
     /// <summary>An init or join has begun and has not ended.</summary>
     public bool IsEntering => _isEntering;
 
-    private DaemonTimes Times => ground.Times;
+    private DaemonTimes Times => context.Times;
 
     public async Task FoundAsync(string advertise, CancellationToken interrupted)
     {
         RefuseInside();
-        UnderlayLink underlay = ground.Edges.FindUnderlay(advertise, contact: null);
+        UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact: null);
         await BecomeAsync(NewToken(), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
     }
 
@@ -34,7 +35,7 @@ internal sealed class MeshEntry(MeshGround ground, MeshPlace place)
     {
         JoinToken token = ParseToken(command.Token);
         IPEndPoint contact = ParseContact(command.Address);
-        UnderlayLink underlay = ground.Edges.FindUnderlay(command.Advertise, contact.Address);
+        UnderlayLink underlay = context.Adapters.FindUnderlay(command.Advertise, contact.Address);
         string former = await ForgetIfRemovedAsync(interrupted).ConfigureAwait(false);
         RefuseInside();
         await BecomeAsync(token, command.Advertise, underlay, founds: false, () => MeetAsync(contact, interrupted), interrupted)
@@ -78,7 +79,7 @@ internal sealed class MeshEntry(MeshGround ground, MeshPlace place)
 
             place.Rows.Begin(advertise, founds, underlay.Last);
             NodeId id = new(new CryptoRandom().NextUInt128());
-            ground.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, ground.Machine.Fingerprint));
+            context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));
             await place.EnterAsync(interrupted).ConfigureAwait(false);
             await meet().ConfigureAwait(false);
         }
@@ -198,6 +199,6 @@ internal sealed class MeshEntry(MeshGround ground, MeshPlace place)
             throw ControlException.BadRequest($"'{text}' is not an IP address: give the address of a member, with or without a port");
         }
 
-        return contact.Port == 0 ? new IPEndPoint(contact.Address, ground.Settings.GossipPort) : contact;
+        return contact.Port == 0 ? new IPEndPoint(contact.Address, context.Settings.GossipPort) : contact;
     }
 }

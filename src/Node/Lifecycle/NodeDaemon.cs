@@ -6,6 +6,7 @@ using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
 using MeshNet.Linux.Host;
+using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bridges;
@@ -30,20 +31,20 @@ namespace MeshNet.Node.Lifecycle;
 /// </summary>
 public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 {
-    private readonly MeshGround _ground;
+    private readonly DaemonContext _ground;
     private readonly VitalSigns _vitals = new();
-    private readonly MeshPlace _place;
+    private readonly MeshPresence _place;
     private readonly MeshEntry _entry;
     private readonly NodeRemoval _removal;
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
 
-    public NodeDaemon(MeshGround ground, IActorRef plugin)
+    public NodeDaemon(DaemonContext context, IActorRef plugin)
     {
-        _ground = ground;
-        _place = new MeshPlace(ground, plugin);
-        _entry = new MeshEntry(ground, _place);
-        _removal = new NodeRemoval(ground.Edges, _place);
+        _ground = context;
+        _place = new MeshPresence(context, plugin);
+        _entry = new MeshEntry(context, _place);
+        _removal = new NodeRemoval(context.Adapters, _place);
         Hosts = new MeshHosts(_place);
     }
 
@@ -68,7 +69,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         }
         else
         {
-            report = StatusReporter.ReportOutside(await _ground.Edges.DescribeEngineAsync(cancellation).ConfigureAwait(false));
+            report = StatusReporter.ReportOutside(await _ground.Adapters.DescribeEngineAsync(cancellation).ConfigureAwait(false));
         }
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
@@ -163,19 +164,19 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        TraceWay way = TraceWay.Of(view, TraceSearch.Find(view, from, to), _ground.Settings.Driver.IsPolicyDryRun);
-        TraceHalf half = await _ground.Edges.TraceAsync(way, cancellation).ConfigureAwait(false);
+        TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _ground.Settings.Driver.IsPolicyDryRun);
+        TraceHalf half = await _ground.Adapters.TraceAsync(path, cancellation).ConfigureAwait(false);
         if (half is not { Underlay: { } underlay, Probe.Small.Milliseconds: null })
         {
             return half;
         }
 
-        PathReports paths = await TryPathsAsync(member => member.Id == way.PeerNode, cancellation).ConfigureAwait(false);
-        return half with { Underlay = underlay with { Ways = Rows.Paths(paths).SingleOrDefault() } };
+        PathReports paths = await TryPathsAsync(member => member.Id == path.PeerNode, cancellation).ConfigureAwait(false);
+        return half with { Underlay = underlay with { Paths = Rows.Paths(paths).SingleOrDefault() } };
     }
 
     public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
-        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _ground.Settings.Driver.IsPolicyDryRun, _ground.Edges.ReadRefusals)];
+        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _ground.Settings.Driver.IsPolicyDryRun, _ground.Adapters.ReadRefusals)];
 
     public async Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation)
     {
@@ -213,7 +214,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     }
 
     public async Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>
-        [.. await _ground.Edges.ExamineAsync(cancellation).ConfigureAwait(false)];
+        [.. await _ground.Adapters.ExamineAsync(cancellation).ConfigureAwait(false)];
 
     public VitalsRow Vitals() => _vitals.Take();
 

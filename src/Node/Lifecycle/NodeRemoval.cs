@@ -4,7 +4,7 @@ using MeshNet.Node.Underlay;
 namespace MeshNet.Node.Lifecycle;
 
 /// <summary>Removing hosts that are gone for good. One that answers is removed by force only, and never asserted off, whoever says so.</summary>
-internal sealed class NodeRemoval(IMeshEdges edges, MeshPlace place)
+internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence place)
 {
     public async Task<string> RemoveAsync(RemoveNodes command, CancellationToken cancellation)
     {
@@ -68,7 +68,7 @@ internal sealed class NodeRemoval(IMeshEdges edges, MeshPlace place)
         foreach (Member member in members.Members.Values.Where(member => member.Id != members.Self && nodes.Any(node => IsMeant(member, node))))
         {
             bool isLively = member.Status is MemberStatus.Alive or MemberStatus.Suspect && !member.Address.Equals(own);
-            if (isLively && await edges.AnswersAsync(member.Address, cancellation).ConfigureAwait(false))
+            if (isLively && await adapters.AnswersAsync(member.Address, cancellation).ConfigureAwait(false))
             {
                 throw ControlException.Conflict(Ambiguity(members, member, nodes) ?? refusal($"{member.Name} ({member.Address})"));
             }

@@ -7,6 +7,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
+using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Configuration;
@@ -24,13 +25,13 @@ namespace MeshNet.Node.Lifecycle;
 /// <summary>What a node is started from.</summary>
 /// <param name="Machine">This machine.</param>
 /// <param name="Node">Makes the guardian of a node's actors.</param>
-public sealed record MeshGround(
+public sealed record DaemonContext(
     ActorSystem System,
     MeshNetSettings Settings,
     IDurableStore Store,
     NodeIdentityStore Identities,
     MachineIdentity Machine,
-    IMeshEdges Edges,
+    IMeshAdapters Adapters,
     Func<MeshNodeSetup, Props> Node)
 {
     public DaemonTimes Times { get; init; } = new();
@@ -74,10 +75,10 @@ public sealed class RunningMesh : IAsyncDisposable
 {
     private static long s_lives;
 
-    private readonly Opened _opened;
+    private readonly DisposeStack _opened;
     private readonly UnderlayWatch _watch;
 
-    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, IActorRef paths, AdminSystem? admin, Opened opened)
+    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, IActorRef paths, AdminSystem? admin, DisposeStack opened)
     {
         Identity = identity;
         _watch = watch;
@@ -105,12 +106,12 @@ public sealed class RunningMesh : IAsyncDisposable
     /// <summary>Opens the sockets, raises and syncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
     /// <exception cref="Transport.PortException">The gossip port is in use.</exception>
     /// <exception cref="StoreException">The identity cannot be used here, or the disk takes nothing.</exception>
-    public static async Task<RunningMesh> StartAsync(MeshGround ground, CancellationToken cancellation)
+    public static async Task<RunningMesh> StartAsync(DaemonContext context, CancellationToken cancellation)
     {
-        Opened opened = new(ground.System.Log);
+        DisposeStack opened = new(context.System.Log);
         try
         {
-            return await StartAsync(ground, opened, cancellation).ConfigureAwait(false);
+            return await StartAsync(context, opened, cancellation).ConfigureAwait(false);
         }
         catch
         {
@@ -122,18 +123,18 @@ public sealed class RunningMesh : IAsyncDisposable
     /// <summary>Stops the actors and closes the sockets. The data path stays (I3).</summary>
     public ValueTask DisposeAsync() => _opened.DisposeAsync();
 
-    private static async Task<RunningMesh> StartAsync(MeshGround ground, Opened opened, CancellationToken cancellation)
+    private static async Task<RunningMesh> StartAsync(DaemonContext context, DisposeStack opened, CancellationToken cancellation)
     {
-        NodeRows rows = new(ground.Store);
+        NodeRows rows = new(context.Store);
         LastUnderlay? last = rows.Underlay;
-        UnderlayLink underlay = ground.Edges.ResumeUnderlay(rows.Advertise, last)
+        UnderlayLink underlay = context.Adapters.ResumeUnderlay(rows.Advertise, last)
             ?? throw new ControlException(
                 503,
                 $"this host has no address to be reached at{(last is null ? "" : $"; the last one was {last.Address} on {last.LinkName}")}: give it one "
                 + "('ip address' shows what it has), or set meshnet.advertise to the right one");
         if (last is not null && !underlay.Own.Equals(last.Address))
         {
-            ground.System.Log.Warning("this host is reached at {0} on {1} now, and was at {2}", underlay.Address, underlay.LinkName, last.Address);
+            context.System.Log.Warning("this host is reached at {0} on {1} now, and was at {2}", underlay.Address, underlay.LinkName, last.Address);
         }
 
         if (last?.PathMtu is { } narrow)
@@ -142,22 +143,22 @@ public sealed class RunningMesh : IAsyncDisposable
             underlay = underlay.Narrowed(narrow);
         }
 
-        MeshNodeEdges edges = ground.Edges.Open(underlay, ground.Store, text => ground.System.EventStream.Publish(new Notice(text)), opened);
+        MeshNodeAdapters adapters = context.Adapters.Open(underlay, context.Store, text => context.System.EventStream.Publish(new Notice(text)), opened);
         cancellation.ThrowIfCancellationRequested();
-        StartedIdentity identity = ground.Identities.Start(
-            ground.Machine, 1 + (uint)RandomNumberGenerator.GetInt32(NodeIdentityStore.StepMax));
-        Keyring keys = Keyring.Load(ground.Store.Read, identity.Node.Secret);
-        ground.Identities.Renew(identity.Node, keys.Newest.Secret);
-        MeshNodeSetup setup = Setup(ground.Settings, identity, keys, rows, underlay, edges);
+        StartedIdentity identity = context.Identities.Start(
+            context.Machine, 1 + (uint)RandomNumberGenerator.GetInt32(NodeIdentityStore.StepMax));
+        Keyring keys = Keyring.Load(context.Store.Read, identity.Node.Secret);
+        context.Identities.Renew(identity.Node, keys.Newest.Secret);
+        MeshNodeSetup setup = Setup(context.Settings, identity, keys, rows, underlay, adapters);
         opened.Add(setup.Transport);
         // A name of its own for each life: an actor that ends gives its name back a moment after it has said that it ended.
         long life = Interlocked.Increment(ref s_lives);
-        IActorRef guardian = Start(ground, ground.Node(setup), $"mesh-{life}", opened);
-        MeshNodeParts parts = await PartsAsync(guardian, ground.Times.Start, cancellation).ConfigureAwait(false);
-        UnderlayWatch watch = opened.Add(new UnderlayWatch(ground.Edges, rows, parts, setup.Record, underlay, ground.System.Log));
-        IPortProbe probe = ground.Edges.Probe(() => watch.Current.Own);
-        IActorRef paths = Start(ground, PathActor.Props(parts.Transport, probe), $"paths-{life}", opened);
-        AdminSystem? admin = ground.Admin?.Invoke(identity.Node.Id, parts);
+        IActorRef guardian = Start(context, context.Node(setup), $"mesh-{life}", opened);
+        MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
+        UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.System.Log));
+        IPortProbe probe = context.Adapters.Probe(() => watch.Current.Own);
+        IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe), $"paths-{life}", opened);
+        AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {
             opened.Add(admin);
@@ -166,11 +167,11 @@ public sealed class RunningMesh : IAsyncDisposable
         return new RunningMesh(identity, watch, parts, paths, admin, opened);
     }
 
-    private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan patience, CancellationToken cancellation)
+    private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan timeout, CancellationToken cancellation)
     {
         using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task<MeshNodeParts> parts = guardian.AskAsync<MeshNodeParts>(
-            "the node that is starting", new GetMeshNodeParts(), patience, done.Token);
+            "the node that is starting", new GetMeshNodeParts(), timeout, done.Token);
         Task ended = guardian.WatchAsync(done.Token);
         bool starts = await Task.WhenAny(parts, ended).ConfigureAwait(false) == parts;
         await done.CancelAsync().ConfigureAwait(false);
@@ -179,21 +180,21 @@ public sealed class RunningMesh : IAsyncDisposable
             : throw new ControlException(500, "the actors of a node could not be started: the daemon's log has the cause");
     }
 
-    private static IActorRef Start(MeshGround ground, Props props, string name, Opened opened)
+    private static IActorRef Start(DaemonContext context, Props props, string name, DisposeStack opened)
     {
-        IActorRef actor = ground.System.ActorOf(props, name);
+        IActorRef actor = context.System.ActorOf(props, name);
         opened.Add(name, async () =>
         {
-            if (!await actor.GracefulStop(ground.Times.Start).ConfigureAwait(false))
+            if (!await actor.GracefulStop(context.Times.Start).ConfigureAwait(false))
             {
-                throw new TimeoutException($"it did not end within {ground.Times.Start.TotalSeconds:0} s");
+                throw new TimeoutException($"it did not end within {context.Times.Start.TotalSeconds:0} s");
             }
         });
         return actor;
     }
 
     private static MeshNodeSetup Setup(
-        MeshNetSettings settings, StartedIdentity identity, Keyring keys, NodeRows rows, UnderlayLink underlay, MeshNodeEdges edges)
+        MeshNetSettings settings, StartedIdentity identity, Keyring keys, NodeRows rows, UnderlayLink underlay, MeshNodeAdapters adapters)
     {
         ulong startNonce = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         NodeIdentity node = identity.Node;
@@ -207,9 +208,9 @@ public sealed class RunningMesh : IAsyncDisposable
             settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
             settings.Driver,
             settings.GatewayBridge.Bridges,
-            new DockerEventsOptions(),
+            new DockerOptions(),
             _ => new CryptoRandom(),
-            edges)
+            adapters)
         {
             Spread = Instruments.Converged,
         };

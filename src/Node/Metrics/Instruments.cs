@@ -71,7 +71,7 @@ public static class Instruments
             Values.Of(now.Told?.Gossip?.Addresses ?? [], use => new()
             {
                 { use.Used, "network", use.Network, "state", "used" },
-                { use.Resting, "network", use.Network, "state", "resting" },
+                { use.RecentlyReleased, "network", use.Network, "state", "resting" },
                 { use.Free, "network", use.Network, "state", "free" },
             }));
         read.Gauge(Endpoints, "Containers of this host on a network.", now =>
@@ -82,10 +82,10 @@ public static class Instruments
     {
         read.Gauge("meshnet.admin.members", "Members of this host's admin cluster: joining, up, quarantined or down.", now => new()
         {
-            { now.Admin?.Count(IslandStatus.Joining), "state", "joining" },
-            { now.Admin?.Count(IslandStatus.Up), "state", "up" },
-            { now.Admin?.Count(IslandStatus.Quarantined), "state", "quarantined" },
-            { now.Admin?.Count(IslandStatus.Down), "state", "down" },
+            { now.Admin?.Count(AdminMemberStatus.Joining), "state", "joining" },
+            { now.Admin?.Count(AdminMemberStatus.Up), "state", "up" },
+            { now.Admin?.Count(AdminMemberStatus.Quarantined), "state", "quarantined" },
+            { now.Admin?.Count(AdminMemberStatus.Down), "state", "down" },
         });
         read.Gauge("meshnet.admin.hosts", "Live hosts that should be in the admin cluster.", now => new() { now.Admin?.Hosts });
         read.Counter("meshnet.admin.restarts", "Restarts of the admin system to rejoin the admin cluster.", now => new() { now.Admin?.Restarts });

@@ -4,8 +4,8 @@ namespace MeshNet.Node.Plugin;
 
 /// <summary>Asks the plugin's actor.</summary>
 /// <param name="plugin">The actor.</param>
-/// <param name="patience">For one answer. dockerd itself would wait for ever.</param>
-public sealed class PluginCalls(IActorRef plugin, TimeSpan patience) : IPluginCalls
+/// <param name="timeout">For one answer. dockerd itself would wait for ever.</param>
+public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCalls
 {
     /// <summary>How much longer an answer is awaited that nobody wants any more: a pool that is granted later still ends by itself.</summary>
     private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(1);
@@ -13,17 +13,17 @@ public sealed class PluginCalls(IActorRef plugin, TimeSpan patience) : IPluginCa
     public async Task<T> AskAsync<T>(object question, CancellationToken cancellationToken)
         where T : class
     {
-        Task<object> answering = plugin.Ask<object>(question, patience + Lateness, CancellationToken.None);
+        Task<object> answering = plugin.Ask<object>(question, timeout + Lateness, CancellationToken.None);
         object answer;
         try
         {
-            answer = await answering.WaitAsync(patience, cancellationToken);
+            answer = await answering.WaitAsync(timeout, cancellationToken);
         }
         catch (TimeoutException failure)
         {
             GiveBack(answering);
             throw new PluginException(
-                $"meshnet did not answer {question.GetType().Name} within {patience.TotalSeconds:0.#} s: see 'meshnet status' and its log", failure);
+                $"meshnet did not answer {question.GetType().Name} within {timeout.TotalSeconds:0.#} s: see 'meshnet status' and its log", failure);
         }
         catch (OperationCanceledException)
         {

@@ -58,7 +58,7 @@ public sealed partial class PluginHandler
             while (true)
             {
                 AddressGranted granted = await calls.AskAsync<AddressGranted>(request, cancellationToken);
-                if (!granted.IsGuest || await findForeign(Ipv4.ToAddress(granted.Address), cancellationToken) is not { } holder)
+                if (!granted.IsIpamOnly || await findForeign(Ipv4.ToAddress(granted.Address), cancellationToken) is not { } holder)
                 {
                     return granted;
                 }
@@ -88,7 +88,7 @@ public sealed partial class PluginHandler
         {
             await calls.AskAsync<Acknowledged>(new ReleaseAddress(request.PoolId, Address(request.Address, "address")), cancellationToken);
         }
-        else if (await PlacesAsync(ipv6, cancellationToken) is { } places && ipv6.TryFind(Ipv6Address(request.Address, "address"), ipv6.Places, out uint place))
+        else if (await PlacesAsync(ipv6, cancellationToken) is { } places && ipv6.TryFind(Ipv6Address(request.Address, "address"), ipv6.ConcurrencyLimit, out uint place))
         {
             await calls.AskAsync<Acknowledged>(new ReleaseAddress(places, place), cancellationToken);
         }
@@ -108,9 +108,9 @@ public sealed partial class PluginHandler
         }
 
         uint place = 0;
-        if (wanted is not null && !subnet.TryFind(wanted, subnet.Places, out place))
+        if (wanted is not null && !subnet.TryFind(wanted, subnet.ConcurrencyLimit, out place))
         {
-            throw new PluginException($"address {wanted} is not among the first {subnet.Places.Size} of {subnet}: choose a lower --ip6, or leave it out");
+            throw new PluginException($"address {wanted} is not among the first {subnet.ConcurrencyLimit.Size} of {subnet}: choose a lower --ip6, or leave it out");
         }
 
         AddressGranted granted = await calls.AskAsync<AddressGranted>(

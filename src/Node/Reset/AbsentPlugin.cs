@@ -14,7 +14,7 @@ namespace MeshNet.Node.Reset;
 /// <summary>Answers in the ended daemon's place: without a plugin dockerd waits 15 s a call and keeps its networks.</summary>
 internal sealed class AbsentPlugin : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly DaemonLog _log;
     private readonly ActorSystem _system;
@@ -28,7 +28,7 @@ internal sealed class AbsentPlugin : IAsyncDisposable
     }
 
     /// <exception cref="CliException">The plugin's socket is somebody else's.</exception>
-    public static async Task<AbsentPlugin> StartAsync(MeshNetSettings settings, EngineEdge engine, CancellationToken cancellation)
+    public static async Task<AbsentPlugin> StartAsync(MeshNetSettings settings, EngineAdapter engine, CancellationToken cancellation)
     {
         DaemonLog log = DaemonLog.OnStandardError(LogLevel.ErrorLevel);
         ActorSystem system = ActorSystems.Create("reset", log);
@@ -39,7 +39,7 @@ internal sealed class AbsentPlugin : IAsyncDisposable
             plugin.Tell(MeshAbsent.Instance);
             PluginServer server = await PluginServer.StartAsync(
                 new PluginServerOptions { SocketPath = settings.PluginSocket },
-                new PluginHandler(new PluginCalls(plugin, Patience), AddressProbe.FindHereAsync),
+                new PluginHandler(new PluginCalls(plugin, Timeout), AddressProbe.FindHereAsync),
                 (method, defect) => system.Log.Error(defect, "the call {0} failed because of a bug", method),
                 cancellation).ConfigureAwait(false);
             return new(log, system, server);

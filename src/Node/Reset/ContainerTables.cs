@@ -41,7 +41,7 @@ internal static class ContainerTables
         {
             using NetworkNamespace sandbox = NetworkNamespace.Open($"/proc/{container.ProcessId}/ns/net");
             NftablesTable.Delete($"ip {SandboxRules.Table}", sandbox);
-            NftablesTable.Delete($"ip {VirtualAddressRules.Table}", sandbox);
+            NftablesTable.Delete($"ip {VirtualIpRules.Table}", sandbox);
             removed.Add($"removed the DNS rules from container {container.Name}");
         }
         catch (IOException refusal)

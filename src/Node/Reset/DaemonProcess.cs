@@ -8,7 +8,7 @@ namespace MeshNet.Node.Reset;
 /// <summary>The daemon that holds this host's state directory, if there is one.</summary>
 internal static class DaemonProcess
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     public static bool IsRunning(string stateDirectory) => StateLock.Holder(stateDirectory) is not null;
@@ -31,9 +31,9 @@ internal static class DaemonProcess
 
         while (StateLock.Holder(stateDirectory) == process)
         {
-            if (waited.Elapsed > Patience)
+            if (waited.Elapsed > Timeout)
             {
-                throw new CliException($"the daemon, process {process}, is still running {Patience.TotalSeconds:0} s after it was told to stop: stop it first");
+                throw new CliException($"the daemon, process {process}, is still running {Timeout.TotalSeconds:0} s after it was told to stop: stop it first");
             }
 
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);

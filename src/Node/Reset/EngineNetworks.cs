@@ -5,7 +5,7 @@ using MeshNet.Node.GatewayBridge;
 namespace MeshNet.Node.Reset;
 
 /// <summary>MeshNet's networks in this host's engine.</summary>
-internal sealed class EngineNetworks(EngineEdge engine)
+internal sealed class EngineNetworks(EngineAdapter engine)
 {
     private readonly ImmutableArray<string>.Builder _removed = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder _failures = ImmutableArray.CreateBuilder<string>();

@@ -25,16 +25,16 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
     {
         GatewayReport bridges = new GatewayKernel(gateway).Remove();
         _removed.AddRange(bridges.Edits);
-        _failures.AddRange(bridges.Faults.Select(fault => fault.Words));
+        _failures.AddRange(bridges.Faults.Select(fault => fault.Message));
 
         BridgeReport joined = new BridgeKernel(gateway).Remove();
         _removed.AddRange(joined.Edits);
-        _failures.AddRange(joined.Faults.Select(fault => fault.Words));
+        _failures.AddRange(joined.Faults.Select(fault => fault.Message));
 
         using IngressKernel ports = new(gateway, Path.Combine(gateway.Directory, "ingress"));
         IngressReport ingress = ports.Remove();
         _removed.AddRange(ingress.Edits);
-        _failures.AddRange(ingress.Faults.Select(fault => fault.Words));
+        _failures.AddRange(ingress.Faults.Select(fault => fault.Message));
 
         OverlayOutcome overlay = OverlayCleanup.RemoveAll(overlays);
         _removed.AddRange(overlay.Repairs);

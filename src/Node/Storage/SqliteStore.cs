@@ -192,7 +192,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         Execute("PRAGMA synchronous = FULL");
         if (Query("PRAGMA quick_check(1)") is string health and not "ok")
         {
-            throw new StoreException(SqliteTrouble.Damaged(FilePath, health));
+            throw new StoreException(SqliteErrors.Damaged(FilePath, health));
         }
 
         int layout = (int)(long)Query("PRAGMA user_version")!;
@@ -238,9 +238,9 @@ public sealed class SqliteStore : IDurableStore, IDisposable
             {
                 return use();
             }
-            catch (SqliteException trouble)
+            catch (SqliteException error)
             {
-                throw SqliteTrouble.Explain(FilePath, trouble);
+                throw SqliteErrors.Explain(FilePath, error);
             }
         }
     }
@@ -268,9 +268,9 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         {
             return open();
         }
-        catch (Exception trouble) when (trouble is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new StoreException($"the state directory cannot be used: {trouble.Message}", trouble);
+            throw new StoreException($"the state directory cannot be used: {error.Message}", error);
         }
     }
 }

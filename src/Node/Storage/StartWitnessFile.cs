@@ -36,9 +36,9 @@ public sealed class StartWitnessFile(string directory) : IStartWitness
             File.Move(next, _path, overwrite: true);
             LinuxFile.SyncDirectory(directory);
         }
-        catch (IOException trouble)
+        catch (IOException error)
         {
-            throw new StoreException($"the number of this start cannot be written to {_path}: {trouble.Message}", trouble);
+            throw new StoreException($"the number of this start cannot be written to {_path}: {error.Message}", error);
         }
     }
 }

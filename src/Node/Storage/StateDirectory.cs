@@ -22,9 +22,9 @@ internal static class StateDirectory
             Directory.CreateDirectory(path, OwnerOnly);
             LinuxFile.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
         }
-        catch (Exception trouble) when (trouble is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new StoreException($"the state directory {path} cannot be created: {trouble.Message}", trouble);
+            throw new StoreException($"the state directory {path} cannot be created: {error.Message}", error);
         }
     }
 }

@@ -22,10 +22,10 @@ public sealed class Echo(NetworkNamespace from)
     /// <summary>One packet may be lost on a good path.</summary>
     private const int Tries = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(400);
 
     /// <summary>How long pings go on that nobody answers.</summary>
-    public static readonly TimeSpan Longest = Patience * Tries;
+    public static readonly TimeSpan Longest = Timeout * Tries;
 
     /// <param name="to">Who is to answer.</param>
     /// <param name="packetBytes">Of the whole packet, from its IP header on.</param>
@@ -61,7 +61,7 @@ public sealed class Echo(NetworkNamespace from)
     {
         byte[] reply = new byte[IPHeaderBytesMax + request.Length];
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(Timeout);
         long begin = Stopwatch.GetTimestamp();
         try
         {

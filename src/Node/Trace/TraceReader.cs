@@ -26,13 +26,13 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
     private const string PingSwitch = "/proc/sys/net/ipv4/icmp_echo_ignore_all";
     private const string PingSwitchIPv6 = "/proc/sys/net/ipv6/icmp/echo_ignore_all";
 
-    private static readonly TimeSpan TunnelPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(1);
 
     /// <param name="way">As it should be.</param>
     /// <param name="processId">Of the container here; 0 when it does not run.</param>
     /// <param name="cancellation">Gives up.</param>
     /// <exception cref="IOException">The kernel refuses to tell; the message says what.</exception>
-    public async Task<TraceHalf> ReadAsync(TraceWay way, int processId, CancellationToken cancellation)
+    public async Task<TraceHalf> ReadAsync(TracePath way, int processId, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(way);
         (TraceOverlay overlay, Link? port) = ReadOverlay(way);
@@ -59,10 +59,10 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
     }
 
     /// <summary>Where a network goes directly to some hosts, its containers send more than passes through VXLAN to others: they are told then.</summary>
-    private static int PacketBytesMax(TraceWay way, bool isDirect) =>
+    private static int PacketBytesMax(TracePath way, bool isDirect) =>
         way.PeerVtep is not { } vtep || isDirect ? way.Plan.Mtu : way.Plan.UnderlayBytesMax - NetworkPlanner.Overhead(vtep);
 
-    private (TraceOverlay Overlay, Link? Port) ReadOverlay(TraceWay way)
+    private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath way)
     {
         using OverlayNetwork network = host.Open(way.Plan.Network.ToString());
         string path = network.NamespacePath;
@@ -92,7 +92,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             links.FirstOrDefault(link => link.Name == OverlayNames.DirectPort) is { } direct
                 && netlink.Fdb.ListPinned(direct.Index).Any(station => station.Mac == way.Peer.Mac),
             fast != FastPackets.None,
-            network.TakesShortcut(way.Plan.Vni, way.Peer.Mac),
+            network.UsesFlowCache(way.Plan.Vni, way.Peer.Mac),
             fast == FastPackets.EstablishedTcp);
         return (overlay, port);
     }
@@ -100,7 +100,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
     private static TraceLink? Show(Link? link, Link? bridge) =>
         link is null ? null : new(link.Name, link.IsUp, link == bridge || (bridge is not null && link.MasterIndex == bridge.Index), link.Mtu);
 
-    private static TraceContainer ReadContainer(ContainerSide inside, TraceWay way, Link? port)
+    private static TraceContainer ReadContainer(ContainerSide inside, TracePath way, Link? port)
     {
         IReadOnlyList<Link> links = inside.Netlink.Links.List();
         // Somebody in the container may have given it another MAC.
@@ -113,7 +113,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
 
         IPAddress peer = way.Plan.AddressOf(way.Peer.Address);
         IReadOnlyList<InterfaceAddress> addresses = inside.Netlink.Addresses.List();
-        Outlook outlook = Outlook.Take(inside.Netlink, peer);
+        RouteView routeView = RouteView.Take(inside.Netlink, peer);
         return new(
             ProcessId: 0,
             link.Name,
@@ -124,18 +124,18 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
                     .Select(address => address.ToString()),
             ],
             port is null ? link.Mtu : Math.Min(link.Mtu, RouteLimit.Carried(port)),
-            outlook.Interface,
+            routeView.Interface,
             LinkMtu: link.Mtu,
-            Detour: outlook.Detour,
+            Detour: routeView.Detour,
             Usurped: addresses.FirstOrDefault(address => address.Address.Equals(peer)) is { } usurped
                 ? $"{usurped} dev {links.First(link => link.Index == usurped.LinkIndex).Name}"
                 : "",
-            FixedMac: outlook.Fixed?.Mac?.ToString() ?? "",
+            FixedMac: routeView.Fixed?.Mac?.ToString() ?? "",
             IgnoresPings: inside.Namespace.Run(() => File.ReadAllText(peer.AddressFamily == AddressFamily.InterNetworkV6 ? PingSwitchIPv6 : PingSwitch)).Trim() != "0",
-            Rules: Opening.Read(inside.Namespace));
+            Rules: FirewallRemedy.Read(inside.Namespace));
     }
 
-    private async Task<TraceUnderlay?> ReadUnderlayAsync(TraceWay way, CancellationToken cancellation)
+    private async Task<TraceUnderlay?> ReadUnderlayAsync(TracePath way, CancellationToken cancellation)
     {
         if (way.PeerVtep is not { } vtep)
         {
@@ -143,29 +143,29 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         }
 
         WireGuardPeer? tunnel = way.Plan.IsEncrypted ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
-        Task<bool?> answers = Task.Run(() => tunnel is null ? null : host.Tunnel.Reaches(vtep, TunnelPatience), cancellation);
+        Task<bool?> answers = Task.Run(() => tunnel is null ? null : host.Tunnel.Reaches(vtep, TunnelTimeout), cancellation);
         int port = tunnel?.Endpoint?.Port ?? vxlanPort;
-        Outlook outlook = Outlook.Take(host.Netlink, vtep);
+        RouteView routeView = RouteView.Take(host.Netlink, vtep);
         int wanted = way.Plan.UnderlayBytesMax;
         UnderlayTable guard = new(host, vxlanPort, noteFile: "");
         using PingWatch watch = new(host.Namespace, way.Plan.Vtep, vtep);
-        int? passing = outlook.Way is null
+        int? passing = routeView.Path is null
             ? null
-            : await new PathSizes(passes, before: null).MeasureAsync(vtep, wanted, wanted, cancellation).ConfigureAwait(false);
+            : await new PathMtus(passes, before: null).MeasureAsync(vtep, wanted, wanted, cancellation).ConfigureAwait(false);
         return new(
             way.Plan.Vtep.ToString(),
             port,
-            outlook.Interface,
-            outlook.Way?.Source.ToString() ?? "",
-            outlook.Way?.Gateway?.ToString() ?? "",
+            routeView.Interface,
+            routeView.Path?.Source.ToString() ?? "",
+            routeView.Path?.Gateway?.ToString() ?? "",
             guard.LetsIn(vtep),
             wanted,
             passing,
-            Ways: null,
+            Paths: null,
             LetsOut: LetsOut(new IPEndPoint(vtep, port)),
-            Detour: outlook.Detour,
-            FixedNeighbour: outlook.Fixed is { } entry ? $"{entry.Address} dev {outlook.Interface}" : "",
-            Rules: Opening.Read(host.Namespace),
+            Detour: routeView.Detour,
+            FixedNeighbour: routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
+            Rules: FirewallRemedy.Read(host.Namespace),
             DownInterface: DownInterface(way.Plan.Vtep),
             Heard: watch.Heard,
             Tunnel: way.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null);
@@ -184,7 +184,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         return VxlanPortProbe.Send(socket, peer, trial: 0) != SocketError.AccessDenied;
     }
 
-    private static async Task<TraceProbe?> ProbeAsync(ContainerSide? inside, TraceWay way, TraceContainer container, int packetBytesMax, CancellationToken cancellation)
+    private static async Task<TraceProbe?> ProbeAsync(ContainerSide? inside, TracePath way, TraceContainer container, int packetBytesMax, CancellationToken cancellation)
     {
         if (inside is null || container.Route.Length == 0)
         {

@@ -6,7 +6,7 @@ namespace MeshNet.Node.Trace;
 public static class TraceRun
 {
     /// <summary>A host whose container hears nothing tries every way for four seconds.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
     /// <summary>What a host is asked for its half of the way.</summary>
     public static string PathOfHalf(TraceEnd own, TraceEnd peer) => $"trace/{own.Endpoint}/{peer.Endpoint}/half";
@@ -15,8 +15,8 @@ public static class TraceRun
     public static async Task<TraceReport> FollowAsync(TraceEnds ends, Func<TraceEnd, TraceEnd, Task<TraceAnswer>> ask)
     {
         TraceAnswer[] answers = await Task.WhenAll(ask(ends.From, ends.To), ask(ends.To, ends.From)).ConfigureAwait(false);
-        ImmutableArray<TraceStep> steps = TraceJudge.Judge(answers[0], answers[1]);
-        TraceFault? fault = steps.Where(step => step.Fault is not null).Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Mend)).FirstOrDefault();
+        ImmutableArray<TraceStep> steps = TraceCheck.Evaluate(answers[0], answers[1]);
+        TraceFault? fault = steps.Where(step => step.Fault is not null).Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair)).FirstOrDefault();
         return new(fault is null, fault, ends, steps, [.. answers.Select(answer => answer.Half).OfType<TraceHalf>()]);
     }
 }

@@ -41,7 +41,7 @@ public static class TraceSearch
 
     private static IEnumerable<Found> All(MeshView view) =>
         from network in view.Networks.Values
-        where !network.IsGuest
+        where !network.IsIpamOnly
         from endpoint in network.Endpoints.Values
         orderby endpoint.Name, network.Record.Name
         select new Found(network, endpoint);
@@ -66,7 +66,7 @@ public static class TraceSearch
     /// <summary>A container that does not run has no endpoint, but its host says that it refers to the network.</summary>
     private static ControlException? Stopped(MeshView view, string text)
     {
-        foreach (NetworkView network in view.Networks.Values.Where(network => !network.IsGuest))
+        foreach (NetworkView network in view.Networks.Values.Where(network => !network.IsIpamOnly))
         {
             foreach ((NodeId owner, NetworkUse use) in network.Uses)
             {

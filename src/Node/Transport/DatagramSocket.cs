@@ -21,10 +21,10 @@ internal sealed class DatagramSocket : IDisposable
             SetBuffer(LibC.SO_SNDBUFFORCE, SocketOptionName.SendBuffer, options.SendBufferBytes);
             _socket.Bind(options.Listen);
         }
-        catch (SocketException trouble)
+        catch (SocketException error)
         {
             _socket.Dispose();
-            throw PortException.Explain(options.Listen, "UDP", trouble);
+            throw PortException.Explain(options.Listen, "UDP", error);
         }
     }
 
@@ -37,7 +37,7 @@ internal sealed class DatagramSocket : IDisposable
             // Never waits: a full send buffer drops the datagram here instead of somewhere on the way.
             _socket.SendTo(packet, SocketFlags.None, to);
         }
-        catch (Exception trouble) when (trouble is SocketException or ObjectDisposedException)
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
             _counters.DatagramRefused();
         }

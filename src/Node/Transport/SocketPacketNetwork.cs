@@ -76,8 +76,8 @@ public sealed class SocketPacketNetwork : IPacketNetwork, IAsyncDisposable
 /// <summary>The daemon cannot listen where it should. The message is a sentence for the operator.</summary>
 public sealed class PortException(string message, Exception cause) : Exception(message, cause)
 {
-    internal static PortException Explain(IPEndPoint wanted, string protocol, SocketException trouble) => new(
-        trouble.SocketErrorCode switch
+    internal static PortException Explain(IPEndPoint wanted, string protocol, SocketException error) => new(
+        error.SocketErrorCode switch
         {
             SocketError.AddressAlreadyInUse =>
                 $"{protocol} port {wanted.Port} is in use by another program (see 'ss -lpn sport = :{wanted.Port}'): stop it, or set meshnet.gossip-port "
@@ -85,7 +85,7 @@ public sealed class PortException(string message, Exception cause) : Exception(m
             SocketError.AddressNotAvailable =>
                 $"{wanted.Address} is not an address of this machine (see 'ip -br address'): correct meshnet.listen-address",
             SocketError.AccessDenied => $"no permission to use {protocol} port {wanted.Port}: run meshnet as root",
-            _ => $"cannot listen on {protocol} {wanted}: {trouble.Message}",
+            _ => $"cannot listen on {protocol} {wanted}: {error.Message}",
         },
-        trouble);
+        error);
 }

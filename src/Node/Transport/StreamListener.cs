@@ -26,10 +26,10 @@ internal sealed class StreamListener : IDisposable
             _socket.Bind(options.Listen);
             _socket.Listen();
         }
-        catch (SocketException trouble)
+        catch (SocketException error)
         {
             _socket.Dispose();
-            throw PortException.Explain(options.Listen, "TCP", trouble);
+            throw PortException.Explain(options.Listen, "TCP", error);
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class StreamListener : IDisposable
             }
 
             _perAddress[source.Address] = open + 1;
-            _counters.Opened();
+            _counters.DisposeStack();
             StreamReader reader = new(connection, source, _options, _budget, _counters);
             Task reading = Task.Run(() => reader.RunAsync(handler, stop), CancellationToken.None);
             _readers.Add(reading);

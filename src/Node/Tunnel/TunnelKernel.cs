@@ -15,11 +15,11 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
 
     public ushort Port { get; } = port;
 
-    public string? FindObstacle()
+    public string? FindError()
     {
         try
         {
-            return tunnel.FindObstacle();
+            return tunnel.FindError();
         }
         catch (IOException)
         {
@@ -50,7 +50,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         Shared = shared,
         Endpoint = new IPEndPoint(peer.Vtep, peer.Port),
         Allowed = [TunnelEnd.Whole(peer.Vtep)],
-        Keepalive = isTranslated ? WireGuardPeer.TranslatorPatience : TimeSpan.Zero,
+        Keepalive = isTranslated ? WireGuardPeer.TranslatorTimeout : TimeSpan.Zero,
     };
 
     /// <summary>Whoever lacks the mesh's secret, such as a host that was removed before it changed, opens no tunnel even with a key that is known.</summary>

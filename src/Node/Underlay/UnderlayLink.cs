@@ -195,7 +195,7 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathM
             : null;
 
     private static int? ParseMtu(string text) =>
-        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort mtu) && mtu >= PathSizes.BytesMin
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort mtu) && mtu >= PathMtus.BytesMin
             ? mtu
             : null;
 }

@@ -4,6 +4,8 @@ using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Linux.Host;
+using MeshNet.Node.ActorRuntime;
+using MeshNet.Node.Api;
 using MeshNet.Node.Lifecycle;
 
 namespace MeshNet.Node.Underlay;
@@ -24,13 +26,13 @@ public sealed class UnderlayWatch : IAsyncDisposable
     /// <summary>From the kernel's word to the look: a change of an address comes as a removal and an addition, or the other way round.</summary>
     private static readonly TimeSpan Settles = TimeSpan.FromMilliseconds(250);
 
-    private readonly IMeshEdges _edges;
+    private readonly IMeshAdapters _adapters;
     private readonly NodeRows _rows;
     private readonly string _advertise;
     private readonly MeshNodeParts _parts;
     private readonly NodeRecord _record;
     private readonly ILoggingAdapter _log;
-    private readonly PathSizes _paths;
+    private readonly PathMtus _paths;
     private readonly UnderlayProblems _problems;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _hastened = new(0, 1);
@@ -43,9 +45,9 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private ImmutableArray<IPAddress> _secondariesSeen;
 
     /// <param name="record">This host as it was described at the start.</param>
-    public UnderlayWatch(IMeshEdges edges, NodeRows rows, MeshNodeParts parts, NodeRecord record, UnderlayLink current, ILoggingAdapter log)
+    public UnderlayWatch(IMeshAdapters adapters, NodeRows rows, MeshNodeParts parts, NodeRecord record, UnderlayLink current, ILoggingAdapter log)
     {
-        _edges = edges;
+        _adapters = adapters;
         _rows = rows;
         _advertise = rows.Advertise;
         _parts = parts;
@@ -54,7 +56,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _log = log;
         _remembered = rows.Underlay;
         _secondariesSeen = current.Secondaries;
-        _paths = new PathSizes(WholePing.PassesAsync, current.Last.PathMtu);
+        _paths = new PathMtus(UnfragmentedPing.PassesAsync, current.Last.PathMtu);
         _problems = new UnderlayProblems(log);
         _problems.Set(UnderlayConcern.Address, current.Problem);
         _looking = Task.Run(RunAsync);
@@ -116,7 +118,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     {
         try
         {
-            IDisposable events = _edges.WatchUnderlay(() => _current.LinkName, Look);
+            IDisposable events = _adapters.WatchUnderlay(() => _current.LinkName, Look);
             _problems.Set(UnderlayConcern.Events, null);
             return events;
         }
@@ -186,7 +188,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
                 .AskAsync<OverlayCount>("the driver", new CountOverlays(), MeasureInterval, _stop.Token).ConfigureAwait(false);
             return overlays.Count > 0;
         }
-        catch (Management.ControlException)
+        catch (ControlException)
         {
             // An actor that is busy answers the next time.
             return false;
@@ -209,7 +211,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     {
         try
         {
-            UnderlayLink? now = _edges.ResumeUnderlay(_advertise, _current.Last);
+            UnderlayLink? now = _adapters.ResumeUnderlay(_advertise, _current.Last);
             if (now is null)
             {
                 _problems.Set(

@@ -7,9 +7,9 @@ public sealed class BridgeService(MeshContext context)
 
     public void Export(long request, ExportBridge asked)
     {
-        if (Obstacle(asked) is { } obstacle)
+        if (Error(asked) is { } error)
         {
-            context.Outbox.Refuse(request, obstacle);
+            context.Outbox.Refuse(request, error);
             return;
         }
 
@@ -31,7 +31,7 @@ public sealed class BridgeService(MeshContext context)
 
     private void Put(ImmutableArray<ExportedBridge> bridges) => context.Journal.Put(RecordKey.Bridges, new BridgesRecord(bridges).Encode());
 
-    private string? Obstacle(ExportBridge asked)
+    private string? Error(ExportBridge asked)
     {
         foreach ((NodeId node, ImmutableArray<ExportedBridge> bridges) in context.Table.Bridges)
         {

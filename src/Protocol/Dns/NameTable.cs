@@ -24,7 +24,7 @@ public sealed class NameTable
     public bool Holds(uint address) => _networks.Any(network => network.Holds(address));
 
     /// <summary>What the sandbox can connect to and no container has.</summary>
-    public ImmutableArray<VirtualAddress> VirtualAddresses => [.. _networks.SelectMany(network => network.VirtualAddresses)];
+    public ImmutableArray<VirtualIp> VirtualIps => [.. _networks.SelectMany(network => network.VirtualIps)];
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
     public static NameTable Build(MeshView view, IEnumerable<NetworkId> networks) =>

@@ -62,9 +62,9 @@ public sealed class NetworkNames
     }
 
     /// <summary>Names that containers share and that the network has an auxiliary address for, in the order of the addresses.</summary>
-    public ImmutableArray<VirtualAddress> VirtualAddresses => _auxiliary.IsEmpty ? [] :
+    public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
     [
-        .. _auxiliary.Select(auxiliary => new VirtualAddress(auxiliary.Value.Address, _index.Value[auxiliary.Key].Addresses))
+        .. _auxiliary.Select(auxiliary => new VirtualIp(auxiliary.Value.Address, _index.Value[auxiliary.Key].Addresses))
             .Where(address => !address.Containers.IsEmpty).OrderBy(address => address.Address),
     ];
 

@@ -16,7 +16,7 @@ public static class ResolverFile
         ImmutableArray<IPAddress>.Builder servers = ImmutableArray.CreateBuilder<IPAddress>();
         foreach (string line in Lines(text))
         {
-            string[] words = Words(line);
+            string[] words = Message(line);
             if (words.Length > 1 && words[0] == Keyword && IPAddress.TryParse(words[1], out IPAddress? address))
             {
                 servers.Add(address);
@@ -36,7 +36,7 @@ public static class ResolverFile
     {
         string[] original = Lines(Restore(text));
         List<string> lines = [Begin, $"{Keyword} {server}"];
-        bool saysDots = original.Select(Words).Any(words =>
+        bool saysDots = original.Select(Message).Any(words =>
             words is ["options", ..] && words.Any(word => word.StartsWith("ndots:", StringComparison.Ordinal)));
         if (!saysDots)
         {
@@ -44,7 +44,7 @@ public static class ResolverFile
         }
 
         lines.Add(End);
-        lines.AddRange(original.Select(line => Words(line) is not [Keyword, ..] || IsIpv4Server(line) ? line : Replaced + line));
+        lines.AddRange(original.Select(line => Message(line) is not [Keyword, ..] || IsIpv4Server(line) ? line : Replaced + line));
         return Join(lines);
     }
 
@@ -69,5 +69,5 @@ public static class ResolverFile
 
     private static string[] Lines(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
 
-    private static string[] Words(string line) => line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Message(string line) => line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
 }

@@ -31,7 +31,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         {
             Confirm(request, known);
         }
-        else if (networks.Find(asked.EngineNetworkId) is not { } binding || context.Books.Find(binding.Network) is not { } book)
+        else if (networks.Find(asked.EngineNetworkId) is not { } binding || context.Allocators.Find(binding.Network) is not { } book)
         {
             context.Outbox.Refuse(request, "this network was removed from the mesh: remove it here too with 'docker network rm', then create it again");
         }
@@ -172,7 +172,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             return;
         }
 
-        AddressBook book = context.Books.Open(network.Id, network.Record, context.Now);
+        AddressAllocator book = context.Allocators.Open(network.Id, network.Record, context.Now);
         addresses.Reserve(network.Id, book, asked.Address, new(asked.ContainerId, ByLabel: true), (address, reason) =>
         {
             if (address is not { } granted)
@@ -211,9 +211,9 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             }
         }
 
-        KeepGuests(listing);
+        RetainIpamOnly(listing);
         HashSet<uint> inUse = [.. listing.Addresses];
-        foreach ((_, AddressBook book) in context.Books.All)
+        foreach ((_, AddressAllocator book) in context.Allocators.All)
         {
             uint[] lapsed =
             [
@@ -237,11 +237,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     /// Addresses that other drivers' containers have and that this host does not remember, because its store was lost or their reservation has
     /// lapsed meanwhile.
     /// </summary>
-    private void KeepGuests(ReconcileEngine listing)
+    private void RetainIpamOnly(ReconcileEngine listing)
     {
-        foreach (NetworkView guest in context.Table.Networks.Where(network => network.IsGuest && networks.IsBound(network.Id)))
+        foreach (NetworkView ipamOnlyNetwork in context.Table.Networks.Where(network => network.IsIpamOnly && networks.IsBound(network.Id)))
         {
-            AddressBook book = context.Books.Open(guest.Id, guest.Record, context.Now);
+            AddressAllocator book = context.Allocators.Open(ipamOnlyNetwork.Id, ipamOnlyNetwork.Record, context.Now);
             foreach (uint address in listing.Addresses.Where(book.IsVacant))
             {
                 AddressState? state = book.State(address);
@@ -254,7 +254,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
     }
 
-    private OwnEndpoint Make(EndpointId id, NetworkId network, AddressBook book, uint address, MacAddress? mac)
+    private OwnEndpoint Make(EndpointId id, NetworkId network, AddressAllocator book, uint address, MacAddress? mac)
     {
         FreeSpace space = context.Ledger.Space(SpaceId.Of(network));
         ulong version = space.Covering(Block.Single(address)) is { } block ? space.Owned[block] : 0;
@@ -273,7 +273,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             context.Outbox.WriteForHost(Buckets.Endpoint, Key(endpoint.Id), null);
         }
 
-        context.Books.Find(endpoint.Network)?.Forget(endpoint.Record.ContainerId);
+        context.Allocators.Find(endpoint.Network)?.Forget(endpoint.Record.ContainerId);
         _networkOf[endpoint.Id] = endpoint.Network;
         context.Journal.Put(RecordKey.Endpoint(endpoint.Network, endpoint.Id), endpoint.Record.Encode());
     }
@@ -293,7 +293,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             StopListening(endpoint.Network);
         }
 
-        if (context.Books.Find(endpoint.Network) is { } book
+        if (context.Allocators.Find(endpoint.Network) is { } book
             && book.State(endpoint.Record.Address) is { Phase: AddressPhase.Bound } state
             && state.Endpoint == endpoint.Id)
         {

@@ -25,7 +25,7 @@ public sealed class EndpointTable(NetworkId network = default)
     public SharedDictionary<EndpointId, EndpointView> NameLosers { get; private set; } = EndpointView.None;
 
     /// <summary>These endpoints, each judged beside the others.</summary>
-    public static SharedDictionary<EndpointId, EndpointView> Judge(params IEnumerable<EndpointView> endpoints)
+    public static SharedDictionary<EndpointId, EndpointView> Evaluate(params IEnumerable<EndpointView> endpoints)
     {
         EndpointTable table = new();
         foreach (EndpointView endpoint in endpoints)

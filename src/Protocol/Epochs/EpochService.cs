@@ -9,10 +9,10 @@ public sealed class EpochService
 {
     private readonly MeshContext _context;
     private readonly EpochAcceptor _acceptor;
-    private readonly EpochKeeper _keeper;
+    private readonly EpochCoordinator _keeper;
     private readonly SealedLogs _logs;
     private readonly RemovalAcknowledgements _acknowledgements;
-    private readonly EstateService _estates;
+    private readonly OrphanService _orphans;
     private readonly RemovalService _removals;
     private readonly WithdrawalService _withdrawal;
     private readonly SortedSet<NodeId> _forgotten = [];
@@ -22,12 +22,12 @@ public sealed class EpochService
     {
         _context = context;
         _acceptor = new EpochAcceptor(context.Outbox);
-        _keeper = new EpochKeeper(context, start, _acceptor);
+        _keeper = new EpochCoordinator(context, start, _acceptor);
         _keeper.Learnt += Learn;
         _logs = new SealedLogs(context);
         _acknowledgements = new RemovalAcknowledgements(context, _logs);
-        _estates = new EstateService(context, _logs, _acknowledgements, networks);
-        _removals = new RemovalService(context, _keeper, _logs, _estates);
+        _orphans = new OrphanService(context, _logs, _acknowledgements, networks);
+        _removals = new RemovalService(context, _keeper, _logs, _orphans);
         _withdrawal = new WithdrawalService(context, endpoints);
     }
 
@@ -63,7 +63,7 @@ public sealed class EpochService
                 Note(EpochRecord.Decode(epoch));
             }
 
-            foreach (LogEntry entry in log.OfKind(RecordKind.EstateTaken))
+            foreach (LogEntry entry in log.OfKind(RecordKind.OrphansAdopted))
             {
                 _logs.Settle(entry.Key.NodeId);
             }
@@ -95,7 +95,7 @@ public sealed class EpochService
             case RecordKind.Epoch when change.New is not null:
                 Learn(EpochRecord.Decode(change.New));
                 break;
-            case RecordKind.EstateTaken when change.New is not null:
+            case RecordKind.OrphansAdopted when change.New is not null:
                 _logs.Settle(change.Key.NodeId);
                 _acknowledgements.End(change.Key.NodeId);
                 break;
@@ -108,7 +108,7 @@ public sealed class EpochService
                 return;
         }
 
-        _estates.Notice();
+        _orphans.Notice();
     }
 
     public void Tick()
@@ -119,14 +119,14 @@ public sealed class EpochService
         {
             _nextLook = _context.Now + _context.Settings.EpochInterval;
             _context.Epochs.Tidy();
-            _estates.Notice();
+            _orphans.Notice();
         }
     }
 
     public void Advance()
     {
         _withdrawal.Advance();
-        if (_estates.Advance())
+        if (_orphans.Advance())
         {
             ForgetThoseOut();
         }
@@ -138,7 +138,7 @@ public sealed class EpochService
     {
         foreach (NodeId removed in _context.Epochs.Removals.Keys)
         {
-            if (!_forgotten.Contains(removed) && (_logs.IsSettled(removed) || _estates.IsOut(removed)))
+            if (!_forgotten.Contains(removed) && (_logs.IsSettled(removed) || _orphans.IsOut(removed)))
             {
                 _forgotten.Add(removed);
                 _context.Outbox.Forget(removed);
@@ -163,9 +163,9 @@ public sealed class EpochService
             _logs.Seal(removal.Node);
         }
 
-        _context.Seeker.Peers = [.. _context.Seeker.Peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
+        _context.Requester.Peers = [.. _context.Requester.Peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
         _keeper.Passed(epoch.Number);
-        _estates.Notice();
+        _orphans.Notice();
         return fresh;
     }
 }

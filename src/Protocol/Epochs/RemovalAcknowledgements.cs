@@ -19,7 +19,7 @@ public sealed class RemovalAcknowledgements(MeshContext context, SealedLogs logs
 
         foreach (GrantRecord grant in context.Ledger.TakeGrants(donor))
         {
-            context.Seeker.Granted(grant, context.Now);
+            context.Requester.Granted(grant, context.Now);
         }
     }
 

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>Answers <c>meshnet node rm</c>: with what the removal still waits for, or with who is missing for a majority.</summary>
-public sealed class RemovalService(MeshContext context, EpochKeeper keeper, SealedLogs logs, EstateService estates)
+public sealed class RemovalService(MeshContext context, EpochCoordinator keeper, SealedLogs logs, OrphanService orphans)
 {
     /// <summary>How long an answer waits for the acknowledgements of those who can be reached, so that it tells what is really missing.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
@@ -86,9 +86,9 @@ public sealed class RemovalService(MeshContext context, EpochKeeper keeper, Seal
                 removal.Name,
                 removal.Epoch,
                 removal.By,
-                context.Table.NameOf(context.Epochs.HeirOf(removal)),
+                context.Table.NameOf(context.Epochs.SuccessorOf(removal)),
                 logs.IsSettled(removal.Node),
-                logs.IsSettled(removal.Node) ? [] : [.. estates.WaitsFor(removal)])),
+                logs.IsSettled(removal.Node) ? [] : [.. orphans.WaitsFor(removal)])),
         ]);
 
     private bool IsDecided(PendingRemoval wanted) => wanted.Targets.All(target => context.Epochs.IsRemoved(target.Node));
@@ -103,7 +103,7 @@ public sealed class RemovalService(MeshContext context, EpochKeeper keeper, Seal
     {
         if (wanted.AssertOff)
         {
-            foreach (RemovalTarget target in wanted.Targets.Where(target => !estates.IsOut(target.Node)))
+            foreach (RemovalTarget target in wanted.Targets.Where(target => !orphans.IsOut(target.Node)))
             {
                 string self = context.Table.NameOf(context.Self);
                 context.Outbox.Warn($"an operator asserted on {self} that {target.Name} ({target.Node}) is off for good: its addresses may be used again");
@@ -117,15 +117,15 @@ public sealed class RemovalService(MeshContext context, EpochKeeper keeper, Seal
     private string Describe(RemovalTarget target)
     {
         Removal removal = context.Epochs.Removals[target.Node];
-        string heir = context.Table.NameOf(context.Epochs.HeirOf(removal));
+        string successor = context.Table.NameOf(context.Epochs.SuccessorOf(removal));
         if (logs.IsSettled(target.Node))
         {
-            return $"{target.Name} was removed (epoch {removal.Epoch}), and {heir} has taken over its addresses and networks";
+            return $"{target.Name} was removed (epoch {removal.Epoch}), and {successor} has taken over its addresses and networks";
         }
 
-        string[] missing = [.. estates.WaitsFor(removal)];
+        string[] missing = [.. orphans.WaitsFor(removal)];
         string when = missing.Length == 0 ? "" : $" after {string.Join(", ", missing)}";
-        return $"{target.Name} was removed (epoch {removal.Epoch}); {heir} takes over its addresses and networks{when}";
+        return $"{target.Name} was removed (epoch {removal.Epoch}); {successor} takes over its addresses and networks{when}";
     }
 
     private string NoMajority(PendingRemoval wanted)

@@ -11,21 +11,21 @@ public static class RemovalEvents
             RemovalReport? former = before?.Removals.FirstOrDefault(former => former.Node == removal.Node);
             if (former is null && (before is not null || !removal.Settled))
             {
-                yield return new(EventKind.RemovalBegan, removal.Name, $"{removal.Name} was removed by {removal.By}{Estate(removal)}");
+                yield return new(EventKind.RemovalBegan, removal.Name, $"{removal.Name} was removed by {removal.By}{OrphanedAllocations(removal)}");
             }
             else if (former is { Settled: false } && removal.Settled)
             {
-                yield return new(EventKind.RemovalEnded, removal.Name, $"the removal of {removal.Name} is complete{Estate(removal)}");
+                yield return new(EventKind.RemovalEnded, removal.Name, $"the removal of {removal.Name} is complete{OrphanedAllocations(removal)}");
             }
             else if (former is not null && !former.WaitsFor.SequenceEqual(removal.WaitsFor))
             {
-                yield return new(EventKind.RemovalContinued, removal.Name, $"the removal of {removal.Name} goes on{Estate(removal)}");
+                yield return new(EventKind.RemovalContinued, removal.Name, $"the removal of {removal.Name} goes on{OrphanedAllocations(removal)}");
             }
         }
     }
 
-    private static string Estate(RemovalReport removal) =>
-        removal.Settled ? $": {removal.Heir} has taken over its addresses and networks"
-        : removal.WaitsFor.IsEmpty ? $": {removal.Heir} takes over its addresses and networks soon"
-        : $": {removal.Heir} takes over its addresses and networks after {string.Join(", ", removal.WaitsFor)}";
+    private static string OrphanedAllocations(RemovalReport removal) =>
+        removal.Settled ? $": {removal.Successor} has taken over its addresses and networks"
+        : removal.WaitsFor.IsEmpty ? $": {removal.Successor} takes over its addresses and networks soon"
+        : $": {removal.Successor} takes over its addresses and networks after {string.Join(", ", removal.WaitsFor)}";
 }

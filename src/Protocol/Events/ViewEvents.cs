@@ -7,7 +7,7 @@ public static class ViewEvents
     [
         .. Networks(before, after),
         .. Endpoints(before, after),
-        .. StandingEvents.Between(EventKind.ConflictBegan, EventKind.ConflictEnded, before.Conflicts, after.Conflicts),
+        .. ProblemEvents.Between(EventKind.ConflictBegan, EventKind.ConflictEnded, before.Conflicts, after.Conflicts),
     ];
 
     /// <summary>Until it is synced a node learns of networks that are not new.</summary>

@@ -17,7 +17,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
         [
             .. service.Members
                 .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsOpen(service, member.Host, view))
-                .GroupBy(member => (member.Endpoint.IsOnDeadHost, IsSick: !member.IsWell, IsSilent: silent.Contains(member.Host)))
+                .GroupBy(member => (member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];
         IngressTarget[] here =

@@ -68,7 +68,7 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
 
     public NodeId Host => Endpoint.Owner;
 
-    public bool IsWell => Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
+    public bool IsHealthy => Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
 
     /// <summary>What it is called, on its network.</summary>
     internal IEnumerable<(NetworkId Network, string Name)> Names => NameIndex.CalledBy(Endpoint).Select(name => (Network, NameComparer.Fold(name)));

@@ -15,7 +15,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     public void Request(long request, RequestAddress asked)
     {
         NetworkId id = PoolName.TryParse(asked.PoolId, out PoolName name) ? Resolve(name) : default;
-        if (id == default || OpenBook(id) is not { } book)
+        if (id == default || OpenAllocator(id) is not { } book)
         {
             context.Outbox.Refuse(request, $"meshnet does not know the pool {asked.PoolId}: its network was removed, or this host has not heard of it yet; try again");
         }
@@ -33,7 +33,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
             {
                 if (address is { } found)
                 {
-                    context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(book, found)) { IsGuest = context.Table.Network(id)?.IsGuest == true });
+                    context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(book, found)) { IsIpamOnly = context.Table.Network(id)?.IsIpamOnly == true });
                 }
                 else
                 {
@@ -46,7 +46,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     public void Former(long request, GetFormerContainers asked)
     {
         NetworkId id = PoolName.TryParse(asked.PoolId, out PoolName name) ? Resolve(name) : default;
-        if (context.Books.Find(id) is not { } book)
+        if (context.Allocators.Find(id) is not { } book)
         {
             context.Outbox.Reply(request, new FormerContainers([]));
             return;
@@ -63,7 +63,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
 
     public void Forget(long request, ForgetContainer asked)
     {
-        foreach ((_, AddressBook book) in context.Books.All)
+        foreach ((_, AddressAllocator book) in context.Allocators.All)
         {
             book.Forget(asked.Container);
         }
@@ -74,7 +74,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     public void Release(long request, ReleaseAddress asked)
     {
         if (PoolName.TryParse(asked.PoolId, out PoolName name)
-            && new[] { name.Network, Resolve(name) }.Select(context.Books.Find)
+            && new[] { name.Network, Resolve(name) }.Select(context.Allocators.Find)
                 .FirstOrDefault(given => given?.State(asked.Address) is { Phase: AddressPhase.Reserved or AddressPhase.Bound }) is { } book
             && book.State(asked.Address) is { } state
             && (state.Phase == AddressPhase.Reserved || context.Settings.Sabotage == Sabotage.ReleaseBoundAddresses))
@@ -90,14 +90,14 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     /// another, the one that has its subnet now.
     /// </summary>
     private NetworkId Resolve(PoolName name) =>
-        context.Table.Network(name.Network) is not null || context.Books.Find(name.Network) is not null || name.Subnet is not { } subnet
+        context.Table.Network(name.Network) is not null || context.Allocators.Find(name.Network) is not null || name.Subnet is not { } subnet
             ? name.Network
             : context.Table.Networks.FirstOrDefault(other => other is { Closing: false, NameLoses: false } && other.Record.Ipv4Subnets.All.Contains(subnet))?.Id
                 ?? name.Network;
 
     /// <summary>Reserves an address, of another host's block if need be, and calls <paramref name="done"/> with it or with a reason.</summary>
     /// <param name="tenant">Whose former address it should be if nobody has taken that.</param>
-    public void Reserve(NetworkId id, AddressBook book, uint? wanted, Tenant tenant, Action<uint?, string> done)
+    public void Reserve(NetworkId id, AddressAllocator book, uint? wanted, Tenant tenant, Action<uint?, string> done)
     {
         if (_firsts.Wait(id, () => ReserveLater(id, book, wanted, tenant, done)))
         {
@@ -106,12 +106,12 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
 
         KeepFixed(id, book);
         NetworkView? network = context.Table.Network(id);
-        if (network is { IsGuest: true })
+        if (network is { IsIpamOnly: true })
         {
-            Guests.KeepHostsOut(context, book);
+            IpamOnlyNetworks.KeepHostsOut(context, book);
         }
 
-        string title = network is { IsGuest: false } ? network.Title : $"subnet {book.Subnet}";
+        string title = network is { IsIpamOnly: false } ? network.Title : $"subnet {book.Subnet}";
         if (network is { Closing: true })
         {
             done(null, $"network {network.Record.Name} is being removed: use another");
@@ -142,13 +142,13 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
         else
         {
-            context.Seeker.Acquire(
+            context.Requester.Acquire(
                 SpaceId.Of(id),
                 null,
                 32,
                 context.Now,
                 refusal => ReserveFound(id, book, title, tenant, refusal, done),
-                () => book.FindResting() is not null,
+                () => book.FindRecentlyReleased() is not null,
                 book.Subnets.Further.IsEmpty && !book.IsLimited ? [] : [.. book.Ranges]);
         }
     }
@@ -165,7 +165,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
 
         string self = context.Table.NameOf(context.Self);
-        return context.Books.Find(id) is not { } book ? $"{self} does not own address {text}"
+        return context.Allocators.Find(id) is not { } book ? $"{self} does not own address {text}"
             : AuxiliaryName(id, address) is { } auxiliary
                 ? $"address {text} is reserved for {auxiliary}, which is outside of Docker: the network was made with --aux-address {auxiliary}={text}"
             : address == book.GatewayFor(address) ? $"address {text} is reserved: it is the gateway of {Subnet(id, book, address)}"
@@ -175,12 +175,12 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
             {
                 null => $"address {text} no longer belongs to {self}: try again",
                 _ when pools.Find(id) is not null => $"address {text} is asked for twice: each --aux-address needs an address of its own",
-                _ when context.Table.Network(id) is { IsGuest: true } => $"address {text} is in use on {self}, on a network of another driver",
+                _ when context.Table.Network(id) is { IsIpamOnly: true } => $"address {text} is in use on {self}, on a network of another driver",
                 _ => $"address {text} is reserved on {self} for a container that is starting",
             };
     }
 
-    private void KeepFixed(NetworkId id, AddressBook book)
+    private void KeepFixed(NetworkId id, AddressAllocator book)
     {
         if (context.Table.Network(id) is { } network)
         {
@@ -190,10 +190,10 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
 
     private string Text(NetworkId id, uint address) => context.Table.Network(id)?.Record.TextOf(address) ?? Ipv4.ToText(address);
 
-    private string Subnet(NetworkId id, AddressBook book, uint address) =>
+    private string Subnet(NetworkId id, AddressAllocator book, uint address) =>
         context.Table.Network(id)?.Record is { HasIpv4: false } record ? record.Subnets : SubnetOf(book, address).ToString();
 
-    private static Block SubnetOf(AddressBook book, uint address) => book.Subnets.Holding(address) ?? book.Subnet;
+    private static Block SubnetOf(AddressAllocator book, uint address) => book.Subnets.Holding(address) ?? book.Subnet;
 
     private string? HostAt(uint address) => context.Table.Nodes.Values
         .FirstOrDefault(host => host.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork && Ipv4.ToUnit(host.Vtep) == address)?.Name;
@@ -204,13 +204,13 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     /// <summary>Docker takes the auxiliary addresses of each network that it makes, and so of each mirror, before it makes it.</summary>
     private bool IsMirroring(NetworkId id, uint address) => AuxiliaryName(id, address) is not null && !networks.IsBound(id);
 
-    private AddressBook? OpenBook(NetworkId id) =>
-        context.Books.Find(id)
+    private AddressAllocator? OpenAllocator(NetworkId id) =>
+        context.Allocators.Find(id)
         ?? (context.Table.Network(id) is { Closing: false } network
-            ? context.Books.Open(id, network.Record, context.Now)
+            ? context.Allocators.Open(id, network.Record, context.Now)
             : null);
 
-    private void RequestGateway(long request, NetworkId id, AddressBook book, Block subnet, uint? wanted)
+    private void RequestGateway(long request, NetworkId id, AddressAllocator book, Block subnet, uint? wanted)
     {
         uint known = book.GatewayFor(subnet.Start);
         if (wanted is { } gateway && gateway != known)
@@ -227,9 +227,9 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         context.Outbox.Reply(request, new AddressGranted(wanted ?? known, subnet));
     }
 
-    private void ReserveLater(NetworkId id, AddressBook book, uint? wanted, Tenant tenant, Action<uint?, string> done)
+    private void ReserveLater(NetworkId id, AddressAllocator book, uint? wanted, Tenant tenant, Action<uint?, string> done)
     {
-        if (context.Books.Find(id) == book)
+        if (context.Allocators.Find(id) == book)
         {
             Reserve(id, book, wanted, tenant, done);
         }
@@ -239,7 +239,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
     }
 
-    private void ReserveWanted(NetworkId id, AddressBook book, string title, uint address, Tenant tenant, Action<uint?, string> done)
+    private void ReserveWanted(NetworkId id, AddressAllocator book, string title, uint address, Tenant tenant, Action<uint?, string> done)
     {
         if (book.Subnets.Holding(address) is null || book.IsSpecial(address))
         {
@@ -261,7 +261,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
         else
         {
-            context.Seeker.Acquire(SpaceId.Of(id), Block.Single(address), 32, context.Now, refusal =>
+            context.Requester.Acquire(SpaceId.Of(id), Block.Single(address), 32, context.Now, refusal =>
             {
                 if (refusal is null)
                 {
@@ -279,9 +279,9 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     }
 
     /// <summary>What rests here comes before what rests elsewhere; both only when nobody that can be asked has a free one.</summary>
-    private void ReserveFound(NetworkId id, AddressBook book, string title, Tenant tenant, string? refusal, Action<uint?, string> done)
+    private void ReserveFound(NetworkId id, AddressAllocator book, string title, Tenant tenant, string? refusal, Action<uint?, string> done)
     {
-        if ((book.FindFree() ?? book.FindResting()) is { } found)
+        if ((book.FindFree() ?? book.FindRecentlyReleased()) is { } found)
         {
             book.GoOnBehind(found);
             book.Reserve(found, context.Now, tenant.Container, tenant.ByLabel);
@@ -296,7 +296,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
 
     /// <summary>Whoever has it would be asked in vain. One that can be reached knows better than this host whether it still has it.</summary>
     private bool IsTakenOutOfReach(NetworkId id, uint address) =>
-        context.Table.Endpoints(id).At(address).Any(endpoint => endpoint.Owner != context.Self && !context.Seeker.Peers.Contains(endpoint.Owner));
+        context.Table.Endpoints(id).At(address).Any(endpoint => endpoint.Owner != context.Self && !context.Requester.Peers.Contains(endpoint.Owner));
 }
 
 /// <summary>The container that an address is for.</summary>

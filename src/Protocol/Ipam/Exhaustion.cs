@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Ipam;
 /// <summary>Says where the addresses of a network are when none can be had.</summary>
 internal sealed class Exhaustion(MeshContext context)
 {
-    public string Describe(NetworkId id, AddressBook book)
+    public string Describe(NetworkId id, AddressAllocator book)
     {
         EndpointView[] endpoints = [.. context.Table.Network(id)?.Endpoints.Values ?? []];
         SortedSet<uint> known = [.. endpoints.Select(endpoint => endpoint.Address)];
@@ -56,7 +56,7 @@ internal sealed class Exhaustion(MeshContext context)
 
         foreach ((NodeId owner, ulong count) in held.Where(pair => pair.Value > 0))
         {
-            yield return $"{count} held by {context.Table.NameOf(owner)}{(context.Seeker.Peers.Contains(owner) ? "" : ", which cannot be reached")}";
+            yield return $"{count} held by {context.Table.NameOf(owner)}{(context.Requester.Peers.Contains(owner) ? "" : ", which cannot be reached")}";
         }
     }
 }

@@ -38,11 +38,11 @@ public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
     }
 
     /// <summary>The network may wait for its name still: whoever asks it for a place waits with it.</summary>
-    public void Places(long request, GetIpv6Places asked)
+    public void ConcurrencyLimit(long request, GetIpv6Places asked)
     {
         NetworkRecord? Carrying(NetworkBinding binding) => binding.Draft ?? context.Table.Network(binding.Network)?.Record;
         NetworkBinding? alone = networks.Bound.FirstOrDefault(bound => Carrying(bound) is { HasIpv4: false } record && record.Ipv6 == asked.Subnet);
-        context.Outbox.Reply(request, new Ipv6Places(alone is null ? "" : new PoolName(alone.Network, asked.Subnet.Places).ToString()));
+        context.Outbox.Reply(request, new Ipv6Places(alone is null ? "" : new PoolName(alone.Network, asked.Subnet.ConcurrencyLimit).ToString()));
     }
 
     /// <summary>Why an IPv6 address does not go with an IPv4 address, as a sentence that says what to do; null when it does.</summary>
@@ -63,7 +63,7 @@ public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
             : $"address {wanted} goes with no address of {string.Join(", ", record.Ipv4Texts)}: leave out --ip6, or choose --ip A.B.C.D of that subnet and get its counterpart";
     }
 
-    private uint? LastReserved(NetworkId network) => context.Books.Find(network)?.States
+    private uint? LastReserved(NetworkId network) => context.Allocators.Find(network)?.States
         .Where(entry => entry.Value.Phase == AddressPhase.Reserved)
         .OrderByDescending(entry => entry.Value.Until)
         .Select(entry => (uint?)entry.Key)

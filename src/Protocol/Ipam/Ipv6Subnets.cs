@@ -50,7 +50,7 @@ public sealed class Ipv6Subnets(MeshContext context)
             return null;
         }
 
-        if ((Choose(wanted, out Ipv6Subnet chosen) ?? Obstacle(chosen, pool, mtu)) is { } reason)
+        if ((Choose(wanted, out Ipv6Subnet chosen) ?? Error(chosen, pool, mtu)) is { } reason)
         {
             return reason;
         }
@@ -76,8 +76,8 @@ public sealed class Ipv6Subnets(MeshContext context)
         }
 
         return subnet.PrefixLength > PrefixMax ? $"subnet {subnet} has no room for containers: choose a larger one, such as a /64"
-            : gateway is not null && !subnet.TryFind(gateway, subnet.Places, out gatewayPlace)
-                ? $"the gateway {gateway} is not among the first {subnet.Places.Size} addresses of {subnet}: leave out --gateway, or choose a lower one"
+            : gateway is not null && !subnet.TryFind(gateway, subnet.ConcurrencyLimit, out gatewayPlace)
+                ? $"the gateway {gateway} is not among the first {subnet.ConcurrencyLimit.Size} addresses of {subnet}: leave out --gateway, or choose a lower one"
             : null;
     }
 
@@ -117,9 +117,9 @@ public sealed class Ipv6Subnets(MeshContext context)
         return subnet;
     }
 
-    private string? Obstacle(Ipv6Subnet subnet, ProvisionalPool pool, int mtu)
+    private string? Error(Ipv6Subnet subnet, ProvisionalPool pool, int mtu)
     {
-        if (UInt128.One << Math.Min(64, 128 - subnet.PrefixLength) < pool.Subnets.Places)
+        if (UInt128.One << Math.Min(64, 128 - subnet.PrefixLength) < pool.Subnets.ConcurrencyLimit)
         {
             return $"subnet {subnet} has fewer addresses than {string.Join(", ", pool.Subnets.All)}, and each container gets one of both: choose a larger "
                 + "IPv6 subnet, such as a /64";

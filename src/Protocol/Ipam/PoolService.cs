@@ -12,7 +12,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     {
         _pools[pool.Id] = (pool, context.Now);
         subnets.Load(pool.Subnets);
-        AddressBook book = context.Books.Open(pool.Id, pool.Subnet, pool.Gateway, context.Now);
+        AddressAllocator book = context.Allocators.Open(pool.Id, pool.Subnet, pool.Gateway, context.Now);
         book.Range = pool.Range ?? pool.Subnet;
         book.Extend(pool.Further);
     }
@@ -50,9 +50,9 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return;
         }
 
-        if (wanted.PrefixLength > 0 && context.Table.Guest(wanted) is { } guest)
+        if (wanted.PrefixLength > 0 && context.Table.IpamOnly(wanted) is { } ipamOnlyNetwork)
         {
-            Grant(request, guest.Id, wanted, guest.Record.Gateway);
+            Grant(request, ipamOnlyNetwork.Id, wanted, ipamOnlyNetwork.Record.Gateway);
             return;
         }
 
@@ -103,7 +103,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return pool;
         }
 
-        context.Books.Find(pool.Id)!.Range = part;
+        context.Allocators.Find(pool.Id)!.Range = part;
         ProvisionalPool limited = pool with { Range = part };
         Keep(limited);
         return limited;
@@ -167,7 +167,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     {
         ProvisionalPool pool = new(new NetworkId(context.Random.NextUInt128()), block, gateway, context.Settings.AutomaticPool.Contains(block));
         context.Ledger.Found(SpaceId.Of(pool.Id), block);
-        context.Books.Open(pool.Id, block, pool.Gateway, context.Now);
+        context.Allocators.Open(pool.Id, block, pool.Gateway, context.Now);
         Keep(pool);
         return pool;
     }
@@ -181,7 +181,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         }
         else if (context.Settings.Sabotage == Sabotage.LateReleaseCounts)
         {
-            context.Books.Close(name.Network);
+            context.Allocators.Close(name.Network);
         }
 
         context.Outbox.Reply(request, Acknowledged.Instance);
@@ -212,17 +212,17 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         foreach (ProvisionalPool other in whole.Further.Select(part => FindBySubnet(part.Subnet)).OfType<ProvisionalPool>())
         {
             Bind(other);
-            context.Books.Close(other.Id);
+            context.Allocators.Close(other.Id);
             context.Ledger.Found(SpaceId.Of(whole.Id), other.Subnet);
         }
 
-        context.Books.Find(whole.Id)!.Extend(whole.Further);
+        context.Allocators.Find(whole.Id)!.Extend(whole.Further);
         Keep(whole);
     }
 
     public void MoveGateway(ProvisionalPool pool, uint gateway)
     {
-        context.Books.Find(pool.Id)!.MoveGateway(gateway);
+        context.Allocators.Find(pool.Id)!.MoveGateway(gateway);
         Keep(pool with { Gateway = gateway });
     }
 
@@ -236,7 +236,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     public void Drop(ProvisionalPool pool)
     {
         Bind(pool);
-        context.Books.Close(pool.Id);
+        context.Allocators.Close(pool.Id);
         subnets.GiveBack(pool.Subnets);
     }
 

@@ -47,7 +47,7 @@ public sealed class Subnets(MeshContext context)
             return;
         }
 
-        context.Seeker.Acquire(SpaceId.AutomaticPool, subnet, subnet.PrefixLength, context.Now, refusal =>
+        context.Requester.Acquire(SpaceId.AutomaticPool, subnet, subnet.PrefixLength, context.Now, refusal =>
         {
             if (refusal is null)
             {
@@ -65,7 +65,7 @@ public sealed class Subnets(MeshContext context)
     /// Why no network of ours can have a subnet that is otherwise free: a host has something else there. Other drivers may still have it:
     /// a macvlan network has the subnet of the link that it is on.
     /// </summary>
-    public string? Obstacle(Block subnet)
+    public string? Error(Block subnet)
     {
         foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)
         {
@@ -90,7 +90,7 @@ public sealed class Subnets(MeshContext context)
     }
 
     /// <summary>The same for all subnets of a network.</summary>
-    public string? Obstacle(NetworkSubnets subnets) => subnets.All.Select(Obstacle).FirstOrDefault(obstacle => obstacle is not null);
+    public string? Error(NetworkSubnets subnets) => subnets.All.Select(Error).FirstOrDefault(error => error is not null);
 
     /// <summary>Takes what this host has routes to, and what its engine's other networks have.</summary>
     public void Describe(long request, DescribeHostSubnets asked)
@@ -124,7 +124,7 @@ public sealed class Subnets(MeshContext context)
     private void ObtainAutomatic(Action<Block?, string> done)
     {
         byte prefix = context.Settings.AutomaticPrefix;
-        context.Seeker.Acquire(SpaceId.AutomaticPool, null, prefix, context.Now, refusal =>
+        context.Requester.Acquire(SpaceId.AutomaticPool, null, prefix, context.Now, refusal =>
         {
             if (refusal is not null)
             {
@@ -157,7 +157,7 @@ public sealed class Subnets(MeshContext context)
                 return null;
             }
 
-            if ((Special(subnet) ?? Overlap(subnet) ?? Obstacle(subnet)) is null)
+            if ((Special(subnet) ?? Overlap(subnet) ?? Error(subnet)) is null)
             {
                 return subnet;
             }

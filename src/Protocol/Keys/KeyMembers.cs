@@ -17,7 +17,7 @@ internal sealed class KeyMembers(MeshContext context)
         context.Replicas.Logs.Where(log => log.Value(RecordKey.Node) is not null && !context.Epochs.IsRemoved(log.Owner)).Select(log => log.Owner);
 
     /// <summary>Those that can be reached, without this host.</summary>
-    public IReadOnlyList<NodeId> Reachable => context.Seeker.Peers;
+    public IReadOnlyList<NodeId> Reachable => context.Requester.Peers;
 
     public KeyRecord? Record(NodeId node) => _records.GetValueOrDefault(node);
 

@@ -26,8 +26,8 @@ public sealed class KeyService
 
     private readonly MeshContext _context;
     private readonly KeyMembers _members;
-    private readonly KeySpreader _spreader;
-    private readonly KeyTrouble _trouble;
+    private readonly KeyBroadcaster _spreader;
+    private readonly KeyError _error;
     private readonly KeyPair _own;
     private readonly TimeSpan _started;
     private Keyring _ring;
@@ -45,8 +45,8 @@ public sealed class KeyService
         _context = context;
         _members = new KeyMembers(context);
         _members.Known.Load(read);
-        _spreader = new KeySpreader(context, _members);
-        _trouble = new KeyTrouble(context);
+        _spreader = new KeyBroadcaster(context, _members);
+        _error = new KeyError(context);
         _started = _installedAt = context.Now;
         _nextAge = context.Now + AgeInterval;
         _ring = Keyring.Load(read, first);
@@ -65,7 +65,7 @@ public sealed class KeyService
     }
 
     /// <summary>The key was changed without this host, so no other host hears it any more.</summary>
-    public bool IsLeftOut => _trouble.IsLeftOut;
+    public bool IsLeftOut => _error.IsLeftOut;
 
     public void Request(long request, RotateKey _)
     {
@@ -80,7 +80,7 @@ public sealed class KeyService
 
         ClusterSecret secret = new(_context.Random.NextBytes(ClusterSecret.Length));
         HeldKey key = new(new KeyId(Math.Max(_members.Stamp, _ring.Newest.Id.Stamp) + 1, secret.Fingerprint), secret);
-        Install(key, KeyLetters.Write(key, _context.Self, _own, _context.Random, _members.PublicKeys()));
+        Install(key, KeyWrapping.Write(key, _context.Self, _own, _context.Random, _members.PublicKeys()));
         _context.Outbox.Reply(request, Report());
     }
 
@@ -105,7 +105,7 @@ public sealed class KeyService
         _ring.Newest.Id,
         _news is null ? "" : _context.Table.NameOf(_news.By),
         _context.Now - _installedAt,
-        _trouble.Current,
+        _error.Current,
         _members.Progress(_ring.Newest.Id, _news));
 
     /// <param name="isRetired">The message was sealed with a retired key, which proves nothing about who sent it.</param>
@@ -122,7 +122,7 @@ public sealed class KeyService
         }
         else if (news.Key > _ring.Newest.Id && TryOpen(news, isRetired) is { } secret)
         {
-            _trouble.End();
+            _error.End();
             Install(new HeldKey(news.Key, secret), news);
         }
     }
@@ -150,7 +150,7 @@ public sealed class KeyService
         _refusedSince ??= _context.Now;
         if (_context.Now >= _refusedSince + RefusedTime)
         {
-            _trouble.LeftOut();
+            _error.LeftOut();
         }
     }
 
@@ -204,26 +204,26 @@ public sealed class KeyService
     private ClusterSecret? TryOpen(KeyNews news, bool isRetired)
     {
         PublicKey? maker = _members.Known.Of(news.By);
-        KeyLetter? letter = news.For(_context.Self);
-        if (isRetired && (maker is null || letter is null || _context.Epochs.IsRemoved(news.By) || _news?.For(news.By) is null))
+        WrappedKey? wrappedKey = news.For(_context.Self);
+        if (isRetired && (maker is null || wrappedKey is null || _context.Epochs.IsRemoved(news.By) || _news?.For(news.By) is null))
         {
-            _trouble.Stranger(news.By);
+            _error.Stranger(news.By);
         }
-        else if (letter is null)
+        else if (wrappedKey is null)
         {
-            _trouble.LeftOut();
+            _error.LeftOut();
         }
         else if (maker is null || _context.Epochs.IsRemoved(news.By))
         {
-            _trouble.UnknownMaker(news.By);
+            _error.UnknownMaker(news.By);
         }
-        else if (KeyLetters.Open(news, letter, _own, maker) is { } secret)
+        else if (KeyWrapping.Open(news, wrappedKey, _own, maker) is { } secret)
         {
             return secret;
         }
         else
         {
-            _trouble.Forged(news.By);
+            _error.Forged(news.By);
         }
 
         return null;

@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Membership;
 /// record would replace the original's everywhere, so such a start sends only probes without claims until it knows: to its former address, and to
 /// members, whose answers say where they know this id. A clone goes on probing, so that the original and those members can report it.
 /// </summary>
-internal sealed class CloneCheck(SwimContext context, SelfDefence self)
+internal sealed class CloneCheck(SwimContext context, Refutation self)
 {
     private const int MembersAskedMax = 8;
     private const int AddressesMax = 4;

@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Membership;
 /// Asks at an address who answers there, when two claims cannot both be true: one id at two addresses (a cloned machine, R9), or two ids at one
 /// address (a reinstalled host, R22). Only a fresh answer counts, because an old datagram can be delayed or replayed.
 /// </summary>
-internal sealed class IdentityChallenges(SwimContext context, ClaimBook book, SelfDefence self)
+internal sealed class IdentityChallenges(SwimContext context, MembershipRules book, Refutation self)
 {
     private const int PendingMax = 64;
 
@@ -186,7 +186,7 @@ internal sealed class IdentityChallenges(SwimContext context, ClaimBook book, Se
 
     /// <summary>
     /// It stops nobody, or the original would stop too. A clone stops itself in its <see cref="CloneCheck"/>; of two starts that are both
-    /// announced the earlier stops, in <see cref="SelfDefence"/>.
+    /// announced the earlier stops, in <see cref="Refutation"/>.
     /// </summary>
     private void RaiseConflict(NodeId id, IPEndPoint first, IPEndPoint second) =>
         context.Problems.Report(id, new MembershipEvent.TwoMachinesOneId(id, first, second));

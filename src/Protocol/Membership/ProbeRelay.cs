@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>Probes for others: passes the answer back, and says in time when there is none yet (Lifeguard's nack).</summary>
-internal sealed class ProbeRelay(SwimContext context, NewsSpreader news)
+internal sealed class ProbeRelay(SwimContext context, Broadcaster news)
 {
     private const int RelaysMax = 256;
 

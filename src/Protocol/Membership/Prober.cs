@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>Probes one member each interval, suspects first, directly and through helpers; accuses those that do not answer.</summary>
-internal sealed class Prober(SwimContext context, NewsSpreader news, ClaimBook book)
+internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRules book)
 {
     /// <summary>Probes out of turn that may wait for answers at the same time.</summary>
     private const int InFlightMax = 64;

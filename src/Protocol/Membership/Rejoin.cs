@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Membership;
 /// Keeps asking members that are gone, for ever: all of them soon after this node's start, then one at random each interval. So the
 /// halves of a partition find each other again, and after a power cut the nodes may come back in any order.
 /// </summary>
-internal sealed class Rejoin(SwimContext context, NewsSpreader news)
+internal sealed class Rejoin(SwimContext context, Broadcaster news)
 {
     private readonly Queue<NodeId> _toContact = new();
     private TimeSpan _nextAt;

@@ -8,9 +8,9 @@ namespace MeshNet.Protocol.Membership;
 public sealed class Swim
 {
     private readonly SwimContext _context;
-    private readonly NewsSpreader _news;
-    private readonly SelfDefence _self;
-    private readonly ClaimBook _book;
+    private readonly Broadcaster _news;
+    private readonly Refutation _self;
+    private readonly MembershipRules _book;
     private readonly Prober _prober;
     private readonly ProbeRelay _relay;
     private readonly Rejoin _rejoin;
@@ -31,9 +31,9 @@ public sealed class Swim
     public Swim(SwimOptions options, SwimIdentity identity, IEnumerable<RememberedPeer> remembered, IRandomSource random)
     {
         _context = new SwimContext(options, identity, random);
-        _news = new NewsSpreader(_context);
-        _self = new SelfDefence(_context, _news);
-        _book = new ClaimBook(_context, _news, _self);
+        _news = new Broadcaster(_context);
+        _self = new Refutation(_context, _news);
+        _book = new MembershipRules(_context, _news, _self);
         _prober = new Prober(_context, _news, _book);
         _relay = new ProbeRelay(_context, _news);
         _rejoin = new Rejoin(_context, _news);

@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Membership;
 /// Compares whole tables when a probe shows that two nodes hold different ones: the net under the news, so that what was lost or overflowed is
 /// repaired. Each node sends its table at most once an interval, which doubles while it does not help.
 /// </summary>
-internal sealed class TableSync(SwimContext context, ClaimBook book)
+internal sealed class TableSync(SwimContext context, MembershipRules book)
 {
     private TimeSpan _interval = context.Options.SyncInterval;
     private TimeSpan? _lastAt;

@@ -12,25 +12,25 @@ internal static class AddressSpaceReporter
             return Report(context, SpaceId.AutomaticPool, "automatic subnets", context.Settings.AutomaticPool, subnets, [], []);
         }
 
-        NetworkView? guest = Block.TryParse(asked.NetworkName, out Block subnet) ? context.Table.Guest(subnet) : null;
-        if ((guest ?? context.Table.OpenByName(asked.NetworkName)) is not { } network)
+        NetworkView? ipamOnlyNetwork = Block.TryParse(asked.NetworkName, out Block subnet) ? context.Table.IpamOnly(subnet) : null;
+        if ((ipamOnlyNetwork ?? context.Table.OpenByName(asked.NetworkName)) is not { } network)
         {
             return new Refused($"network {asked.NetworkName} not found: see 'meshnet network ls'", IsAbsent: true);
         }
 
         // Containers on networks of other drivers have no endpoint of ours: only the host that gave out their addresses knows of them.
-        SortedSet<uint> addresses = guest is null
+        SortedSet<uint> addresses = ipamOnlyNetwork is null
             ? [.. network.Endpoints.Values.Select(endpoint => endpoint.Address)]
-            : [.. context.Books.Find(guest.Id)?.Taken ?? []];
-        SortedSet<uint> resting = [.. context.Releases.Since(network.Id, context.Now - context.Settings.HoldTime).Where(address => !addresses.Contains(address))];
+            : [.. context.Allocators.Find(ipamOnlyNetwork.Id)?.Taken ?? []];
+        SortedSet<uint> recentlyReleased = [.. context.Releases.Since(network.Id, context.Now - context.Settings.HoldTime).Where(address => !addresses.Contains(address))];
         (uint, string)[] reserved = [.. network.Record.Parts.Select(part => (part.Gateway, "gateway")), .. network.Record.Excluded];
         Ipv6Subnet? ipv6 = network.Record.HasIpv4 ? null : network.Record.Ipv6;
-        string name = guest is null ? network.Record.Name : asked.NetworkName;
-        return Report(context, SpaceId.Of(network.Id), name, network.Record.Subnet, addresses, resting, reserved, ipv6);
+        string name = ipamOnlyNetwork is null ? network.Record.Name : asked.NetworkName;
+        return Report(context, SpaceId.Of(network.Id), name, network.Record.Subnet, addresses, recentlyReleased, reserved, ipv6);
     }
 
     private static AddressSpaceReport Report(
-        MeshContext context, SpaceId space, string name, Block root, SortedSet<uint> used, SortedSet<uint> resting, (uint Address, string Name)[] reserved,
+        MeshContext context, SpaceId space, string name, Block root, SortedSet<uint> used, SortedSet<uint> recentlyReleased, (uint Address, string Name)[] reserved,
         Ipv6Subnet? ipv6 = null) => new(
         name,
         root,
@@ -40,8 +40,8 @@ internal static class AddressSpaceReporter
                 claim.Owner,
                 context.Table.NameOf(claim.Owner),
                 claim.Version,
-                CountIn(used, claim.Block) + CountIn(resting, claim.Block),
-                CountIn(resting, claim.Block))
+                CountIn(used, claim.Block) + CountIn(recentlyReleased, claim.Block),
+                CountIn(recentlyReleased, claim.Block))
             {
                 Reserved =
                 [

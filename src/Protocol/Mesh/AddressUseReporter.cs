@@ -14,20 +14,20 @@ internal static class AddressUseReporter
         ];
     }
 
-    private static AddressUse Count(NetworkView network, NodeId self, SortedSet<uint> resting)
+    private static AddressUse Count(NetworkView network, NodeId self, SortedSet<uint> recentlyReleased)
     {
         NetworkRecord record = network.Record;
         SortedSet<uint> used = [.. network.Endpoints.Values.Select(endpoint => endpoint.Address)];
-        resting.ExceptWith(used);
+        recentlyReleased.ExceptWith(used);
         // No container gets these.
         SortedSet<uint> taken = [.. record.Parts.SelectMany(part => part.Reserved), .. record.Excluded.Select(excluded => excluded.Address)];
         taken.UnionWith(used);
-        taken.UnionWith(resting);
+        taken.UnionWith(recentlyReleased);
         return new(
-            network.IsGuest ? record.Subnet.ToString() : record.Name,
+            network.IsIpamOnly ? record.Subnet.ToString() : record.Name,
             network.Endpoints.Values.Count(endpoint => endpoint.Owner == self),
             used.Count,
-            resting.Count,
+            recentlyReleased.Count,
             record.Parts.Sum(part => (long)part.Open.Size - taken.Count(part.Open.Contains)));
     }
 }
@@ -36,6 +36,6 @@ internal static class AddressUseReporter
 /// <param name="Network">Its name; of another driver's networks the subnet that they share.</param>
 /// <param name="Here">Containers of this host that are on it.</param>
 /// <param name="Used">Addresses that containers have, on any host.</param>
-/// <param name="Resting">Those that were released a moment ago and are given out last.</param>
+/// <param name="RecentlyReleased">Those that were released a moment ago and are given out last.</param>
 /// <param name="Free">All others that a container can get, whichever host owns them.</param>
-public sealed record AddressUse(string Network, long Here, long Used, long Resting, long Free);
+public sealed record AddressUse(string Network, long Here, long Used, long RecentlyReleased, long Free);

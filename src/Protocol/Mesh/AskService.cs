@@ -22,7 +22,7 @@ internal sealed class AskService(MeshContext context, AddressService addresses)
         }
         else if (context.Table.Network(ask.Space.Network) is { } network)
         {
-            AddressBook book = context.Books.Open(network.Id, network.Record, context.Now);
+            AddressAllocator book = context.Allocators.Open(network.Id, network.Record, context.Now);
             book.KeepFixed(network.Uses);
 
             // A host with an earlier version knows only the first subnet.

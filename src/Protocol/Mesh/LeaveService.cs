@@ -48,7 +48,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             return;
         }
 
-        if (context.Table.Nodes.Count > 1 && context.Seeker.Peers.Count == 0)
+        if (context.Table.Nodes.Count > 1 && context.Requester.Peers.Count == 0)
         {
             context.Outbox.Refuse(
                 request,
@@ -56,16 +56,16 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             return;
         }
 
-        if (context.Seeker.Peers.Count > 0 && !IsLeaving && epochs.ReasonNotToLeave is { } reason)
+        if (context.Requester.Peers.Count > 0 && !IsLeaving && epochs.ReasonNotToLeave is { } reason)
         {
             context.Outbox.Refuse(request, reason);
             return;
         }
 
         _waiting.Add(request);
-        if (!IsLeaving && context.Seeker.Peers.Count > 0)
+        if (!IsLeaving && context.Requester.Peers.Count > 0)
         {
-            NameHeir();
+            NameSuccessor();
         }
     }
 
@@ -80,21 +80,21 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         if (context.Journal.Value(RecordKey.Leaving) is { } leaving)
         {
             // What has come since, by a grant that was on its way or as somebody's heir, goes the same way.
-            NodeId heir = LeavingRecord.Decode(leaving).Heir;
-            if (context.Replicas.HasLeft(heir) || context.Epochs.IsRemoved(heir))
+            NodeId successor = LeavingRecord.Decode(leaving).Successor;
+            if (context.Replicas.HasLeft(successor) || context.Epochs.IsRemoved(successor))
             {
-                NameHeir();
+                NameSuccessor();
                 return;
             }
 
-            HandOver(heir);
-            if (!epochs.IsReleased || (!HasInherited(heir) && context.Settings.Sabotage != Sabotage.LeaveWithoutAcknowledgement))
+            HandOver(successor);
+            if (!epochs.IsReleased || (!HasInherited(successor) && context.Settings.Sabotage != Sabotage.LeaveWithoutAcknowledgement))
             {
                 return;
             }
 
             // Written first, so that no part of a delta ends the other records without it.
-            context.Journal.Put(RecordKey.Leaving, new LeavingRecord(heir, context.Replicas.Watermark(heir)).Encode());
+            context.Journal.Put(RecordKey.Leaving, new LeavingRecord(successor, context.Replicas.Watermark(successor)).Encode());
         }
 
         foreach (LogEntry entry in context.Journal.Log.Entries.Where(entry => entry.Value is not null && !Outlives(entry.Key.Kind)))
@@ -150,7 +150,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         if (context.Replicas.HasLeft(context.Self)
             || context.Replicas.Log(leaver) is not { } log
             || log.Value(RecordKey.Leaving) is not { } value
-            || LeavingRecord.Decode(value).Heir != context.Self)
+            || LeavingRecord.Decode(value).Successor != context.Self)
         {
             return;
         }
@@ -160,7 +160,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             networks.Inherit(entry);
         }
 
-        foreach (LogEntry entry in log.OfKind(RecordKind.EstateTaken))
+        foreach (LogEntry entry in log.OfKind(RecordKind.OrphansAdopted))
         {
             context.Journal.Put(entry.Key, entry.Value!);
         }
@@ -175,35 +175,35 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
     private static bool Outlives(RecordKind kind) => kind is RecordKind.Head or RecordKind.GrantTaken or RecordKind.Leaving;
 
     /// <summary>Names the reachable node with the smallest id that stays; if none stays, the smallest of all.</summary>
-    private void NameHeir()
+    private void NameSuccessor()
     {
-        NodeId[] remaining = [.. context.Seeker.Peers.Where(peer => !context.Replicas.HasLeft(peer) && !context.Epochs.IsRemoved(peer)).Order()];
+        NodeId[] remaining = [.. context.Requester.Peers.Where(peer => !context.Replicas.HasLeft(peer) && !context.Epochs.IsRemoved(peer)).Order()];
         if (remaining.Length > 0)
         {
-            NodeId heir = remaining.FirstOrDefault(peer => !context.Replicas.IsLeaving(peer), remaining[0]);
-            context.Journal.Put(RecordKey.Leaving, new LeavingRecord(heir, LogVersion.Zero).Encode());
-            HandOver(heir);
+            NodeId successor = remaining.FirstOrDefault(peer => !context.Replicas.IsLeaving(peer), remaining[0]);
+            context.Journal.Put(RecordKey.Leaving, new LeavingRecord(successor, LogVersion.Zero).Encode());
+            HandOver(successor);
         }
     }
 
     private static EpochRecord? EpochOf(NodeLog log) => log.Value(RecordKey.Epoch) is { } value ? EpochRecord.Decode(value) : null;
 
-    private void HandOver(NodeId heir)
+    private void HandOver(NodeId successor)
     {
         foreach (SpaceId space in context.Ledger.Spaces.Where(context.IsAlive).ToArray())
         {
             foreach (Block block in context.Ledger.Space(space).Owned.Keys.ToArray())
             {
-                context.Ledger.Grant(space, block, heir, askId: 0);
+                context.Ledger.Grant(space, block, successor, askId: 0);
             }
         }
     }
 
-    private bool HasInherited(NodeId heir) =>
+    private bool HasInherited(NodeId successor) =>
         !context.Journal.Log.OfKind(RecordKind.Grant).Any()
-        && context.Replicas.Log(heir) is { } log
+        && context.Replicas.Log(successor) is { } log
         && context.Journal.Log.OfKind(RecordKind.Network).All(
-            entry => log.Value(entry.Key) is not null || NetworkRecord.Decode(entry.Value!).Traits.HasFlag(NetworkTraits.Guest))
-        && context.Journal.Log.OfKind(RecordKind.EstateTaken).All(entry => log.Value(entry.Key) is not null)
+            entry => log.Value(entry.Key) is not null || NetworkRecord.Decode(entry.Value!).Traits.HasFlag(NetworkTraits.IpamOnly))
+        && context.Journal.Log.OfKind(RecordKind.OrphansAdopted).All(entry => log.Value(entry.Key) is not null)
         && (EpochOf(context.Journal.Log) is not { } epoch || EpochOf(log)?.CompareTo(epoch) >= 0);
 }

@@ -13,7 +13,7 @@ public sealed class MeshContext
     /// <summary>Leaves room below the first stamp: each takeover of a name needs a smaller one (<see cref="EndpointNames"/>).</summary>
     private const ulong LamportMin = 10_000;
 
-    public MeshContext() => Epochs = new EpochBook(this);
+    public MeshContext() => Epochs = new EpochHistory(this);
 
     public required MeshSettings Settings { get; init; }
 
@@ -31,9 +31,9 @@ public sealed class MeshContext
 
     public required BlockLedger Ledger { get; init; }
 
-    public required BlockSeeker Seeker { get; init; }
+    public required BlockRequester Requester { get; init; }
 
-    public required AddressBooks Books { get; init; }
+    public required AddressAllocators Allocators { get; init; }
 
     public required Acknowledgements Acknowledgements { get; init; }
 
@@ -41,7 +41,7 @@ public sealed class MeshContext
     public RecentReleases Releases { get; } = new();
 
     /// <summary>Who votes, and who was removed.</summary>
-    public EpochBook Epochs { get; }
+    public EpochHistory Epochs { get; }
 
     public NodeId Self => Journal.Log.Owner;
 

@@ -66,7 +66,7 @@ public static class MeshLoader
         foreach (LogEntry entry in context.Journal.Log.OfKind(RecordKind.Endpoint))
         {
             uint address = EndpointRecord.AddressOf(entry.Value!);
-            if (context.Books.Find(entry.Key.NetworkId) is { } book && book.State(address) is null)
+            if (context.Allocators.Find(entry.Key.NetworkId) is { } book && book.State(address) is null)
             {
                 AddressState bound = new(AddressPhase.Bound, entry.Key.EndpointId, TimeSpan.Zero);
                 book.Load(address, bound, context.Now);
@@ -86,7 +86,7 @@ public static class MeshLoader
         foreach ((byte[] key, byte[] value) in read(Buckets.Address))
         {
             (SpaceId space, uint address) = AddressRows.ReadKey(key);
-            context.Books.Load(space, address, AddressRows.ReadValue(value));
+            context.Allocators.Load(space, address, AddressRows.ReadValue(value));
         }
 
         foreach (LogEntry entry in context.Journal.Log.OfKind(RecordKind.Network))
@@ -124,9 +124,9 @@ public static class MeshLoader
 
         foreach (NetworkView network in context.Table.Networks)
         {
-            context.Books.Open(network.Id, network.Record, context.Now);
+            context.Allocators.Open(network.Id, network.Record, context.Now);
         }
 
-        context.Books.DropUnopened();
+        context.Allocators.DropUnopened();
     }
 }

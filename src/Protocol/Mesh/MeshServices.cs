@@ -21,7 +21,7 @@ internal sealed class MeshServices
         Pools = new PoolService(context, Subnets, ipv6, Mirrors);
         Encryption = new Encryption(context);
         Networks = new NetworkService(context, Pools, Subnets, ipv6, Mirrors, Encryption);
-        Guests = new Guests(context, Pools, Networks, Subnets);
+        IpamOnlyNetworks = new IpamOnlyNetworks(context, Pools, Networks, Subnets);
         Addresses = new AddressService(context, Pools, Networks);
         Ipv6Addresses = new Ipv6Addresses(context, Networks);
         Endpoints = new EndpointService(context, Networks, Addresses);
@@ -43,7 +43,7 @@ internal sealed class MeshServices
 
     public NetworkService Networks { get; }
 
-    public Guests Guests { get; }
+    public IpamOnlyNetworks IpamOnlyNetworks { get; }
 
     public AddressService Addresses { get; }
 

@@ -54,7 +54,7 @@ public enum Sabotage
     JoinersVote,
 
     /// <summary>R20: the heir uses a removed node's blocks as soon as the removal is decided.</summary>
-    HeirUsesAtOnce,
+    SuccessorUsesAtOnce,
 
     /// <summary>R20: the acknowledgement of members that cannot be reached is not waited for.</summary>
     SkipUnreachableGrantee,

@@ -19,7 +19,7 @@ public static class TextLimits
         CreateNetwork network => Check("label", network.Labels) ?? Check("option", network.Options) ?? Check("auxiliary address", network.Auxiliary),
         BindNetwork network => Check("option", network.Options) ?? Check("auxiliary address", network.Auxiliary),
         NameNetwork network => Check("label", network.Labels),
-        HostGuest guest => Check("auxiliary address", guest.Auxiliary),
+        AdoptIpamOnlyNetwork ipamOnlyNetwork => Check("auxiliary address", ipamOnlyNetwork.Auxiliary),
         JoinEndpoint endpoint => Check("container name", [endpoint.Name]),
         AttachContainer container => Check("container name", [container.Name]) ?? Check("alias", container.Aliases),
         DescribeEndpoint endpoint => Check("container name", [endpoint.Name]) ?? Check("alias", endpoint.Aliases)
@@ -41,7 +41,7 @@ public static class TextLimits
             total += bytes;
             if (bytes > TextBytesMax)
             {
-                string shown = string.Concat(text.Take(ShownLength).Select(letter => char.IsControl(letter) || char.IsSurrogate(letter) ? '?' : letter));
+                string shown = string.Concat(text.Take(ShownLength).Select(wrappedKey => char.IsControl(wrappedKey) || char.IsSurrogate(wrappedKey) ? '?' : wrappedKey));
                 return $"the {kind} '{shown}…' has {bytes} bytes, and the limit is {TextBytesMax}: choose a shorter one";
             }
         }

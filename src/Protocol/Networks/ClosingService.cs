@@ -27,7 +27,7 @@ public sealed class ClosingService(MeshContext context, NetworkService networks,
         foreach (LogEntry gone in context.Journal.Log.OfKind(RecordKind.NetworkClosing).Where(entry => context.Table.Network(entry.Key.NetworkId) is null))
         {
             context.Journal.Delete(gone.Key);
-            context.Books.Close(gone.Key.NetworkId);
+            context.Allocators.Close(gone.Key.NetworkId);
         }
     }
 

@@ -43,7 +43,7 @@ public static class Conflicts
                 .Concat(here.Ipv6.SelectMany(taken => table.Overlapping(taken.Subnet)));
             sentences.AddRange(
                 from network in overlapping.DistinctBy(network => network.Id)
-                where !network.IsGuest && !network.Closing
+                where !network.IsIpamOnly && !network.Closing
                 orderby network.Id
                 from overlap in Overlaps(network.Record, here)
                 select $"network {network.Record.Name} ({overlap.Subnet}) overlaps {overlap.Other} on this host, which its containers here cannot "

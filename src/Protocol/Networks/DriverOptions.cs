@@ -86,7 +86,7 @@ public sealed record DriverOptions(
     {
         foreach ((string name, string value) in options)
         {
-            string? refusal = s_offered.FirstOrDefault(offered => offered.IsCalled(name)) is { } known ? Judge(known, name, value, options)
+            string? refusal = s_offered.FirstOrDefault(offered => offered.IsCalled(name)) is { } known ? Evaluate(known, name, value, options)
                 : s_withheld.FirstOrDefault(withheld => withheld.IsCalled(name)) is { } other ? other.Check(name, value)
                 : Unknown(name);
             if (refusal is not null)
@@ -124,7 +124,7 @@ public sealed record DriverOptions(
     private static string? Find(ImmutableSortedDictionary<string, string> options, Offered offered) =>
         options.TryGetValue(offered.Short, out string? value) || options.TryGetValue(offered.Long, out value) ? value : null;
 
-    private static string? Judge(Offered known, string name, string value, ImmutableSortedDictionary<string, string> options) =>
+    private static string? Evaluate(Offered known, string name, string value, ImmutableSortedDictionary<string, string> options) =>
         name == known.Long && options.ContainsKey(known.Short) ? $"-o {known.Short} and -o {known.Long} are one option: give it once"
         : known.Wrong(value) is { } remedy ? $"-o {name}={value} is not possible: {remedy}"
         : null;

@@ -17,7 +17,7 @@ public sealed class Encryption(MeshContext context)
         TraitsOf(options) != NetworkTraits.None && (!context.Table.Tunnels.ContainsKey(context.Self) || Earlier != default);
 
     /// <summary>Why a network with these options cannot be made here, as a sentence; null when it can.</summary>
-    public string? Obstacle(ImmutableSortedDictionary<string, string> options)
+    public string? Error(ImmutableSortedDictionary<string, string> options)
     {
         DriverOptions asked = DriverOptions.Of(options);
         if (context.Settings.EncryptsAll && (asked.IsDirect || asked.IsEncrypted == false))
@@ -34,7 +34,7 @@ public sealed class Encryption(MeshContext context)
         NodeId earlier = Earlier;
         return context.Table.Tunnels.GetValueOrDefault(context.Self) is not { } own
                 ? "this host does not know yet whether it can encrypt: try again in a second"
-            : own.Obstacle.Length > 0 ? $"an encrypted network is not possible on this host: {own.Obstacle}"
+            : own.Error.Length > 0 ? $"an encrypted network is not possible on this host: {own.Error}"
             : earlier != default ? $"host {context.Table.NameOf(earlier)} runs an earlier version of MeshNet, which would send the network's packets in clear: update it first"
             : null;
     }

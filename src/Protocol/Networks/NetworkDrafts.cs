@@ -15,7 +15,7 @@ internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subn
         bool isInternal,
         ImmutableSortedDictionary<string, string> options,
         ImmutableSortedDictionary<string, string> auxiliary,
-        Action<NetworkRecord?, string> done) => context.Seeker.Acquire(SpaceId.Vni, null, 32, context.Now, refusal =>
+        Action<NetworkRecord?, string> done) => context.Requester.Acquire(SpaceId.Vni, null, 32, context.Now, refusal =>
     {
         if (refusal is not null)
         {
@@ -37,7 +37,7 @@ internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subn
             Range = pool.Range,
             Further = pool.Further,
         };
-        context.Books.Find(pool.Id)?.Exclude(draft.Excluded.Select(excluded => excluded.Address));
+        context.Allocators.Find(pool.Id)?.Exclude(draft.Excluded.Select(excluded => excluded.Address));
         Occupy(draft);
         pools.Bind(pool);
         done(draft, "");

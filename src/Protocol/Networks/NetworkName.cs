@@ -18,11 +18,11 @@ public static class NetworkName
             return $"a network's name has at most {LengthMax} characters, and this one has {name.Length}: choose a shorter one";
         }
 
-        return name is not ("." or "..") && name == name.Trim() && !name.Any(letter => letter is '/' or '%' or '?' or '#' || char.IsControl(letter))
+        return name is not ("." or "..") && name == name.Trim() && !name.Any(wrappedKey => wrappedKey is '/' or '%' or '?' or '#' || char.IsControl(wrappedKey))
             ? null
             : $"the name '{Shown(name)}' cannot stand in the path by which a network is inspected and removed: "
                 + "choose one without / % ? # and control characters, and with no blank at either end";
     }
 
-    private static string Shown(string name) => string.Concat(name.Select(letter => char.IsControl(letter) ? '?' : letter));
+    private static string Shown(string name) => string.Concat(name.Select(wrappedKey => char.IsControl(wrappedKey) ? '?' : wrappedKey));
 }

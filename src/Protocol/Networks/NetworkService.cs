@@ -27,7 +27,7 @@ public sealed class NetworkService(
         if (binding.Draft is { } draft)
         {
             _drafts.GoOnBehind(draft);
-            context.Books.Open(binding.Network, draft, context.Now);
+            context.Allocators.Open(binding.Network, draft, context.Now);
         }
     }
 
@@ -44,7 +44,7 @@ public sealed class NetworkService(
     public void Inherit(LogEntry entry)
     {
         NetworkRecord record = NetworkRecord.Decode(entry.Value!);
-        if (!record.Traits.HasFlag(NetworkTraits.Guest))
+        if (!record.Traits.HasFlag(NetworkTraits.IpamOnly))
         {
             context.Journal.Put(entry.Key, entry.Value!);
             _drafts.GoOnBehind(record);
@@ -52,7 +52,7 @@ public sealed class NetworkService(
     }
 
     /// <summary>Ties an engine's network of another driver to the space that its addresses come from.</summary>
-    public void BindGuest(string engineNetworkId, NetworkId space) => _bindings.Keep(new NetworkBinding(engineNetworkId, space, Draft: null));
+    public void BindIpamOnly(string engineNetworkId, NetworkId space) => _bindings.Keep(new NetworkBinding(engineNetworkId, space, Draft: null));
 
     public NetworkBinding? Find(string engineNetworkId) => _bindings.Find(engineNetworkId);
 
@@ -66,7 +66,7 @@ public sealed class NetworkService(
         {
             BindMirror(request, asked.EngineNetworkId, mirrored);
         }
-        else if ((DriverOptions.Check(asked.Options, asked.Internal) ?? encryption.Obstacle(asked.Options)) is { } wrong)
+        else if ((DriverOptions.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.Options)) is { } wrong)
         {
             context.Outbox.Refuse(request, wrong);
         }
@@ -96,8 +96,8 @@ public sealed class NetworkService(
     private static string? TooMany(int subnets) =>
         subnets > SubnetsMax ? $"the network would have {subnets} subnets of IPv4: choose at most {SubnetsMax}, and larger ones" : null;
 
-    private string Unpooled(Block subnet) => context.Table.OpenOverlapping(subnet) is { IsGuest: true } guest
-        ? $"subnet {subnet} is that of another driver's networks, such as one on {context.Table.NameOf(guest.Creator)}: choose another --subnet"
+    private string Unpooled(Block subnet) => context.Table.OpenOverlapping(subnet) is { IsIpamOnly: true } ipamOnlyNetwork
+        ? $"subnet {subnet} is that of another driver's networks, such as one on {context.Table.NameOf(ipamOnlyNetwork.Creator)}: choose another --subnet"
         : $"the subnet {subnet} does not come from meshnet's IPAM driver: create the network with --ipam-driver meshnet";
 
     public void Name(long request, NameNetwork asked)
@@ -168,7 +168,7 @@ public sealed class NetworkService(
 
     public void Create(long request, CreateNetwork asked)
     {
-        if ((NameTaken(asked.Name) ?? DriverOptions.Check(asked.Options, asked.Internal) ?? encryption.Obstacle(asked.Options)) is { } reason)
+        if ((NameTaken(asked.Name) ?? DriverOptions.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.Options)) is { } reason)
         {
             context.Outbox.Refuse(request, reason);
             return;
@@ -177,7 +177,7 @@ public sealed class NetworkService(
         if (asked.LeavesOutIpv4)
         {
             string? refusal = ipv6.FindAlone(asked.Ipv6 ?? "", gateway: null, out Ipv6Subnet subnet, out uint gateway);
-            CreateIn(refusal is null ? pools.Found(subnet.Places, gateway) : null, refusal ?? "", request, asked with { Ipv6 = subnet.ToString() });
+            CreateIn(refusal is null ? pools.Found(subnet.ConcurrencyLimit, gateway) : null, refusal ?? "", request, asked with { Ipv6 = subnet.ToString() });
         }
         else
         {
@@ -202,10 +202,10 @@ public sealed class NetworkService(
         }
 
         string? ipv6Fault = ipv6.Find(asked.Ipv6, pool, gateway: null, DriverOptions.Of(asked.Options).Mtu, out Ipv6Subnet? ipv6Subnet);
-        if ((subnets.Obstacle(pool.Subnets) ?? AuxiliaryAddresses.FindFault(pool, asked.Auxiliary) ?? ipv6Fault) is { } obstacle)
+        if ((subnets.Error(pool.Subnets) ?? AuxiliaryAddresses.FindFault(pool, asked.Auxiliary) ?? ipv6Fault) is { } error)
         {
             pools.Drop(pool);
-            context.Outbox.Refuse(request, obstacle);
+            context.Outbox.Refuse(request, error);
             return;
         }
 
@@ -295,7 +295,7 @@ public sealed class NetworkService(
     private void BindMirror(long request, string engineNetworkId, NetworkView network)
     {
         mirrors.End(network.Id);
-        context.Books.Open(network.Id, network.Record, context.Now);
+        context.Allocators.Open(network.Id, network.Record, context.Now);
         _bindings.Keep(new NetworkBinding(engineNetworkId, network.Id, Draft: null));
         context.Outbox.Reply(request, new NetworkBound(network.Id));
     }
@@ -309,14 +309,14 @@ public sealed class NetworkService(
             return;
         }
 
-        BindNew(request, asked with { Ipv6 = subnet.ToString(), Gateway = gateway }, pools.Found(subnet.Places, gateway));
+        BindNew(request, asked with { Ipv6 = subnet.ToString(), Gateway = gateway }, pools.Found(subnet.ConcurrencyLimit, gateway));
     }
 
     private void BindNew(long request, BindNetwork asked, ProvisionalPool pool)
     {
-        if (subnets.Obstacle(pools.WithAll(pool, asked.Further).Subnets) is { } obstacle)
+        if (subnets.Error(pools.WithAll(pool, asked.Further).Subnets) is { } error)
         {
-            context.Outbox.Refuse(request, obstacle);
+            context.Outbox.Refuse(request, error);
             return;
         }
 
@@ -381,7 +381,7 @@ public sealed class NetworkService(
         if (binding.Draft is { } draft)
         {
             _drafts.Vacate(draft);
-            context.Books.Close(binding.Network);
+            context.Allocators.Close(binding.Network);
         }
     }
 }

@@ -15,10 +15,10 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     private readonly SortedSet<NetworkId> _dirty = [];
     private readonly SortedDictionary<NodeId, string> _formerNames = [];
     private ImmutableSortedDictionary<NetworkId, NetworkView> _snapshot = ImmutableSortedDictionary<NetworkId, NetworkView>.Empty;
-    private readonly List<NetworkView> _endedGuests = [];
+    private readonly List<NetworkView> _endedIpamOnly = [];
     private readonly NetworkIndex _index = new();
     private readonly SortedSet<NetworkId> _closing = [];
-    private readonly SortedSet<NetworkId> _guests = [];
+    private readonly SortedSet<NetworkId> _ipamOnly = [];
     private readonly SortedSet<NetworkId> _disputed = [];
 
     /// <summary>Those of the dirty ones for which it must be decided anew who has their name and their subnets.</summary>
@@ -104,7 +104,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public ImmutableArray<NetworkView> Closing => ViewsOf(_closing);
 
     /// <summary>The address spaces of other drivers' networks.</summary>
-    public ImmutableArray<NetworkView> Guests => ViewsOf(_guests);
+    public ImmutableArray<NetworkView> IpamOnlyNetworks => ViewsOf(_ipamOnly);
 
     /// <summary>The open networks that have lost their name or their subnet to another, or in which an endpoint has lost its name.</summary>
     public ImmutableArray<NetworkView> Disputed => ViewsOf(_disputed);
@@ -136,15 +136,15 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public ImmutableArray<NetworkView> Overlapping(Ipv6Subnet subnet) => ViewsOf(_index.Overlapping(subnet));
 
     /// <summary>The space that other drivers' networks with just this subnet share: of several the one with the smallest stamp.</summary>
-    public NetworkView? Guest(Block subnet) =>
-        Guests.FirstOrDefault(network => network.Record.Subnet == subnet && SubnetWinner(network.Id) is null);
+    public NetworkView? IpamOnly(Block subnet) =>
+        IpamOnlyNetworks.FirstOrDefault(network => network.Record.Subnet == subnet && SubnetWinner(network.Id) is null);
 
     /// <summary>The guests whose record no host holds any more, each told once.</summary>
-    public ImmutableArray<NetworkView> TakeEndedGuests()
+    public ImmutableArray<NetworkView> TakeEndedIpamOnly()
     {
         Refresh();
-        ImmutableArray<NetworkView> ended = [.. _endedGuests];
-        _endedGuests.Clear();
+        ImmutableArray<NetworkView> ended = [.. _endedIpamOnly];
+        _endedIpamOnly.Clear();
         return ended;
     }
 
@@ -341,12 +341,12 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         foreach (NetworkId id in _dirty)
         {
             NetworkState state = _states[id];
-            Judge(state);
+            Evaluate(state);
             if (state.Record is null)
             {
-                if (_views.Remove(id, out NetworkView? ended) && ended.IsGuest)
+                if (_views.Remove(id, out NetworkView? ended) && ended.IsIpamOnly)
                 {
-                    _endedGuests.Add(ended);
+                    _endedIpamOnly.Add(ended);
                 }
 
                 _snapshot = _snapshot.Remove(id);
@@ -367,21 +367,21 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             {
                 // Whoever gets a view treats another instance as a change.
                 _views[id] = view;
-                _snapshot = view.IsGuest ? _snapshot : _snapshot.SetItem(id, view);
+                _snapshot = view.IsIpamOnly ? _snapshot : _snapshot.SetItem(id, view);
             }
         }
 
         _dirty.Clear();
     }
 
-    private void Judge(NetworkState state)
+    private void Evaluate(NetworkState state)
     {
-        bool isGuest = state.Record?.Traits.HasFlag(NetworkTraits.Guest) == true;
+        bool isIpamOnly = state.Record?.Traits.HasFlag(NetworkTraits.IpamOnly) == true;
         if (_unjudged.Remove(state.Id))
         {
             IEnumerable<NetworkState> Others(IEnumerable<NetworkId> ids) => ids.Select(id => _states[id]).Where(other => other != state && !other.Closing);
 
-            state.NameLoses = state.Record is { } named && !isGuest
+            state.NameLoses = state.Record is { } named && !isIpamOnly
                 && Others(_index.Named(named.Name)).Any(other => sabotage == Sabotage.FirstHeardWins ? other.Heard < state.Heard : other.Precedes(state));
             state.SubnetWinner = state.Record is { } record ? Others(_index.Overlapping(record)).FirstOrDefault(other => other.Precedes(state))?.Id : null;
         }
@@ -389,6 +389,6 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         bool isDisputed = state.NameLoses || state.SubnetWinner is not null || !state.Endpoints.NameLosers.IsEmpty;
         _ = state is { Record: not null, Closing: true } ? _closing.Add(state.Id) : _closing.Remove(state.Id);
         _ = state is { Record: not null, Closing: false } && isDisputed ? _disputed.Add(state.Id) : _disputed.Remove(state.Id);
-        _ = isGuest ? _guests.Add(state.Id) : _guests.Remove(state.Id);
+        _ = isIpamOnly ? _ipamOnly.Add(state.Id) : _ipamOnly.Remove(state.Id);
     }
 }

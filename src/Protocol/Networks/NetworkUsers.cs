@@ -13,13 +13,13 @@ internal static class NetworkUsers
     {
         string running = Running(context, network);
         // One that lost its name takes no containers any more: what refers to it goes over to the one that has the name (R16).
-        string resting = network.NameLoses ? "" : Resting(context, network);
-        return (running, resting) switch
+        string recentlyReleased = network.NameLoses ? "" : RecentlyReleased(context, network);
+        return (running, recentlyReleased) switch
         {
             ("", "") => null,
             (_, "") => $"network {network.Record.Name} has active endpoints: {running}",
-            ("", _) => $"network {network.Record.Name} is in use by containers that do not run: {resting}",
-            _ => $"network {network.Record.Name} has active endpoints: {running}; and containers that do not run use it too: {resting}",
+            ("", _) => $"network {network.Record.Name} is in use by containers that do not run: {recentlyReleased}",
+            _ => $"network {network.Record.Name} has active endpoints: {running}; and containers that do not run use it too: {recentlyReleased}",
         };
     }
 
@@ -36,7 +36,7 @@ internal static class NetworkUsers
         return $"{name} on {context.Table.NameOf(endpoint.Owner)}";
     }
 
-    private static string Resting(MeshContext context, NetworkView network)
+    private static string RecentlyReleased(MeshContext context, NetworkView network)
     {
         List<string> phrases = [];
         foreach ((NodeId owner, NetworkUse use) in network.Uses)
@@ -55,6 +55,6 @@ internal static class NetworkUsers
     }
 
     private static string Absence(MeshContext context, NodeId owner) =>
-        owner == context.Self || context.Seeker.Peers.Contains(owner) ? ""
+        owner == context.Self || context.Requester.Peers.Contains(owner) ? ""
         : $", which does not answer (if it is gone for good: 'meshnet node rm {ShellCommand.Word(context.Table.NameOf(owner))}')";
 }

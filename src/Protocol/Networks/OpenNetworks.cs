@@ -10,7 +10,7 @@ public static class OpenNetworks
     /// guests, which have none.
     /// </summary>
     public static IEnumerable<NetworkView> WhereOpen(this IEnumerable<NetworkView> networks) =>
-        networks.Where(network => !network.Closing && !network.NameLoses && !network.IsGuest);
+        networks.Where(network => !network.Closing && !network.NameLoses && !network.IsIpamOnly);
 
     /// <summary>The open network of this name, however it is spelt: of several the one with the best claim.</summary>
     public static NetworkView? OpenByName(this IEnumerable<NetworkView> networks, string name) =>

@@ -11,7 +11,7 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
     /// <param name="rootSize">The size of the whole space.</param>
     /// <param name="describeUse">Says, as a sentence, why a block of ours is not free.</param>
     /// <param name="book">What this host has given out, where the space is a network's.</param>
-    public void Receive(NodeId from, BlockAsk ask, ulong rootSize, Func<Block, string> describeUse, AddressBook? book = null)
+    public void Receive(NodeId from, BlockAsk ask, ulong rootSize, Func<Block, string> describeUse, AddressAllocator? book = null)
     {
         string refusal = "";
         if (!ledger.HasGranted(from, ask.Space, ask.AskId))
@@ -27,7 +27,7 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
         outbox.Send(from, new BlockAnswer(ask.Space, ask.AskId, refusal, delta));
     }
 
-    private string GiveWanted(NodeId from, BlockAsk ask, Block wanted, Func<Block, string> describeUse, AddressBook? book)
+    private string GiveWanted(NodeId from, BlockAsk ask, Block wanted, Func<Block, string> describeUse, AddressAllocator? book)
     {
         if (wanted.PrefixLength == 32)
         {
@@ -45,7 +45,7 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
         return "";
     }
 
-    private string GiveShare(NodeId from, BlockAsk ask, ulong rootSize, AddressBook? book)
+    private string GiveShare(NodeId from, BlockAsk ask, ulong rootSize, AddressAllocator? book)
     {
         FreeSpace free = ledger.Space(ask.Space);
         IEnumerable<(Block? Free, ulong Size)> places = ask.Within.IsEmpty
@@ -54,13 +54,13 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
         (Block? found, ulong wholeSize) = places.FirstOrDefault(place => place.Free?.PrefixLength <= ask.PrefixLength);
         if (found is not { } largest)
         {
-            if (!ask.Resting || book?.FindResting(ask.Within) is not { } resting)
+            if (!ask.RecentlyReleased || book?.FindRecentlyReleased(ask.Within) is not { } recentlyReleased)
             {
                 return "nothing is free here";
             }
 
-            book.Surrender(resting);
-            largest = Block.Single(resting);
+            book.Surrender(recentlyReleased);
+            largest = Block.Single(recentlyReleased);
         }
 
         ulong size = Math.Min(largest.Size / 2, wholeSize / (2 * (ulong)Nodes));

@@ -21,10 +21,10 @@ public sealed class NetworkPolicy
 
     /// <summary>What an endpoint lets in, in an order of its own; null when that is everything.</summary>
     /// <param name="endpoint">Null where the replica does not have it yet.</param>
-    public ImmutableArray<Admission>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
+    public ImmutableArray<AllowEntry>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
     {
         { } rules when rules.Contains(AllowRule.Everything) => null,
-        { } rules => [.. rules.SelectMany(Admissions).Distinct().Order()],
+        { } rules => [.. rules.SelectMany(AllowEntries).Distinct().Order()],
         null => _isOpen ? null : [],
     };
 
@@ -46,9 +46,9 @@ public sealed class NetworkPolicy
         return null;
     }
 
-    private IEnumerable<Admission> Admissions(AllowRule rule) => rule.From.Length == 0
+    private IEnumerable<AllowEntry> AllowEntries(AllowRule rule) => rule.From.Length == 0
         ? [new(MacAddress.Zero, rule.Protocol, rule.Port)]
-        : Named(rule).Select(named => new Admission(named.Mac, rule.Protocol, rule.Port));
+        : Named(rule).Select(named => new AllowEntry(named.Mac, rule.Protocol, rule.Port));
 
     private ImmutableArray<EndpointView> Named(AllowRule rule) => _names.Value[NameComparer.Fold(rule.From)].Endpoints;
 }

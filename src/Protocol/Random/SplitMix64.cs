@@ -14,9 +14,9 @@ public sealed class SplitMix64(ulong seed) : IRandomSource
     public SplitMix64 Child(string label)
     {
         ulong hash = Mix(_state);
-        foreach (char letter in label)
+        foreach (char wrappedKey in label)
         {
-            hash = Mix(hash ^ letter);
+            hash = Mix(hash ^ wrappedKey);
         }
 
         return new SplitMix64(hash);

@@ -13,7 +13,7 @@ public sealed class Replicator(
     private const ulong AllBuckets = ulong.MaxValue;
 
     /// <summary>So long a newcomer waits for the next piece of all that it has asked a peer for, before it asks another.</summary>
-    private static readonly TimeSpan FillPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FillTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>All that this node's disk had of its own log when this start began.</summary>
     private readonly LogVersion _ownAtStart = replicas.Own.Watermark;
@@ -81,7 +81,7 @@ public sealed class Replicator(
             return;
         }
 
-        _filled = (peer, _now + FillPatience);
+        _filled = (peer, _now + FillTimeout);
         outbox.Send(peer, IsSynced ? new RootHash(replicas.RootHash) : replicas.Digest(AllBuckets, reply: false));
     }
 
@@ -125,15 +125,15 @@ public sealed class Replicator(
             return [];
         }
 
-        if (WaitsFor(delta) is { } heir)
+        if (WaitsFor(delta) is { } successor)
         {
-            outbox.Send(from, new LogPull(heir, replicas.Watermark(heir), Whole: false));
+            outbox.Send(from, new LogPull(successor, replicas.Watermark(successor), Whole: false));
             return [];
         }
 
         if (replicas.Apply(delta) is { } changes)
         {
-            _filled = delta.Reset && from == _filled.By ? (from, _now + FillPatience) : _filled;
+            _filled = delta.Reset && from == _filled.By ? (from, _now + FillTimeout) : _filled;
             IsSynced = IsSynced || (_goal is { } goal && goal.Logs.All(HasAll));
             return changes;
         }
@@ -155,9 +155,9 @@ public sealed class Replicator(
         foreach (LogEntry entry in delta.Entries)
         {
             if (entry.Key == RecordKey.Leaving && entry.Value is { } value && RecordCodec.FindDamage(RecordKind.Leaving, value) is null
-                && LeavingRecord.Decode(value) is { } leaving && replicas.Watermark(leaving.Heir) < leaving.InheritedAt)
+                && LeavingRecord.Decode(value) is { } leaving && replicas.Watermark(leaving.Successor) < leaving.InheritedAt)
             {
-                return leaving.Heir;
+                return leaving.Successor;
             }
         }
 

@@ -57,7 +57,7 @@ public sealed class BridgesActorTests : ActorTestKit, IBridgeKernel
 
         _report = new([], [new(KernelObject.Bridge, "172.30.2.0/24", "no packets go there")]);
         Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal("no packets go there", Assert.Single(Status().Faults).Words);
+        Assert.Equal("no packets go there", Assert.Single(Status().Faults).Message);
     }
 
     BridgeReport IBridgeKernel.Reconcile(BridgePlan plan)

@@ -23,7 +23,7 @@ public sealed class PathActorTests : ActorTestKit
         _secondSystem = Loop.CreateSystem("second");
         foreach (((NodeId self, IPAddress address), ActorSystem system) in new[] { (First, Sys), (Second, _secondSystem) })
         {
-            IActorRef transport = system.ActorOf(Made.By(() => new Carrier(_wire, self, address)), $"transport-{address}");
+            IActorRef transport = system.ActorOf(PropsFactory.Create(() => new Carrier(_wire, self, address)), $"transport-{address}");
             FakePort port = new(_wire, address);
             _wire.Nodes[self] = system.ActorOf(PathActor.Props(transport, port), $"paths-{address}");
         }

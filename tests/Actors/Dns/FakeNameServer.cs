@@ -21,7 +21,7 @@ internal sealed class FakeNameServer : INameServer
     /// <summary>Completes when somebody stops the server.</summary>
     public Task Disposed => _disposed.Task;
 
-    public string? Trouble { get; set; }
+    public string? Error { get; set; }
 
     public long Repairs { get; set; }
 

@@ -120,12 +120,12 @@ public sealed class SandboxMemoryTests : ActorTestKit
         Serve(Request);
         Do(_servers.Last.Succeed);
         ExpectMsg<Acknowledged>();
-        Assert.Contains("no space left", Trouble(), StringComparison.Ordinal);
+        Assert.Contains("no space left", Error(), StringComparison.Ordinal);
 
         _memory.IsFull = false;
         Serve(Request);
         ExpectMsg<Acknowledged>();
-        Assert.Null(Trouble());
+        Assert.Null(Error());
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class SandboxMemoryTests : ActorTestKit
         TestProbe mesh = CreateTestProbe();
         Sys.Stop(_names);
         _servers = new FakeNameServers();
-        _names = Sys.ActorOf(NamesActor.Props(_servers, _memory, mesh.Ref));
+        _names = Sys.ActorOf(DnsActor.Props(_servers, _memory, mesh.Ref));
         mesh.ExpectMsg<GetMeshView>();
 
         mesh.Reply(WithWeb);
@@ -155,7 +155,7 @@ public sealed class SandboxMemoryTests : ActorTestKit
 
     private IActorRef Start()
     {
-        IActorRef names = Sys.ActorOf(NamesActor.Props(_servers, _memory, ActorRefs.Nobody));
+        IActorRef names = Sys.ActorOf(DnsActor.Props(_servers, _memory, ActorRefs.Nobody));
         RunUntilIdle();
         return names;
     }
@@ -172,9 +172,9 @@ public sealed class SandboxMemoryTests : ActorTestKit
         RunUntilIdle();
     }
 
-    private string? Trouble()
+    private string? Error()
     {
-        _names.Tell(new GetNamesStatus(), TestActor);
-        return ExpectMsg<NamesStatus>().Trouble;
+        _names.Tell(new GetDnsStatus(), TestActor);
+        return ExpectMsg<DnsStatus>().Error;
     }
 }

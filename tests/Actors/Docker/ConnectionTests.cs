@@ -99,11 +99,11 @@ public sealed class ConnectionTests : EngineTestKit
     [Fact]
     public void A_guest_that_is_removed_is_told_to_the_mesh_soon()
     {
-        EngineNetwork guest = Mesh.Engine(Mesh.EngineId('b'), "guest", driver: "macvlan") with { IpamDriver = EngineNames.Driver };
-        Engine.Networks.Add(guest);
+        EngineNetwork ipamOnlyNetwork = Mesh.Engine(Mesh.EngineId('b'), "guest", driver: "macvlan") with { IpamDriver = EngineNames.Driver };
+        Engine.Networks.Add(ipamOnlyNetwork);
         Start();
         Engine.Networks.Clear();
-        Do(() => Engine.Emit(EngineEventKind.NetworkDestroyed, guest.Id, "macvlan"));
+        Do(() => Engine.Emit(EngineEventKind.NetworkDestroyed, ipamOnlyNetwork.Id, "macvlan"));
         Advance(TimeSpan.FromSeconds(3));
         Assert.Empty(Questions<ReconcileEngine>()[^1].Networks);
     }

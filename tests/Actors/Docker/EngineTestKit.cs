@@ -44,9 +44,9 @@ public abstract class EngineTestKit : ActorTestKit
         }
     }
 
-    protected void Start(DockerEventsOptions? options = null)
+    protected void Start(DockerOptions? options = null)
     {
-        Events = Sys.ActorOf(Made.By(() => new DockerEventsActor(Engine, Engine, Actors, options ?? new())), "docker");
+        Events = Sys.ActorOf(PropsFactory.Create(() => new DockerActor(Engine, Engine, Actors, options ?? new())), "docker");
         RunUntilIdle();
     }
 
@@ -75,7 +75,7 @@ public abstract class EngineTestKit : ActorTestKit
     {
         GetMeshView => _view,
         GetFormerContainers => new FormerContainers([]),
-        NameNetwork or BindNetwork or AdoptNetwork or HostGuest => new NetworkBound(Mesh.Net(7)),
+        NameNetwork or BindNetwork or AdoptNetwork or AdoptIpamOnlyNetwork => new NetworkBound(Mesh.Net(7)),
         AttachContainer attach => new EndpointBound(Mesh.Net(7), attach.Endpoint, 0x0A320002, MacAddress.Zero),
         JoinEndpoint join => new EndpointBound(Mesh.Net(7), join.Endpoint, 0x0A320002, MacAddress.Zero),
         AttachLink attach => new LinkReady(attach.Link.Endpoint, "mn1"),

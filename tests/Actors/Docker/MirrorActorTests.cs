@@ -53,7 +53,7 @@ public sealed class MirrorActorTests : EngineTestKit
     {
         Engine.Networks.Add(Mesh.Engine(EngineDemo, "lan", driver: "macvlan") with { IpamDriver = EngineNames.Driver, Gateways = ["10.50.0.254"] });
         Start();
-        Assert.Equal("10.50.0.254", Ipv4.ToText(Assert.Single(Questions<HostGuest>()).Gateway!.Value));
+        Assert.Equal("10.50.0.254", Ipv4.ToText(Assert.Single(Questions<AdoptIpamOnlyNetwork>()).Gateway!.Value));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class MirrorActorTests : EngineTestKit
     {
         Engine.Networks.Add(Mesh.Engine(EngineDemo, "lan", driver: "bridge") with { IpamDriver = "default", Subnets = ["172.17.0.0/16"] });
         Start();
-        Sys.ActorOf(Made.By(() => new HostSubnetsActor(new NoRoutes(), Actors.Mesh)), "host-subnets");
+        Sys.ActorOf(PropsFactory.Create(() => new HostSubnetsActor(new NoRoutes(), Actors.Mesh)), "host-subnets");
         Advance(TimeSpan.FromMilliseconds(1));
         Assert.Equal("network lan (driver bridge)", Assert.Single(Assert.Single(Questions<DescribeHostSubnets>()).Taken.Subnets).Holder);
     }

@@ -9,9 +9,9 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
     {
         _mirror.Observe([Mesh.Engine(EngineDemo, "mine")]);
         _mirror.Observe(Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo));
-        MirrorStep.GiveWay way = Assert.IsType<MirrorStep.GiveWay>(Assert.Single(_mirror.Begin(Now)));
-        Assert.EndsWith("was being made here: use another subnet", way.Reason, StringComparison.Ordinal);
-        _mirror.Failed(way, "it has active endpoints", Now);
+        MirrorStep.GiveWay path = Assert.IsType<MirrorStep.GiveWay>(Assert.Single(_mirror.Begin(Now)));
+        Assert.EndsWith("was being made here: use another subnet", path.Reason, StringComparison.Ordinal);
+        _mirror.Failed(path, "it has active endpoints", Now);
         Assert.Contains(_mirror.Status(), status => status.Error.EndsWith(
             "was being made here: it has to go from this host's engine, but is in use: it has active endpoints", StringComparison.Ordinal));
     }

@@ -168,7 +168,7 @@ public sealed class NetworkMirrorTests : NetworkMirrorTest
         _mirror.Observe(Mesh.Empty);
         MirrorStep.Lodge step = Assert.IsType<MirrorStep.Lodge>(Assert.Single(_mirror.Begin(Now)));
         Assert.Equal(EngineDemo, step.Engine.Id);
-        Assert.Equal(new(0x0A320000, 24), Assert.Single(_mirror.Subnets().Guests));
+        Assert.Equal(new(0x0A320000, 24), Assert.Single(_mirror.Subnets().IpamOnlyNetworks));
 
         _mirror.Failed(step, "it has no subnet", Now);
         Assert.Equal("network lan in this host's engine gets no addresses from meshnet: it has no subnet", Assert.Single(_mirror.Status()).Error);

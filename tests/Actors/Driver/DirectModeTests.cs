@@ -42,7 +42,7 @@ public sealed class DirectModeTests : ActorTestKit
         DirectPeer peer = Plan(Direct.WithNode(2)).Direct!.Peers[0];
 
         Assert.False(peer.IsReached);
-        Assert.Contains("an earlier one", peer.Obstacle, StringComparison.Ordinal);
+        Assert.Contains("an earlier one", peer.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class DirectModeTests : ActorTestKit
         NetworkPlan plan = new NetworkPlanner().Plan(
             Direct.View(), Direct.Networks[Mesh.Demo], [], survey: (_, hosts) => new("eth0", Mesh.Mac(99), [.. hosts.Select(_ => "")]))!;
 
-        Assert.All(plan.Direct!.Peers, peer => Assert.Contains("have not been told", peer.Obstacle, StringComparison.Ordinal));
+        Assert.All(plan.Direct!.Peers, peer => Assert.Contains("have not been told", peer.Error, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -61,18 +61,18 @@ public sealed class DirectModeTests : ActorTestKit
         RunUntilIdle();
         Sys.EventStream.Publish(Direct.View());
         RunUntilIdle();
-        Assert.True(Ways().Single(peer => peer.Name == "node2").IsReached);
+        Assert.True(Paths().Single(peer => peer.Name == "node2").IsReached);
 
         _kernel.Detours[Node2] = "the router 192.0.2.254 is between";
         _kernel.LosePort(Mesh.Demo, Mesh.Endpoint(9));
         Advance(Settings.LinkEventDelay);
 
-        Assert.False(Ways().Single(peer => peer.Name == "node2").IsReached);
-        Assert.True(Ways().Single(peer => peer.Name == "node3").IsReached);
+        Assert.False(Paths().Single(peer => peer.Name == "node2").IsReached);
+        Assert.True(Paths().Single(peer => peer.Name == "node3").IsReached);
         Assert.False(_kernel.Demo.Direct!.Peers.Single(peer => peer.Name == "node2").IsReached);
         Assert.Equal(0, Status().Counters.Repairs);
 
-        ImmutableArray<DirectPeer> Ways() => Status().Networks.Single().Direct!.Peers;
+        ImmutableArray<DirectPeer> Paths() => Status().Networks.Single().Direct!.Peers;
 
         DriverStatus Status()
         {

@@ -102,7 +102,7 @@ public sealed class DriverRefusalTests : DriverTestKit
         Publish(Mesh.OfNodes(1));
         _driver.Tell(Request(2, Mesh.Demo), TestActor);
 
-        Advance(Settings.NetworkPatience);
+        Advance(Settings.NetworkTimeout);
 
         Assert.Contains("this host does not know network", ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
     }

@@ -75,7 +75,7 @@ public sealed class GuardTests : ActorTestKit
         _kernel.Refuse = operation => operation == "guard" ? new(KernelObject.Rules, "vxlan", "no nftables") : null;
         _kernel.Refused = new(Strangers: 7);
         Publish(Two);
-        Assert.Equal("no nftables", Assert.Single(Status().Guard.Faults).Words);
+        Assert.Equal("no nftables", Assert.Single(Status().Guard.Faults).Message);
         Assert.Equal(7, Status().Guard.Refused.Strangers);
 
         _kernel.Refuse = _ => null;

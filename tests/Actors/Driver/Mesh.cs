@@ -74,13 +74,13 @@ internal sealed record Mesh
             $"test{number}", (ulong)number, Address(number), Mac(number), 1, (ulong)number, $"{number:d64}", [], default);
         NetworkView view = Networks[network ?? Demo];
         EndpointView endpoint = new(Endpoint(number), Node(owner), change is null ? record : change(record));
-        return this with { Networks = Networks.SetItem(view.Id, view with { Endpoints = EndpointTable.Judge([.. view.Endpoints.Values, endpoint]) }) };
+        return this with { Networks = Networks.SetItem(view.Id, view with { Endpoints = EndpointTable.Evaluate([.. view.Endpoints.Values, endpoint]) }) };
     }
 
     public Mesh WithoutEndpoint(int number, NetworkId? network = null)
     {
         NetworkView view = Networks[network ?? Demo];
-        return this with { Networks = Networks.SetItem(view.Id, view with { Endpoints = EndpointTable.Judge(view.Endpoints.Remove(Endpoint(number)).Values) }) };
+        return this with { Networks = Networks.SetItem(view.Id, view with { Endpoints = EndpointTable.Evaluate(view.Endpoints.Remove(Endpoint(number)).Values) }) };
     }
 
     public bool IsSynced { get; init; } = true;

@@ -53,9 +53,9 @@ public sealed class NetworkPlannerTests
 
         NetworkPlan plan = new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [Mesh.Endpoint(3), Mesh.Endpoint(4)])!;
 
-        Assert.Equal([Mesh.Endpoint(3), Mesh.Endpoint(4)], plan.Admissions.Keys);
-        Assert.Equal([new(Mesh.Mac(2), "tcp", 80)], plan.Admissions[Mesh.Endpoint(3)].AsEnumerable());
-        Assert.Empty(plan.Admissions[Mesh.Endpoint(4)]);
+        Assert.Equal([Mesh.Endpoint(3), Mesh.Endpoint(4)], plan.AllowEntries.Keys);
+        Assert.Equal([new(Mesh.Mac(2), "tcp", 80)], plan.AllowEntries[Mesh.Endpoint(3)].AsEnumerable());
+        Assert.Empty(plan.AllowEntries[Mesh.Endpoint(4)]);
     }
 
     [Fact]

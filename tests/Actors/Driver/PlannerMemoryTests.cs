@@ -40,7 +40,7 @@ public sealed class PlannerMemoryTests
                 NetworkChange change = NetworkChange.Between(last, plan);
                 Assert.Equal(plan.Remotes.Except(last.Remotes), change.Came);
                 Assert.Equal(last.Remotes.Except(plan.Remotes), change.Went);
-                Assert.Equal(Admissions(last) != Admissions(plan), change.IsPolicyNew);
+                Assert.Equal(AllowEntries(last) != AllowEntries(plan), change.IsPolicyNew);
             }
 
             last = plan;
@@ -77,9 +77,9 @@ public sealed class PlannerMemoryTests
         .. plan.FloodVteps.Select(vtep => $"flood {vtep}"),
         .. plan.Groups.Select(group => $"{group.Key} to {string.Join(' ', group.Value)}"),
         .. plan.Stations.Select(station => $"{station}"),
-        Admissions(plan),
+        AllowEntries(plan),
     ]);
 
-    private static string Admissions(NetworkPlan plan) =>
-        string.Join('\n', plan.Admissions.Select(admission => $"{admission.Key} lets in {string.Join(' ', admission.Value)}"));
+    private static string AllowEntries(NetworkPlan plan) =>
+        string.Join('\n', plan.AllowEntries.Select(allowEntry => $"{allowEntry.Key} lets in {string.Join(' ', allowEntry.Value)}"));
 }

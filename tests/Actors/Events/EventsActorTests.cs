@@ -14,7 +14,7 @@ public sealed class EventsActorTests : ActorTestKit
     public EventsActorTests()
     {
         FakeJournal journal = _journal;
-        Sys.ActorOf(Made.By(() => new EventsActor(journal)), "events");
+        Sys.ActorOf(PropsFactory.Create(() => new EventsActor(journal)), "events");
         RunUntilIdle();
     }
 
@@ -164,7 +164,7 @@ public sealed class EventsActorTests : ActorTestKit
 
     private void See(MeshView view) => Publish(view);
 
-    private void Look(ImmutableArray<string> problems, EpochReport? epoch = null) => Publish(new HostLook(problems, epoch));
+    private void Look(ImmutableArray<string> problems, EpochReport? epoch = null) => Publish(new HostSnapshot(problems, epoch));
 
     private void Publish(object message) => Do(() => Sys.EventStream.Publish(message));
 

@@ -43,7 +43,7 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
     public bool HasDefaultRoute(int processId, uint? except) =>
         DefaultRoutes.TryGetValue(processId, out uint gateway) && gateway != except;
 
-    public string? PortObstacle(PublishedPort port) => PortsInUse.Contains(port.HostPort) ? "is in use on this host" : null;
+    public string? PortError(PublishedPort port) => PortsInUse.Contains(port.HostPort) ? "is in use on this host" : null;
 
     public GatewayReport Apply(GatewayPlan plan) => Stand("apply", plan, []);
 
@@ -61,7 +61,7 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
         return GatewayReport.Nothing;
     }
 
-    public GatewayReport MendEngineGateway(Block subnet)
+    public GatewayReport RepairEngineGateway(Block subnet)
     {
         ImmutableArray<string> drift = [.. EngineDrift];
         EngineDrift.Clear();

@@ -56,9 +56,9 @@ public sealed class GatewayPortsTests
         Assert.Equal("host port 81/tcp is given twice", refusal);
     }
 
-    private static PublishedPort[] Settle(PublishedPort[] wanted, Func<PublishedPort, string?>? obstacle = null)
+    private static PublishedPort[] Settle(PublishedPort[] wanted, Func<PublishedPort, string?>? error = null)
     {
-        ImmutableArray<PublishedPort>? settled = GatewayPorts.Settle([.. wanted], [Holder], obstacle ?? (_ => null), out string refusal);
+        ImmutableArray<PublishedPort>? settled = GatewayPorts.Settle([.. wanted], [Holder], error ?? (_ => null), out string refusal);
         Assert.True(settled.HasValue, refusal);
         return [.. settled.Value];
     }

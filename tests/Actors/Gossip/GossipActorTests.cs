@@ -28,7 +28,7 @@ public sealed class GossipActorTests : ActorTestKit
         Advance(TimeSpan.FromSeconds(1));
         GossipSetup setup = new(
             Self, 1, Founds: true, new MeshSettings(), Record, new SplitMix64(1), _store, new ClusterSecret(new byte[ClusterSecret.Length]), _transport.Ref, _membership.Ref);
-        _gossip = Sys.ActorOf(Made.By(() => new GossipActor(setup)), "gossip");
+        _gossip = Sys.ActorOf(PropsFactory.Create(() => new GossipActor(setup)), "gossip");
         RunUntilIdle();
     }
 
@@ -155,23 +155,23 @@ public sealed class GossipActorTests : ActorTestKit
     [Fact]
     public void The_status_tells_that_the_disk_takes_nothing_for_as_long_as_that_is_so()
     {
-        Assert.Null(Trouble());
+        Assert.Null(Error());
         _store.IsFull = true;
         Create("demo");
         ExpectMsg<Refused>();
-        Assert.Equal("the disk is full", Trouble());
+        Assert.Equal("the disk is full", Error());
         Advance(TimeSpan.FromSeconds(5));
-        Assert.Equal("the disk is full", Trouble());
+        Assert.Equal("the disk is full", Error());
 
         _store.IsFull = false;
         Advance(TimeSpan.FromSeconds(5));
-        Assert.Null(Trouble());
+        Assert.Null(Error());
     }
 
-    private string? Trouble()
+    private string? Error()
     {
         _gossip.Tell(new GetGossipStatus(), TestActor);
-        return ExpectMsg<GossipStatus>().StoreTrouble;
+        return ExpectMsg<GossipStatus>().StoreError;
     }
 
     [Fact]

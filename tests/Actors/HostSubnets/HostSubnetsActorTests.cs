@@ -131,7 +131,7 @@ public sealed class HostSubnetsActorTests : ActorTestKit, IHostRoutes
 
     private void StartAlone()
     {
-        Sys.ActorOf(Made.By(() => new HostSubnetsActor(this, TestActor)), "host-subnets");
+        Sys.ActorOf(PropsFactory.Create(() => new HostSubnetsActor(this, TestActor)), "host-subnets");
         RunUntilIdle();
         Advance(TimeSpan.FromMilliseconds(1));
     }

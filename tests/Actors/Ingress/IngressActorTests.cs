@@ -146,7 +146,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
             _view = _view.With(_view.Networks[Demo] with { Endpoints = _view.Networks[Demo].Endpoints.Put(web) });
         }
 
-        IActorRef actor = Sys.ActorOf(Made.By(() => new IngressActor(this, this, TestActor, TestActor)), "ingress");
+        IActorRef actor = Sys.ActorOf(PropsFactory.Create(() => new IngressActor(this, this, TestActor, TestActor)), "ingress");
         RunUntilIdle();
         ExpectMsg<GetMeshView>();
         ExpectMsg<GetMembershipView>();

@@ -160,7 +160,7 @@ public sealed class MembershipActorTests : ActorTestKit
     {
         SwimIdentity identity = new(Self, "node1", new IPEndPoint(IPAddress.Parse("192.0.2.1"), 7946), epoch, Nonce + epoch);
         IActorRef membership = Sys.ActorOf(
-            Made.By(() => new MembershipActor(SwimOptions.Default, identity, _store, _transport.Ref, new SplitMix64(1))));
+            PropsFactory.Create(() => new MembershipActor(SwimOptions.Default, identity, _store, _transport.Ref, new SplitMix64(1))));
         RunUntilIdle();
         return membership;
     }

@@ -13,7 +13,7 @@ namespace MeshNet.Actors.Tests.Membership;
 public sealed class MembershipWaitsForNoDiskTests() : TestKit(
     $"{Dispatchers.State} {{ type = PinnedDispatcher, executor = fork-join-executor }}")
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly NodeId Self = new(1);
     private static readonly Member Peer = new(
         new NodeId(2), "node2", IPEndPoint.Parse("192.0.2.2:7946"), new Incarnation(1, 0), 200, MemberStatus.Alive);
@@ -34,17 +34,17 @@ public sealed class MembershipWaitsForNoDiskTests() : TestKit(
         };
         SwimIdentity identity = new(Self, "node1", IPEndPoint.Parse("192.0.2.1:7946"), 1, 100);
         IActorRef membership = Sys.ActorOf(
-            Made.By(() => new MembershipActor(SwimOptions.Default, identity, store, TestActor, new SplitMix64(1))));
+            PropsFactory.Create(() => new MembershipActor(SwimOptions.Default, identity, store, TestActor, new SplitMix64(1))));
         GossipSetup setup = new(
             Self, 1, Founds: true, new MeshSettings(), new NodeRecord("node1", IPAddress.Parse("192.0.2.1"), 1500, "0.1"), new SplitMix64(1),
             store, new ClusterSecret(new byte[ClusterSecret.Length]), TestActor, membership);
-        Sys.ActorOf(Made.By(() => new GossipActor(setup)));
-        Assert.True(_hangs.Wait(Patience));
+        Sys.ActorOf(PropsFactory.Create(() => new GossipActor(setup)));
+        Assert.True(_hangs.Wait(Timeout));
 
         membership.Tell(From(new JoinRequest(new MemberClaim(Peer))));
-        FishForMessage(message => message is SendToAddress { Message: JoinAccept }, Patience);
+        FishForMessage(message => message is SendToAddress { Message: JoinAccept }, Timeout);
         membership.Tell(From(new Probe(5, Self, 0, Introduces: false, [])));
-        FishForMessage(message => message is SendToAddress { Message: ProbeAck { Sequence: 5 } }, Patience);
+        FishForMessage(message => message is SendToAddress { Message: ProbeAck { Sequence: 5 } }, Timeout);
     }
 
     protected override void Dispose(bool disposing)

@@ -11,7 +11,7 @@ public sealed class RestartWithBackOffTests : ActorTestKit
 
     public RestartWithBackOffTests()
     {
-        _parent = Sys.ActorOf(Made.By(() => new Parent(() => new Fragile(this))), "parent");
+        _parent = Sys.ActorOf(PropsFactory.Create(() => new Parent(() => new Fragile(this))), "parent");
         _parent.Tell("who?");
         _child = ExpectMsg<IActorRef>();
     }
@@ -100,7 +100,7 @@ public sealed class RestartWithBackOffTests : ActorTestKit
 
     private sealed class Parent(Func<ActorBase> child) : UntypedActor
     {
-        private readonly IActorRef _child = Context.ActorOf(Made.By(child), "child");
+        private readonly IActorRef _child = Context.ActorOf(PropsFactory.Create(child), "child");
 
         protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 

@@ -62,7 +62,7 @@ public sealed class PluginJoinTests : PluginTestKit
         Answers[typeof(AwaitEngineGateway)] = _ => null;
         Ask(Join);
         ExpectNoMsg();
-        Advance(new PluginOptions().Patience);
+        Advance(new PluginOptions().Timeout);
         ExpectMsg<SandboxJoined>();
     }
 

@@ -22,7 +22,7 @@ public sealed class InboxTests : ActorTestKit
     {
         _session = new TransportSession(new TransportSettings(new ClusterId(9), new Keyring(Secret), new NodeId(1), StartNonce: 100, Port: 7946));
         _peer = new PacketSealer(_keys, new NodeId(2), startNonce: 200);
-        _transport = Sys.ActorOf(Made.By(() => new TransportActor(_session, _network)), "transport");
+        _transport = Sys.ActorOf(PropsFactory.Create(() => new TransportActor(_session, _network)), "transport");
         RunUntilIdle();
     }
 
@@ -43,7 +43,7 @@ public sealed class InboxTests : ActorTestKit
     [Fact]
     public void What_was_handled_makes_room_whether_the_receiver_succeeded_or_failed_and_did_not_know_the_message()
     {
-        IActorRef receiver = Sys.ActorOf(Made.By(() => new Receiver(TestActor)));
+        IActorRef receiver = Sys.ActorOf(PropsFactory.Create(() => new Receiver(TestActor)));
         Register(receiver, WireType.ProbeNack);
 
         Arrive(Inbox.MessagesMax - 3, new ProbeNack(1));
@@ -60,7 +60,7 @@ public sealed class InboxTests : ActorTestKit
     public void A_message_gives_its_place_back_once_however_its_handling_ends(uint sequence)
     {
         CountingPlace place = new();
-        IActorRef receiver = Sys.ActorOf(Made.By(() => new Receiver(TestActor)));
+        IActorRef receiver = Sys.ActorOf(PropsFactory.Create(() => new Receiver(TestActor)));
 
         receiver.Tell(new Received(new NodeId(2), PeerAddress, new ProbeNack(sequence)) { Place = place });
         RunUntilIdle();
@@ -101,7 +101,7 @@ public sealed class InboxTests : ActorTestKit
     [Fact]
     public void Who_takes_over_from_an_actor_that_ended_with_a_full_inbox_has_an_empty_one()
     {
-        IActorRef former = Sys.ActorOf(Made.By(() => new Receiver(TestActor)));
+        IActorRef former = Sys.ActorOf(PropsFactory.Create(() => new Receiver(TestActor)));
         Register(former, WireType.ProbeNack);
         Sys.Stop(former);
         RunUntilIdle();

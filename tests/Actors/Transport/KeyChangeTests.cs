@@ -21,7 +21,7 @@ public sealed class KeyChangeTests : ActorTestKit
     public KeyChangeTests()
     {
         _session = new TransportSession(new TransportSettings(Cluster, new Keyring(_old), Self, StartNonce: 100, Port: 7946));
-        _transport = Sys.ActorOf(Made.By(() => new TransportActor(_session, _network)), "transport");
+        _transport = Sys.ActorOf(PropsFactory.Create(() => new TransportActor(_session, _network)), "transport");
         _transport.Tell(new Register(WireType.Probe, WireType.KeyNews, TestActor));
         RunUntilIdle();
     }
@@ -30,7 +30,7 @@ public sealed class KeyChangeTests : ActorTestKit
 
     private Keyring Retired => Installed.Switch().Retire();
 
-    private KeyNews News => new(_new.Id, Self, new PublicKey(new byte[PublicKey.Length]), [new KeyLetter(Peer, [.. new byte[KeyLetter.SealedBytes]])]);
+    private KeyNews News => new(_new.Id, Self, new PublicKey(new byte[PublicKey.Length]), [new WrappedKey(Peer, [.. new byte[WrappedKey.SealedBytes]])]);
 
     [Fact]
     public void Between_install_and_retirement_both_keys_are_taken()

@@ -90,7 +90,7 @@ public sealed class SnapshotRevertTests : TestKit
         FakePacketNetwork network = new();
         TransportSession session = new(new TransportSettings(new ClusterId(9), new Keyring(Secret), new NodeId(number), StartNonce: number, Port: 7946));
         _sessions.Add(session);
-        Host host = new(Sys.ActorOf(Made.By(() => new TransportActor(session, network))), network);
+        Host host = new(Sys.ActorOf(PropsFactory.Create(() => new TransportActor(session, network))), network);
         NodeId[] nodes = [new(1), new(2)];
         host.Actor.Tell(new Register(WireType.Probe, WireType.JoinRefusal, TestActor));
         host.Actor.Tell(new MeshView(

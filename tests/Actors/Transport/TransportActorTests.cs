@@ -24,7 +24,7 @@ public sealed class TransportActorTests : TestKit
     {
         _session = new TransportSession(new TransportSettings(new ClusterId(9), new Keyring(Secret), Self, StartNonce: 100, Port: 7946));
         _peer = new PacketSealer(_keys, Peer, startNonce: 200);
-        _transport = Sys.ActorOf(Made.By(() => new TransportActor(_session, _network)), "transport");
+        _transport = Sys.ActorOf(PropsFactory.Create(() => new TransportActor(_session, _network)), "transport");
         _transport.Tell(new Register(WireType.Probe, WireType.RemovalNotice, TestActor));
         Status();
     }

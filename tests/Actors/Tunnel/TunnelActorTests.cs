@@ -14,7 +14,7 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     private readonly TestProbe _mesh;
     private readonly IActorRef _actor;
     private TunnelReport _report = new(s_own, [], []);
-    private string? _obstacle;
+    private string? _error;
     private int _removals;
 
     public TunnelActorTests()
@@ -65,13 +65,13 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     [Fact]
     public void An_obstacle_is_told_until_it_is_gone()
     {
-        _obstacle = "no WireGuard";
+        _error = "no WireGuard";
         Publish(View(1, isEncrypted: true));
         Assert.Empty(_plans);
         Assert.Equal(new TunnelRecord(null, 7949, "no WireGuard"), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
-        Assert.Equal((true, "no WireGuard"), (Status().IsWanted, Status().Obstacle));
+        Assert.Equal((true, "no WireGuard"), (Status().IsWanted, Status().Error));
 
-        _obstacle = null;
+        _error = null;
         Advance(TimeSpan.FromSeconds(10));
         Assert.Single(_plans);
         Assert.Equal(new TunnelRecord(s_own, 7949, ""), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
@@ -111,7 +111,7 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
         Assert.Equal(0, Status().Repairs);
     }
 
-    string? ITunnelKernel.FindObstacle() => _obstacle;
+    string? ITunnelKernel.FindError() => _error;
 
     TunnelReport ITunnelKernel.Reconcile(TunnelPlan plan, bool rotatesKey)
     {

@@ -9,7 +9,7 @@ public sealed class ContainerWorker(
 
     private const int ContainersMax = 7;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly Random _random = new(seed);
     private int _number;
@@ -146,11 +146,11 @@ public sealed class ContainerWorker(
         CommandResult result;
         try
         {
-            result = await host.Docker(Patience, command);
+            result = await host.Docker(Timeout, command);
         }
         catch (TimeoutException late)
         {
-            result = new(text, 1, "", late.Message, Patience);
+            result = new(text, 1, "", late.Message, Timeout);
         }
         if (command[0] != "ps" || !result.Ok)
         {

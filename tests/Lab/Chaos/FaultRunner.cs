@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests.Chaos;
 public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJournal journal)
 {
     /// <summary>dockerd looks 15 s for the plugin of each network and stale endpoint when it is alone.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     /// <summary>For a host that was removed to hear of it, when all cuts have ended.</summary>
     private static readonly TimeSpan Healed = TimeSpan.FromMinutes(2);
@@ -33,7 +33,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
             journal.Write($"fault done: {step.Action}");
             _done[step.Action.Kind] = _done.GetValueOrDefault(step.Action.Kind) + 1;
         }
-        await Pause(Timeout.InfiniteTimeSpan, stop);
+        await Pause(System.Threading.Timeout.InfiniteTimeSpan, stop);
     }
 
     public async Task UndoAll()
@@ -89,14 +89,14 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
 
         foreach (LabHost through in lab.Hosts.Where(other => other != host && !_removed.Contains(other.Number) && !troubles.IsIn(other.Number)))
         {
-            CommandResult join = await host.Exec(Patience, ["meshnet", "join", "--token", "-", through.Address], $"{lab.Token}\n");
+            CommandResult join = await host.Exec(Timeout, ["meshnet", "join", "--token", "-", through.Address], $"{lab.Token}\n");
             journal.Write($"{host.Name}: {(join.Ok ? join.Stdout : join.Stderr).Trim()}");
             if (join.Ok)
             {
                 string[] running = (await host.Docker("ps", "-q")).Lines;
                 if (running.Length > 0)
                 {
-                    CommandResult restarted = await host.Docker(Patience, ["restart", "-t", "0", .. running]);
+                    CommandResult restarted = await host.Docker(Timeout, ["restart", "-t", "0", .. running]);
                     journal.Write($"{host.Name}: restarted {running.Length} containers {restarted.Stderr.Trim()}");
                 }
 
@@ -168,5 +168,5 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
         }
     }
 
-    private async Task Script(string name, params string[] arguments) => _ = (await lab.Script(name, arguments, Patience)).Output;
+    private async Task Script(string name, params string[] arguments) => _ = (await lab.Script(name, arguments, Timeout)).Output;
 }

@@ -12,7 +12,7 @@ internal static class Reachability
         done
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     /// <returns>How many pings were sent, and a sentence for each that was not answered.</returns>
     public static async Task<(int Sent, IReadOnlyList<string> Failures)> Try(IReadOnlyList<LabHost> hosts)
@@ -36,7 +36,7 @@ internal static class Reachability
                     .SelectMany(other => new[] { other.Address, other.Name }).Distinct(),
             ];
             sent += targets.Length;
-            string[] silent = (await host.Docker(Patience, ["exec", container.Key, "sh", "-c", Script, "-", .. targets])).Lines;
+            string[] silent = (await host.Docker(Timeout, ["exec", container.Key, "sh", "-c", Script, "-", .. targets])).Lines;
             failures.AddRange(silent.Select(target => $"{container.First().Name} on {host.Name} does not reach {target}"));
         }
         return (sent, failures);

@@ -41,8 +41,8 @@ public sealed partial class Refusals(HostTroubles troubles)
     }
 
     /// <summary>What is in use is refused at any time; what nobody can ask for, only while somebody is out of reach.</summary>
-    public static bool MakesSense(string reason, bool trouble) =>
-        AddressInUse().IsMatch(reason) || Stranded().IsMatch(reason) || Pruned().IsMatch(reason) || (trouble && OutOfReach().IsMatch(reason));
+    public static bool MakesSense(string reason, bool error) =>
+        AddressInUse().IsMatch(reason) || Stranded().IsMatch(reason) || Pruned().IsMatch(reason) || (error && OutOfReach().IsMatch(reason));
 
     /// <summary>Docker itself cannot start the container any more.</summary>
     public static bool IsStranded(string reason) => Stranded().IsMatch(reason);

@@ -14,10 +14,10 @@ public sealed class RefusalsTests
     [Fact]
     public void An_owner_out_of_reach_makes_sense_in_trouble_only_and_an_address_in_use_always()
     {
-        Assert.True(Refusals.MakesSense(OutOfReach, trouble: true));
-        Assert.False(Refusals.MakesSense(OutOfReach, trouble: false));
-        Assert.True(Refusals.MakesSense(InUse, trouble: false));
-        Assert.False(Refusals.MakesSense("docker: Error response from daemon: an error occurred", trouble: true));
+        Assert.True(Refusals.MakesSense(OutOfReach, error: true));
+        Assert.False(Refusals.MakesSense(OutOfReach, error: false));
+        Assert.True(Refusals.MakesSense(InUse, error: false));
+        Assert.False(Refusals.MakesSense("docker: Error response from daemon: an error occurred", error: true));
     }
 
     [Fact]

@@ -8,14 +8,14 @@ public static class ClusterOracle
     private const int OverlayMtu = 1450;
 
     /// <summary>More than any convergence that is promised, less than the periodic look, which would hide that an event was missed.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Waits until no host differs; fails with every difference in a sentence when one stays.</summary>
     public static async Task Agrees(IReadOnlyList<LabHost> hosts, TimeSpan? within = null)
     {
-        TimeSpan limit = LabPatience.With(within ?? Patience);
+        TimeSpan limit = LabTimeout.With(within ?? Timeout);
         Stopwatch clock = Stopwatch.StartNew();
         IReadOnlyList<string> differences = await Differences(hosts);
         while (differences.Count > 0)

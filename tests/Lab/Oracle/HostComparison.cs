@@ -7,7 +7,7 @@ public static class HostComparison
     private const string Vxlan = "mnvx0";
     private const string Direct = "mnd0";
     private const string Routed = "mnr0";
-    private const string Shortcut = "mnx0";
+    private const string FlowCache = "mnx0";
     private const string ShortcutProgram = "mnx7948";
 
     /// <summary>The VXLAN itself carries what the underlay does, so that the kernel and not the bridge answers for what is too big.</summary>
@@ -47,7 +47,7 @@ public static class HostComparison
         bool isDirect = state.DirectNetworks.Contains(network.Name);
         bool isRouted = state.RoutedNetworks.Contains(network.Name);
         string[] devices = ["lo", Bridge, Vxlan, .. isDirect ? [Direct] : Array.Empty<string>(), .. isRouted ? [Routed] : Array.Empty<string>()];
-        devices = HasShortcut(state, network) ? [.. devices, Shortcut] : devices;
+        devices = HasFlowCache(state, network) ? [.. devices, FlowCache] : devices;
         mtu += isDirect ? VxlanOverhead : state.EncryptedNetworks.Contains(network.Name) ? -WireGuardOverhead : 0;
         Dictionary<string, string> vteps = mesh.Nodes.Where(other => other.Vtep.Length > 0).GroupBy(other => other.Name).ToDictionary(group => group.Key, group => group.Last().Vtep);
         return
@@ -78,7 +78,7 @@ public static class HostComparison
         [
             .. Sets(
                 "program",
-                locals is null ? [] : overlay.Links.Select(link => link.Name).Where(name => name is Vxlan or Direct or Shortcut).Concat(locals.Select(local => local.Link)).Select(name => $"bridge at {name}"),
+                locals is null ? [] : overlay.Links.Select(link => link.Name).Where(name => name is Vxlan or Direct or FlowCache).Concat(locals.Select(local => local.Link)).Select(name => $"bridge at {name}"),
                 overlay.FastPath!.Programs),
             .. Sets(
                 "way past the bridge to",
@@ -107,13 +107,13 @@ public static class HostComparison
         ];
     }
 
-    private static bool HasShortcut(HostState state, MeshNetwork network) =>
+    private static bool HasFlowCache(HostState state, MeshNetwork network) =>
         state is { HasFastPath: true, FastPath: not null } && !state.Mesh.Self.Vtep.Contains(':', StringComparison.Ordinal)
         && !state.DirectNetworks.Concat(state.FreeNetworks).Concat(state.EncryptedNetworks).Contains(network.Name);
 
     /// <summary>Their links in the host's namespace.</summary>
     private static IEnumerable<string> Shortcuts(HostState state, List<MeshNetwork> used) =>
-        used.Where(network => HasShortcut(state, network)).Select(network => $"mnx{network.Id[^12..]}");
+        used.Where(network => HasFlowCache(state, network)).Select(network => $"mnx{network.Id[^12..]}");
 
     /// <summary>Where a network's broadcast leaves the host at all, it goes to every host with containers of the network, and to no other.</summary>
     private static IEnumerable<string> Flood(List<MeshEndpoint> remotes, Dictionary<string, string> vteps, string[] found)
@@ -136,7 +136,7 @@ public static class HostComparison
             yield return $"{link.Name} has MTU {link.Mtu}, not {mtu}";
         }
 
-        if (link.Name is not (Bridge or Shortcut) && link.Master != Bridge)
+        if (link.Name is not (Bridge or FlowCache) && link.Master != Bridge)
         {
             yield return $"{link.Name} is no port of {Bridge} but of '{link.Master}'";
         }
@@ -170,12 +170,12 @@ public static class HostComparison
         bool lingers = ours.Contains(Gateway) && state.Tables.Contains(GatewayTable);
         string[] bridge = leases.Count > 0 || lingers ? [Gateway] : [];
         string[] tables = [.. bridge.Length > 0 ? [GatewayTable] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];
-        string[] ways = [.. used.Where(network => state.DirectNetworks.Contains(network.Name)).Select(network => network.Id[^12..])];
+        string[] paths = [.. used.Where(network => state.DirectNetworks.Contains(network.Name)).Select(network => network.Id[^12..])];
         string[] routed = [.. used.Where(network => state.RoutedNetworks.Contains(network.Name)).Select(network => $"mnr{network.Id[^12..]}")];
-        tables = [.. tables, .. state.RoutedNetworks.Count > 0 ? [BridgesTable] : Array.Empty<string>(), .. ways.SelectMany(way => new[] { $"netdev meshnet_direct_{way}", $"inet meshnet_direct_{way}" })];
+        tables = [.. tables, .. state.RoutedNetworks.Count > 0 ? [BridgesTable] : Array.Empty<string>(), .. paths.SelectMany(path => new[] { $"netdev meshnet_direct_{path}", $"inet meshnet_direct_{path}" })];
         return
         [
-            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. ways.Select(way => $"mnd{way}"), .. routed, .. Shortcuts(state, used)], ours),
+            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. paths.Select(path => $"mnd{path}"), .. routed, .. Shortcuts(state, used)], ours),
             .. Sets("nftables table", tables, state.Tables.Where(name => name.Contains("meshnet", StringComparison.Ordinal))),
         ];
     }

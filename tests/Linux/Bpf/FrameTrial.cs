@@ -18,14 +18,14 @@ internal sealed class FrameTrial(int seed)
     public int Seed => seed;
 
     /// <summary>Draws and judges many, in a network namespace.</summary>
-    public static void Repeat(NetworkNamespace where, Action<FrameTrial> judge)
+    public static void Repeat(NetworkNamespace where, Action<FrameTrial> evaluate)
     {
         FrameTrial trial = new(Random.Shared.Next());
         where.Run(() =>
         {
             for (int count = 0; count < Frames; count++)
             {
-                judge(trial);
+                evaluate(trial);
             }
         });
     }

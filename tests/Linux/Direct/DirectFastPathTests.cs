@@ -99,7 +99,7 @@ public sealed class DirectFastPathTests : DirectTests
         OverlayOutcome outcome = lab.Networks[1].Apply(Plan(lab, 1, isReached: true));
         Assert.Equal<string>([$"took {OverlayLink} off the fast path", "took under off the fast path"], outcome.Repairs.Order(StringComparer.Ordinal));
         Assert.Equal(Pings, PacketsByTheRules(lab));
-        Assert.Null(lab.Networks[1].FastPathObstacle);
+        Assert.Null(lab.Networks[1].FastPathError);
     }
 
     /// <summary>How many of the packets from one container to the other the rules of the receiving host have seen.</summary>

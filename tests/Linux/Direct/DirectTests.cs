@@ -97,8 +97,8 @@ public class DirectTests
         Attach(lab, isReached: true);
         foreach (bool isLetIn in new[] { false, true })
         {
-            Admission[] admissions = isLetIn ? [new(TwoHosts.Local(0).Mac, "", 0)] : [];
-            lab.Networks[1].ApplyPolicy(Plan(lab, 1, isReached: true) with { Stations = [TwoHosts.Local(1) with { Admissions = [.. admissions] }] });
+            AllowEntry[] allowEntries = isLetIn ? [new(TwoHosts.Local(0).Mac, "", 0)] : [];
+            lab.Networks[1].ApplyPolicy(Plan(lab, 1, isReached: true) with { Stations = [TwoHosts.Local(1) with { AllowEntries = [.. allowEntries] }] });
             Assert.Equal(isLetIn, lab.CanPing("10.0.0.2"));
             Assert.Equal(isLetIn, lab.CanPing("fd00::2"));
         }

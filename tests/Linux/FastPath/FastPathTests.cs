@@ -59,17 +59,17 @@ public sealed class FastPathTests : IDisposable
             Apply(side, Plan(side) with { HasFastPath = false });
             using NetworkNamespace hidden = Hidden(side);
             using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
-            using FastPath path = new(hidden, netlink, netlink.Clsact);
+            using OverlayFastPath path = new(hidden, netlink, netlink.Clsact);
             Assert.Equal<string>(["put 2 links on the fast path"], path.Ensure(Plan(side)).Repairs);
-            using FastPath next = new(hidden, netlink, netlink.Clsact);
+            using OverlayFastPath next = new(hidden, netlink, netlink.Clsact);
             Assert.True(next.Ensure(Plan(side)).IsUnchanged);
-            Assert.Null(next.Obstacle);
+            Assert.Null(next.Error);
         }
 
         Assert.Equal(0, PacketsOverBridge());
         using NetworkNamespace receiver = Hidden(1);
         using RoutingNetlink links = RoutingNetlink.Open(receiver);
-        using FastPath last = new(receiver, links, links.Clsact);
+        using OverlayFastPath last = new(receiver, links, links.Clsact);
         Assert.Equal<string>(["took 2 links off the fast path"], last.Ensure(Plan(1) with { HasFastPath = false }).Repairs);
         Assert.Equal(Pings, PacketsOverBridge());
     }
@@ -87,7 +87,7 @@ public sealed class FastPathTests : IDisposable
         AtHook(0, hook => hook.Detach(port, Assert.Single(hook.List(port))));
         Assert.Equal<string>(["put 1 link on the fast path"], _lab.Networks[0].Apply(Plan(0)).Repairs);
         Assert.Equal(0, PacketsOverBridge());
-        Assert.Null(_lab.Networks[0].FastPathObstacle);
+        Assert.Null(_lab.Networks[0].FastPathError);
     }
 
     [PrivilegedFact]
@@ -106,7 +106,7 @@ public sealed class FastPathTests : IDisposable
         Attach();
         _lab.ExecuteHidden(0, "nft", "add table bridge shut; add chain bridge shut seen { type filter hook forward priority filter; policy drop; }");
         Assert.Equal("took 2 links off the fast path", _lab.Networks[0].Apply(Plan(0)).Repairs[0]);
-        Assert.Equal("the table bridge shut in the overlay's namespace may filter packets there", _lab.Networks[0].FastPathObstacle);
+        Assert.Equal("the table bridge shut in the overlay's namespace may filter packets there", _lab.Networks[0].FastPathError);
         Assert.False(_lab.CanPing("10.0.0.2"));
     }
 
@@ -130,7 +130,7 @@ public sealed class FastPathTests : IDisposable
     public void A_container_that_lets_in_only_some_has_it_for_TCP_alone()
     {
         Attach();
-        OverlayPlan closed = Plan(1) with { Stations = [TwoHosts.Local(1) with { Admissions = [] }] };
+        OverlayPlan closed = Plan(1) with { Stations = [TwoHosts.Local(1) with { AllowEntries = [] }] };
         Assert.Empty(_lab.Networks[1].ApplyPolicy(closed).Errors);
         Assert.False(_lab.CanPing("10.0.0.2"));
         Assert.Equal(FastPackets.EstablishedTcp, _lab.Networks[1].TakesFastPath(TwoHosts.Local(1), TwoHosts.Local(0).Mac));
@@ -173,9 +173,9 @@ public sealed class FastPathTests : IDisposable
     private FastPathTables Tables(int side)
     {
         int vxlan = Port(side, OverlayNames.Vxlan);
-        ShortcutLink? shortcut = _lab.Hosts[side].Netlink.Links.Find("mnx00000000000d") is { } end ? new(end.PeerIndex!.Value, end.Index, Plan(side).Vni) : null;
+        FlowCacheLink? flowCache = _lab.Hosts[side].Netlink.Links.Find("mnx00000000000d") is { } end ? new(end.PeerIndex!.Value, end.Index, Plan(side).Vni) : null;
         FastPathTables? tables = null;
-        AtHook(side, hook => tables = FastPathTables.Adopt(hook, new(vxlan, Direct: 0, shortcut)));
+        AtHook(side, hook => tables = FastPathTables.Adopt(hook, new(vxlan, Direct: 0, flowCache)));
         return tables!;
     }
 

@@ -29,13 +29,13 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void A_container_lets_in_what_it_allows_over_either_family(bool isIpv6)
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         Assert.True(CanConnect(Open, isIpv6));
         long repeated = Repeated();
         Assert.False(CanConnect(Shut, isIpv6));
         Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1 + Repeated() - repeated)], Refusals());
 
-        Admit(new Admission(MacAddress.Zero, "tcp", Shut), new Admission(MacAddress.Parse("02:42:0a:00:00:77"), "tcp", Open));
+        Admit(new AllowEntry(MacAddress.Zero, "tcp", Shut), new AllowEntry(MacAddress.Parse("02:42:0a:00:00:77"), "tcp", Open));
         Assert.Equal((false, true), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
     }
 
@@ -43,10 +43,10 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void Whoever_may_use_everything_may_ping_and_others_may_not()
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         Assert.False(_lab.CanPing(ServerAddress.ToString()));
         Assert.Contains(Refusals(), refusal => refusal is { Protocol: "", Port: 0, Packets: 1 } && refusal.From == Client);
-        Admit(new Admission(Client, "", 0));
+        Admit(new AllowEntry(Client, "", 0));
         Assert.True(_lab.CanPing(ServerAddress.ToString()));
     }
 
@@ -70,7 +70,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void A_connection_outlives_the_rule_that_let_it_in()
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         using Socket listener = Listen(Open, isIpv6: false);
         using Socket connection = Connect(Open, isIpv6: false)!;
         using Socket accepted = listener.Accept();
@@ -86,7 +86,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void The_rules_see_an_established_connection_only_without_the_fast_path(bool isIpv6)
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         using Socket listener = Listen(Open, isIpv6);
         using Socket connection = Connect(Open, isIpv6)!;
         using Socket accepted = listener.Accept();
@@ -112,7 +112,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void Right_rules_are_left_alone_and_flushed_ones_are_written_again()
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         Assert.False(CanConnect(Shut, isIpv6: false));
         Assert.True(_lab.Networks[1].Apply(Plan([new(Client, "tcp", Open)])).IsUnchanged);
         _lab.ExecuteHidden(1, "nft", "delete", "table", "bridge", "meshnet_policy");
@@ -125,7 +125,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void A_daemon_that_may_not_know_all_yet_shuts_nobody_out_and_opens_nothing()
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         OverlayPlan empty = _lab.Plan(1) with { Stations = [TwoHosts.Local(1)] };
         Assert.True(_lab.Networks[1].Apply(empty with { KeepUnknownEntries = true }).IsUnchanged);
         Assert.Equal((true, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
@@ -137,7 +137,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public void A_daemon_that_may_not_know_all_yet_ends_what_it_has_seen_end()
     {
         _lab.Attach();
-        Admit(new Admission(Client, "tcp", Open));
+        Admit(new AllowEntry(Client, "tcp", Open));
         Apply(Plan([new(Client, "tcp", Open), new(Client, "tcp", Shut)]));
         Apply(Plan([]));
         Assert.Equal((false, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
@@ -150,7 +150,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     [PrivilegedFact]
     public void A_container_is_closed_before_it_has_its_interface()
     {
-        EndpointVeth server = TwoHosts.Local(1) with { Admissions = [] };
+        EndpointVeth server = TwoHosts.Local(1) with { AllowEntries = [] };
         _lab.Networks[0].EnsureCreated(_lab.Plan(0));
         _lab.Networks[0].CreateContainerLink(TwoHosts.Local(0), _lab.Containers[0].Namespace, "eth0");
         _lab.Networks[0].Apply(_lab.Plan(0));
@@ -160,10 +160,10 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Assert.NotEmpty(Refusals());
     }
 
-    private OverlayPlan Plan(ImmutableArray<Admission> admissions) =>
-        _lab.Plan(1) with { Stations = [TwoHosts.Local(1) with { Admissions = admissions }] };
+    private OverlayPlan Plan(ImmutableArray<AllowEntry> allowEntries) =>
+        _lab.Plan(1) with { Stations = [TwoHosts.Local(1) with { AllowEntries = allowEntries }] };
 
-    private void Admit(params ImmutableArray<Admission> admissions) => Assert.Empty(_lab.Networks[1].Apply(Plan(admissions)).Errors);
+    private void Admit(params ImmutableArray<AllowEntry> allowEntries) => Assert.Empty(_lab.Networks[1].Apply(Plan(allowEntries)).Errors);
 
     private ImmutableArray<Refusal> Refusals() => _lab.Networks[1].Refusals();
 

@@ -79,7 +79,7 @@ public sealed class NetworkMonitorTests
         using TestNamespace host = new("watch");
         using NetworkMonitor monitor = NetworkMonitor.Open(host.Namespace);
         ForgedEvents.Send(host, ForgedEvents.Routing);
-        IOException failure = await Assert.ThrowsAsync<IOException>(() => monitor.Events.Completion.WaitAsync(LabPatience.With(TimeSpan.FromSeconds(10))));
+        IOException failure = await Assert.ThrowsAsync<IOException>(() => monitor.Events.Completion.WaitAsync(LabTimeout.With(TimeSpan.FromSeconds(10))));
         Assert.StartsWith("the kernel's events can no longer be read: ", failure.Message, StringComparison.Ordinal);
     }
 
@@ -116,12 +116,12 @@ public sealed class NetworkMonitorTests
         NetworkMonitor monitor = NetworkMonitor.Open(host.Namespace);
         monitor.Dispose();
         monitor.Dispose();
-        await monitor.Events.Completion.WaitAsync(LabPatience.With(TimeSpan.FromSeconds(10)));
+        await monitor.Events.Completion.WaitAsync(LabTimeout.With(TimeSpan.FromSeconds(10)));
     }
 
     private static async Task<NetworkEvent> NextAsync(NetworkMonitor monitor, Func<NetworkEvent, bool> isIt)
     {
-        using CancellationTokenSource deadline = new(LabPatience.With(TimeSpan.FromSeconds(10)));
+        using CancellationTokenSource deadline = new(LabTimeout.With(TimeSpan.FromSeconds(10)));
         while (true)
         {
             NetworkEvent happened = await monitor.Events.ReadAsync(deadline.Token);

@@ -139,7 +139,7 @@ public sealed class NetworkNamespaceTests
 
         await client.SendToAsync(new byte[] { 42 }, server.LocalEndPoint!);
         byte[] received = new byte[8];
-        using CancellationTokenSource deadline = new(LabPatience.With(TimeSpan.FromSeconds(10)));
+        using CancellationTokenSource deadline = new(LabTimeout.With(TimeSpan.FromSeconds(10)));
         Assert.Equal(1, await server.ReceiveAsync(received, deadline.Token));
         Assert.Equal(42, received[0]);
         Assert.Equal(0, stranger.Available);

@@ -118,13 +118,13 @@ public sealed class OverlayDiffTests
         Random random = new(11);
         OverlayPlan empty = ParsePlan([]);
         OverlayTables tables = new([], []);
-        Dictionary<int, RemoteStation> present = [];
+        Dictionary<int, RemotePort> present = [];
         for (int round = 0; round < 500; round++)
         {
             // Every endpoint has its own address and MAC; it comes, goes, or moves to another host.
             int key = random.Next(2, 30);
-            RemoteStation? before = present.GetValueOrDefault(key);
-            RemoteStation? after = random.Next(3) == 0 ? null : ParseRemote($"10.0.0.{key} {key:x2} .{random.Next(2, 9)}");
+            RemotePort? before = present.GetValueOrDefault(key);
+            RemotePort? after = random.Next(3) == 0 ? null : ParseRemote($"10.0.0.{key} {key:x2} .{random.Next(2, 9)}");
             OverlayEdits edits = OverlayDiff.Incremental(empty, after is null ? [] : [after], before is null ? [] : [before]);
             tables = FakeTables.Apply(tables, edits);
             present.Remove(key);
@@ -222,10 +222,10 @@ public sealed class OverlayDiffTests
         Addresses = [SubnetAddress.Parse(words[1] + "/24")],
     };
 
-    private static RemoteStation ParseRemote(string line)
+    private static RemotePort ParseRemote(string line)
     {
         string[] words = line.Split(' ');
-        return new RemoteStation(Mac(words[1]), Vtep(words[2]), [.. words[0].Split(',').Select(IPAddress.Parse)]);
+        return new RemotePort(Mac(words[1]), Vtep(words[2]), [.. words[0].Split(',').Select(IPAddress.Parse)]);
     }
 
     private static OverlayTables RandomTables(Random random)

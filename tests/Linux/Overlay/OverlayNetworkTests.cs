@@ -61,8 +61,8 @@ public sealed class OverlayNetworkTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        RemoteStation bad = lab.Remote(1) with { Vtep = System.Net.IPAddress.Parse("2001:db8::2"), Mac = TwoHosts.Local(1).Mac };
-        RemoteStation good = new(
+        RemotePort bad = lab.Remote(1) with { Vtep = System.Net.IPAddress.Parse("2001:db8::2"), Mac = TwoHosts.Local(1).Mac };
+        RemotePort good = new(
             Messages.MacAddress.Parse("02:42:0a:00:00:09"), lab.Vtep(1), System.Net.IPAddress.Parse("10.0.0.9"));
         OverlayOutcome report = lab.Networks[0].ApplyRemoteChanges([bad, good], []);
         string error = Assert.Single(report.Errors);
@@ -108,7 +108,7 @@ public sealed class OverlayNetworkTests
         container.Execute("ip", "link", "set", "eth0", "up");
         Assert.Equal("02:42:0a:00:00:55", container.Netlink.Links.Get("eth0").Mac.ToString());
         lab.Networks[1].ApplyRemoteChanges(
-            [new RemoteStation(endpoint.Mac, lab.Vtep(0), endpoint.Addresses[0].Address)], []);
+            [new RemotePort(endpoint.Mac, lab.Vtep(0), endpoint.Addresses[0].Address)], []);
         Assert.True(Eventually.Holds(() => container.TryExecute("ping", "-c", "1", "-W", "1", "10.0.0.2").IsSuccess));
 
         // Docker gives the link back to the host when the container ends: still ours, still the endpoint's. It sets it down first, because Linux

@@ -6,7 +6,7 @@ namespace MeshNet.Linux.Tests.Overlay;
 /// <summary>An address that comes back, with another MAC or on another host, to peers that remember where it was.</summary>
 public sealed class ReturningAddressTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     [PrivilegedTheory]
     [InlineData("10.0.0.2")]
@@ -19,7 +19,7 @@ public sealed class ReturningAddressTests
         EndpointVeth other = TwoHosts.Local(1) with { LinkName = "mn987654321", Mac = MacAddress.Parse("02:42:0a:00:00:77") };
         lab.Networks[1].DeleteEndpointLinks([TwoHosts.Local(1).LinkName]);
         lab.Networks[1].CreateContainerLink(other, lab.Containers[1].Namespace, "eth0");
-        RemoteStation before = lab.Remote(1);
+        RemotePort before = lab.Remote(1);
 
         lab.Networks[0].ApplyRemoteChanges([before with { Mac = other.Mac }], [before]);
 
@@ -66,7 +66,7 @@ public sealed class ReturningAddressTests
         Stopwatch clock = Stopwatch.StartNew();
         while (!peer.TryExecute("ping", "-c", "1", "-W", "0.1", address).IsSuccess)
         {
-            Assert.True(clock.Elapsed < (within ?? Patience), $"{address} is not reached within {within ?? Patience}");
+            Assert.True(clock.Elapsed < (within ?? Timeout), $"{address} is not reached within {within ?? Timeout}");
         }
     }
 }

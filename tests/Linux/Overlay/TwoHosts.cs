@@ -58,10 +58,10 @@ internal sealed class TwoHosts : IDisposable
 
     public IPAddress Vtep(int side) => IPAddress.Parse(_isIPv6 ? $"2001:db8::{side + 1}" : $"192.0.2.{side + 1}");
 
-    public RemoteStation Remote(int side)
+    public RemotePort Remote(int side)
     {
         EndpointVeth local = Local(side);
-        return new RemoteStation(local.Mac, Vtep(side), [.. local.Addresses.Select(address => address.Address)]);
+        return new RemotePort(local.Mac, Vtep(side), [.. local.Addresses.Select(address => address.Address)]);
     }
 
     public OverlayPlan Plan(int side) => new()

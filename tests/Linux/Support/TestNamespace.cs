@@ -10,7 +10,7 @@ public sealed class TestNamespace : IDisposable
     /// <summary>Not /run/netns: "ip netns add" mounts that directory over itself, with all that is mounted in it.</summary>
     public static readonly string Directory = $"/run/mn-test-{Environment.ProcessId}";
 
-    private static readonly TimeSpan ToolTimeout = LabPatience.With(TimeSpan.FromSeconds(20));
+    private static readonly TimeSpan ToolTimeout = LabTimeout.With(TimeSpan.FromSeconds(20));
 
     static TestNamespace() => AppDomain.CurrentDomain.ProcessExit += (_, _) => System.IO.Directory.Delete(Directory);
 

@@ -6,7 +6,7 @@ namespace MeshNet.Linux.Tests.WireGuard;
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class WireGuardTheoryAttribute : TheoryAttribute
 {
-    public WireGuardTheoryAttribute() => Skip = Privilege.Missing ?? (Backends.All.Count == 0 ? new ProgramWireGuard().FindObstacle() : null);
+    public WireGuardTheoryAttribute() => Skip = Privilege.Missing ?? (Backends.All.Count == 0 ? new ProgramWireGuard().FindError() : null);
 }
 
 /// <summary>Kernels without WireGuard have the program alone.</summary>
@@ -14,7 +14,7 @@ public sealed class Backends : TheoryData<string>
 {
     private static readonly IWireGuard[] s_known = [new KernelWireGuard(), new ProgramWireGuard()];
 
-    public static IReadOnlyList<string> All { get; } = [.. s_known.Where(one => one.FindObstacle() is null).Select(NameOf)];
+    public static IReadOnlyList<string> All { get; } = [.. s_known.Where(one => one.FindError() is null).Select(NameOf)];
 
     public Backends() => AddRange([.. All]);
 

@@ -40,7 +40,7 @@ public sealed class MembershipCodecTests
         byte[] bytes = MessageCodec.Encode(Samples.All[index] switch
         {
             PathAnswer answer => answer with { Clock = null },
-            BlockAsk ask => ask with { Resting = false, Within = [] },
+            BlockAsk ask => ask with { RecentlyReleased = false, Within = [] },
             IWireMessage message => message,
         });
         for (int length = 0; length < bytes.Length; length++)

@@ -33,7 +33,7 @@ internal static class Samples
             new LogEntry(RecordKey.Withdrawn, new LogVersion(7, 10), null),
         ]);
 
-    private static KeyLetter Letter(NodeId to) => new(to, [.. Enumerable.Repeat((byte)5, KeyLetter.SealedBytes)]);
+    private static WrappedKey WrappedFor(NodeId to) => new(to, [.. Enumerable.Repeat((byte)5, WrappedKey.SealedBytes)]);
 
     public static IReadOnlyList<IWireMessage> All =>
     [
@@ -62,10 +62,10 @@ internal static class Samples
         new Digest(ulong.MaxValue, Reply: true, [new LogState(Alice, new LogVersion(7, 8), 9)]),
         Delta,
         new LogPull(Bob, new LogVersion(7, 8), Whole: true),
-        new BlockAsk(SpaceId.Vni, 3, new Block(0x0A000000, 16), 24, new LogVersion(7, 8), Resting: true),
+        new BlockAsk(SpaceId.Vni, 3, new Block(0x0A000000, 16), 24, new LogVersion(7, 8), RecentlyReleased: true),
         new BlockAsk(SpaceId.Vni, 3, null, 32, new LogVersion(7, 8)) { Within = [new Block(0x0A000000, 16), new Block(0x0A020000, 24)] },
         new BlockAnswer(SpaceId.Vni, 3, "", Delta),
-        new KeyNews(new KeyId(3, 4), Alice, new PublicKey(new byte[PublicKey.Length]), [Letter(Alice), Letter(Bob)]),
+        new KeyNews(new KeyId(3, 4), Alice, new PublicKey(new byte[PublicKey.Length]), [WrappedFor(Alice), WrappedFor(Bob)]),
         new PathAsk(5, PathStage.Ready, 100),
         new PathAnswer(5, PathStage.Report, DatagramHeard: true, VxlanHeard: false, 0, DateTimeOffset.UnixEpoch),
         new ClusterFrame(6, ClusterFrameKind.Data, new byte[] { 1, 2, 3 }),

@@ -7,12 +7,12 @@ public sealed class HostSubnetsRecordTests
     [InlineData("\u00fc", 128)]
     [InlineData("\u20ac", 85)]
     [InlineData("\U0001f600", 64)]
-    public void What_has_a_subnet_is_cut_to_what_every_host_reads(string letter, int lettersMax)
+    public void What_has_a_subnet_is_cut_to_what_every_host_reads(string wrappedKey, int lettersMax)
     {
         Block subnet = new(0x0A000000, 16);
-        string name = string.Concat(Enumerable.Repeat(letter, 300));
+        string name = string.Concat(Enumerable.Repeat(wrappedKey, 300));
         HostSubnetsRecord record = HostSubnetsRecord.Decode(new HostSubnetsRecord([new(subnet, name)]).Encode());
-        Assert.Equal(new TakenSubnet(subnet, string.Concat(Enumerable.Repeat(letter, lettersMax))), Assert.Single(record.Subnets));
+        Assert.Equal(new TakenSubnet(subnet, string.Concat(Enumerable.Repeat(wrappedKey, lettersMax))), Assert.Single(record.Subnets));
     }
 
     [Fact]

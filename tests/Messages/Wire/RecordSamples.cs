@@ -7,7 +7,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
 {
     private static readonly BlockClaim Claim = new(SpaceId.Vni, new Block(0x0A000000, 16), 3);
 
-    private static readonly ImmutableSortedDictionary<string, string> Words =
+    private static readonly ImmutableSortedDictionary<string, string> Message =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal).Add("key", "value");
 
     public static readonly RecordSample[] All =
@@ -16,10 +16,10 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(RecordKind.Node, new NodeRecord("docker-node1", IPAddress.Parse("10.1.2.3"), 1500, "1").Encode(), bytes => NodeRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Network,
-            new NetworkRecord("demo", 5, new Block(0x0A000000, 16), 0x0A000001, 77, 1450, Internal: true, FromPool: false, Words, Words)
+            new NetworkRecord("demo", 5, new Block(0x0A000000, 16), 0x0A000001, 77, 1450, Internal: true, FromPool: false, Message, Message)
             {
                 Traits = NetworkTraits.Attachable | NetworkTraits.GatewayLeftOut,
-                Auxiliary = Words,
+                Auxiliary = Message,
                 Further = [new(new Block(0x0A020000, 24), 0x0A020001, new Block(0x0A020080, 25)), new(new Block(0x0A030000, 24), 0x0A030001)],
             }.Encode(),
             bytes => NetworkRecord.Decode(bytes).Encode()),

@@ -13,7 +13,7 @@ namespace MeshNet.Node.Tests.ActorRuntime;
 
 public sealed class ActorSystemsTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly DaemonLog _log = new(LogLevel.InfoLevel, new LogLayout(LogFormat.Text, IsJournal: false), TextWriter.Null);
     private readonly ActorSystem _system;
@@ -48,9 +48,9 @@ public sealed class ActorSystemsTests : IAsyncLifetime
     public async Task An_actor_that_waits_runs_on_a_thread_that_is_not_the_pool_s()
     {
         using ManualResetEventSlim open = new(initialState: true);
-        Assert.False(await _system.ActorOf(Made.By(() => new Waiting(open))).Ask<bool>("wait", Patience));
-        Assert.True(await _system.ActorOf(Made.By(() => new Doing(context => context.Sender.Tell(Thread.CurrentThread.IsThreadPoolThread))))
-            .Ask<bool>("answer", Patience));
+        Assert.False(await _system.ActorOf(PropsFactory.Create(() => new Waiting(open))).Ask<bool>("wait", Timeout));
+        Assert.True(await _system.ActorOf(PropsFactory.Create(() => new Doing(context => context.Sender.Tell(Thread.CurrentThread.IsThreadPoolThread))))
+            .Ask<bool>("answer", Timeout));
     }
 
     [Fact]
@@ -62,17 +62,17 @@ public sealed class ActorSystemsTests : IAsyncLifetime
         ConcurrentDictionary<int, string?> threads = new();
         Task<bool>[] answers =
         [
-            .. Enumerable.Range(0, 5 * Threads).Select(_ => _system.ActorOf(Made.By(() => new Held(() =>
+            .. Enumerable.Range(0, 5 * Threads).Select(_ => _system.ActorOf(PropsFactory.Create(() => new Held(() =>
             {
                 threads[Environment.CurrentManagedThreadId] = Thread.CurrentThread.Name;
                 if (!release.IsSet)
                 {
                     waiting.Signal();
-                    release.Wait(Patience);
+                    release.Wait(Timeout);
                 }
-            }))).Ask<bool>("wait", Patience)),
+            }))).Ask<bool>("wait", Timeout)),
         ];
-        Assert.True(waiting.Wait(Patience));
+        Assert.True(waiting.Wait(Timeout));
         Assert.DoesNotContain(answers, answer => answer.IsCompleted);
         release.Set();
         Assert.All(await Task.WhenAll(answers), Assert.True);
@@ -84,11 +84,11 @@ public sealed class ActorSystemsTests : IAsyncLifetime
     public async Task The_state_actor_runs_while_all_threads_for_blocking_actors_wait()
     {
         using ManualResetEventSlim release = new();
-        Task<bool>[] blocked = [.. Enumerable.Range(0, 20).Select(_ => _system.ActorOf(Made.By(() => new Waiting(release))).Ask<bool>("wait", Patience))];
-        string dispatcher = Made.By<GossipActor>(() => throw new InvalidOperationException("only its dispatcher is wanted")).Dispatcher;
-        IActorRef state = _system.ActorOf(Made.By(() => new Doing(context => context.Sender.Tell(true))).WithDispatcher(dispatcher));
+        Task<bool>[] blocked = [.. Enumerable.Range(0, 20).Select(_ => _system.ActorOf(PropsFactory.Create(() => new Waiting(release))).Ask<bool>("wait", Timeout))];
+        string dispatcher = PropsFactory.Create<GossipActor>(() => throw new InvalidOperationException("only its dispatcher is wanted")).Dispatcher;
+        IActorRef state = _system.ActorOf(PropsFactory.Create(() => new Doing(context => context.Sender.Tell(true))).WithDispatcher(dispatcher));
 
-        Assert.True(await state.Ask<bool>("answer", Patience / 3));
+        Assert.True(await state.Ask<bool>("answer", Timeout / 3));
         Assert.DoesNotContain(blocked, answer => answer.IsCompleted);
         release.Set();
         await Task.WhenAll(blocked);
@@ -101,13 +101,13 @@ public sealed class ActorSystemsTests : IAsyncLifetime
         ArgumentNullException.ThrowIfNull(actor);
         Assert.True(
             actor.IsAssignableTo(typeof(IBlocks)) == Keeps(actor, []),
-            $"{actor.Name} is to be {nameof(IBlocks)} if and only if it keeps an {nameof(IBlockingEdge)}");
+            $"{actor.Name} is to be {nameof(IBlocks)} if and only if it keeps an {nameof(IBlockingAdapter)}");
     }
 
     /// <summary>Whether a field of the type, or of a type of ours that it keeps, is a blocking edge.</summary>
     private static bool Keeps(Type type, HashSet<Type> seen) =>
-        seen.Add(type) && (type.IsAssignableTo(typeof(IBlockingEdge)) || Fields(type)
-            .Where(field => field.Assembly == typeof(IBlockingEdge).Assembly)
+        seen.Add(type) && (type.IsAssignableTo(typeof(IBlockingAdapter)) || Fields(type)
+            .Where(field => field.Assembly == typeof(IBlockingAdapter).Assembly)
             .Any(field => Keeps(field, seen)));
 
     private static IEnumerable<Type> Fields(Type type) =>
@@ -131,7 +131,7 @@ public sealed class ActorSystemsTests : IAsyncLifetime
     {
         protected override void OnReceive(object message)
         {
-            until.Wait(Patience);
+            until.Wait(Timeout);
             Sender.Tell(Thread.CurrentThread.IsThreadPoolThread);
         }
     }

@@ -11,7 +11,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Shorter than what a calm scheduler waits.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(25);
 
     private readonly SleepingScheduler _scheduler = new(ConfigurationFactory.ParseString("akka.scheduler.tick-duration = 10 ms"), NoLogger.Instance);
     private readonly Channel<string> _rung = Channel.CreateUnbounded<string>();
@@ -74,5 +74,5 @@ public sealed class SleepingSchedulerTests : IDisposable
 
     private void Ring(string name) => _rung.Writer.TryWrite(name);
 
-    private Task<string> Next() => _rung.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+    private Task<string> Next() => _rung.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
 }

@@ -9,7 +9,7 @@ namespace MeshNet.Node.Tests.AdminCluster;
 /// <summary>A host with its management API and its admin system.</summary>
 internal sealed class AdminHost(FakeControl control, ManagementServer server, AdminSystem admin) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     public FakeControl Control => control;
 
@@ -21,21 +21,21 @@ internal sealed class AdminHost(FakeControl control, ManagementServer server, Ad
         FakeControl control = new();
         ManagementServer server = await ManagementServer.StartAsync(socketPath, null, control, (_, _, _) => { });
         wires.Join(self);
-        IActorRef transport = rim.ActorOf(Made.By(() => new WireActor(self, wires)));
-        IActorRef membership = rim.ActorOf(Made.By(() => new SightActor(self, wires)));
+        IActorRef transport = rim.ActorOf(PropsFactory.Create(() => new WireActor(self, wires)));
+        IActorRef membership = rim.ActorOf(PropsFactory.Create(() => new SightActor(self, wires)));
         return new(control, server, AdminSystem.Start(rim, self, transport, membership, socketPath));
     }
 
     /// <summary>Waits until <c>meshnet status</c> says so.</summary>
     public async Task ShowsAsync(string state)
     {
-        using CancellationTokenSource limit = new(Patience);
+        using CancellationTokenSource limit = new(Timeout);
         string? shown = null;
         while (shown != state)
         {
-            Assert.False(limit.IsCancellationRequested, $"after {Patience} the admin system still says: {shown}");
+            Assert.False(limit.IsCancellationRequested, $"after {Timeout} the admin system still says: {shown}");
             await Task.Delay(50);
-            shown = (await admin.StatusAsync(Patience, default)).ToString();
+            shown = (await admin.StatusAsync(Timeout, default)).ToString();
         }
     }
 

@@ -10,7 +10,7 @@ public sealed class AdminSystemTests : IAsyncLifetime
     private static readonly NodeId First = new(1);
     private static readonly NodeId Second = new(2);
     private static readonly NodeId Third = new(UInt128.MaxValue);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly ActorSystem _rim = ActorSystem.Create("rim");
@@ -97,7 +97,7 @@ public sealed class AdminSystemTests : IAsyncLifetime
 
     private static async Task<string> AskAsync(AdminHost asking, NodeId host, int status, HostQuestion question)
     {
-        HostAnswer answer = await asking.Admin.AskAsync(host, question, Patience, default);
+        HostAnswer answer = await asking.Admin.AskAsync(host, question, Timeout, default);
         string body = Encoding.UTF8.GetString(answer.Body.Span);
         Assert.True(answer.Status == status, body);
         return body;

@@ -33,7 +33,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
 
     private static readonly NodeId Victim = new(1);
     private static readonly NodeId Hostile = new(2);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly ActorSystem _rim = ActorSystem.Create("rim");
@@ -45,9 +45,9 @@ public sealed class HostileMemberTests : IAsyncLifetime
     {
         AdminWires wires = new(_rim);
         _victim = await AdminHost.StartAsync(_rim, wires, Victim, _directory.Path);
-        IActorRef transport = _rim.ActorOf(Made.By(() => new WireActor(Hostile, wires)));
+        IActorRef transport = _rim.ActorOf(PropsFactory.Create(() => new WireActor(Hostile, wires)));
         ClusterLinks links = new(Hostile, transport);
-        _rim.ActorOf(Made.By(() => new LinksActor(transport, links)));
+        _rim.ActorOf(PropsFactory.Create(() => new LinksActor(transport, links)));
         Config config = ConfigurationFactory.ParseString(Settings);
         _hostile = ActorSystem.Create(AdminAddress.SystemName, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new LinksSetup(links)));
         _host = await FindHostAsync();
@@ -93,7 +93,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
     [InlineData("user/host/../island")]
     public async Task It_finds_no_actor_but_those_it_may_ask(string path)
     {
-        Task<ActorIdentity> search = Select(path).Ask<ActorIdentity>(new Identify(path), Patience);
+        Task<ActorIdentity> search = Select(path).Ask<ActorIdentity>(new Identify(path), Timeout);
 
         await AssertAnswersAsync();
 

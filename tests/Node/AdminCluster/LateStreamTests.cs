@@ -11,7 +11,7 @@ public sealed class LateStreamTests
 {
     private static readonly NodeId First = new(1);
     private static readonly NodeId Second = new(2);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     [Fact]
     public Task Two_hosts_answer_each_other_as_soon_as_there_is_a_stream() =>
@@ -27,11 +27,11 @@ public sealed class LateStreamTests
         await first.ShowsAsync("2 of 2 hosts together");
 
         Task opened = wires.Hold(openings: 3);
-        await second.Admin.RestartAsync(Patience, default);
-        await opened.WaitAsync(Patience);
+        await second.Admin.RestartAsync(Timeout, default);
+        await opened.WaitAsync(Timeout);
         wires.Release();
 
-        Assert.Equal(200, (await first.Admin.AskAsync(Second, HostQuestion.Get("/meshnet/status"), Patience, default)).Status);
-        Assert.Equal(200, (await second.Admin.AskAsync(First, HostQuestion.Get("/meshnet/status"), Patience, default)).Status);
+        Assert.Equal(200, (await first.Admin.AskAsync(Second, HostQuestion.Get("/meshnet/status"), Timeout, default)).Status);
+        Assert.Equal(200, (await second.Admin.AskAsync(First, HostQuestion.Get("/meshnet/status"), Timeout, default)).Status);
     }
 }

@@ -15,6 +15,6 @@ public sealed class EarlierDaemonTests
 
         Assert.Equal(("", "", ""), (network.IPv6Subnet, endpoint.IPv6Address, status.Underlay));
         Assert.Empty(status.MeshProblems);
-        Assert.Empty(status.Ways);
+        Assert.Empty(status.Paths);
     }
 }

@@ -85,11 +85,11 @@ public sealed class EventRoutesTests : IAsyncLifetime, IDisposable
 
     private static async Task<string[]> Lines(StreamReader stream, int count)
     {
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(30));
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(30));
         string[] lines = new string[count];
         for (int i = 0; i < count; i++)
         {
-            lines[i] = (await stream.ReadLineAsync(patience.Token))!;
+            lines[i] = (await stream.ReadLineAsync(timeout.Token))!;
         }
 
         return lines;

@@ -17,7 +17,7 @@ internal sealed class FakeControl : IMeshControl
     public List<Member> Members { get; } = [];
 
     /// <summary>What every question ends in, if set.</summary>
-    public Exception? Trouble { get; set; }
+    public Exception? Error { get; set; }
 
     /// <summary>What an init does, if it is to do anything.</summary>
     public Func<Task<string>>? Init { get; set; }
@@ -66,8 +66,8 @@ internal sealed class FakeControl : IMeshControl
         }
     }
 
-    public Task<StatusReport> StatusAsync(CancellationToken cancellation) => Trouble is { } trouble
-        ? Task.FromException<StatusReport>(trouble)
+    public Task<StatusReport> StatusAsync(CancellationToken cancellation) => Error is { } error
+        ? Task.FromException<StatusReport>(error)
         : Task.FromResult(Status ?? new("0.1", State, "", "", "", "", 0, 0, 0, 0, "", [], [], ImmutableSortedDictionary<string, long>.Empty));
 
     public async Task<Figures> FiguresAsync(CancellationToken cancellation) =>
@@ -183,7 +183,7 @@ internal sealed class FakeControl : IMeshControl
             CreateNetwork => new NetworkBound(new NetworkId(7)),
             CloseNetwork or WithdrawBridge => Acknowledged.Instance,
             GetKeyReport or RotateKey => new KeyReport(
-                new(1, 2), "node1", TimeSpan.FromMinutes(1), Trouble: null, [new(new NodeId(1), "node1", Reachable: true, KeyProgress.Switched)]),
+                new(1, 2), "node1", TimeSpan.FromMinutes(1), Error: null, [new(new NodeId(1), "node1", Reachable: true, KeyProgress.Switched)]),
             _ => null,
         };
         return answer is T expected ? Task.FromResult(expected) : Task.FromException<T>(new InvalidOperationException($"nobody told the test's daemon what to answer to {request}"));

@@ -10,20 +10,20 @@ internal sealed class FakeHosts : IMeshHosts
 
     public HostQuestion? Asked { get; private set; }
 
-    public TimeSpan Patience { get; private set; }
+    public TimeSpan Timeout { get; private set; }
 
     public async IAsyncEnumerable<HostResult> AskAllAsync(
-        HostQuestion question, TimeSpan patience, [EnumeratorCancellation] CancellationToken cancellation)
+        HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
         foreach (string host in Answers.Keys)
         {
-            yield return await AskAsync(host, question, patience, cancellation);
+            yield return await AskAsync(host, question, timeout, cancellation);
         }
     }
 
-    public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
-        (Asked, Patience) = (question, patience);
+        (Asked, Timeout) = (question, timeout);
         NodeId id = new((UInt128)(host[0] - 'a' + 1));
         Member member = new(id, host, new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive);
         return Task.FromResult(new HostResult(member, Answers[host], Answers[host] is null ? $"{host} is silent" : null));

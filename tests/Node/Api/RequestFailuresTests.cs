@@ -107,13 +107,13 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_defect_is_answered_with_a_sentence_and_logged_once_with_its_cause()
     {
-        _control.Trouble = new InvalidOperationException("the sky fell");
+        _control.Error = new InvalidOperationException("the sky fell");
 
         (HttpStatusCode status, string answer) = await Send("GET", "/meshnet/status", "");
 
         Assert.Equal(HttpStatusCode.InternalServerError, status);
         Assert.Contains("InvalidOperationException: the sky fell", Sentence(answer), StringComparison.Ordinal);
-        Assert.Equal([("GET /meshnet/status", 500, _control.Trouble)], _failed);
+        Assert.Equal([("GET /meshnet/status", 500, _control.Error)], _failed);
     }
 
     public static TheoryData<Exception, HttpStatusCode, string> Troubles => new()
@@ -126,15 +126,15 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [MemberData(nameof(Troubles))]
-    public async Task A_status_says_of_which_kind_the_failure_is(Exception trouble, HttpStatusCode expected, string says)
+    public async Task A_status_says_of_which_kind_the_failure_is(Exception error, HttpStatusCode expected, string says)
     {
-        _control.Trouble = trouble;
+        _control.Error = error;
 
         (HttpStatusCode status, string answer) = await Send("GET", "/meshnet/status", "");
 
         Assert.Equal(expected, status);
         Assert.Contains(says, Sentence(answer), StringComparison.Ordinal);
-        Assert.Same(trouble, Assert.Single(_failed).Cause);
+        Assert.Same(error, Assert.Single(_failed).Cause);
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Akka_s_routes_fail_in_akka_s_shape()
     {
-        _control.Trouble = new InvalidOperationException("the sky fell");
+        _control.Error = new InvalidOperationException("the sky fell");
 
         Assert.Equal(
             (HttpStatusCode.NotFound, true), (await Send("GET", "/cluster/shards", "")) is var (status, body)

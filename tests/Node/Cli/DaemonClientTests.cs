@@ -51,7 +51,7 @@ public sealed class DaemonClientTests : IDisposable
             dead.Bind(new UnixDomainSocketEndPoint(SocketPath));
         }
 
-        Assert.Contains("is not running", (await Run("status")).Words, StringComparison.Ordinal);
+        Assert.Contains("is not running", (await Run("status")).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class DaemonClientTests : IDisposable
         listener.Bind(new UnixDomainSocketEndPoint(SocketPath));
         listener.Listen();
         using CancellationTokenSource interrupt = new();
-        Task<(int Exit, string Words)> running = Run("status", interrupt.Token);
+        Task<(int Exit, string Message)> running = Run("status", interrupt.Token);
         using Socket connection = await listener.AcceptAsync();
 
         interrupt.Cancel();
@@ -106,7 +106,7 @@ public sealed class DaemonClientTests : IDisposable
         connection.Shutdown(SocketShutdown.Both);
     }
 
-    private async Task<(int Exit, string Words)> Run(string command, CancellationToken cancellation = default)
+    private async Task<(int Exit, string Message)> Run(string command, CancellationToken cancellation = default)
     {
         StringWriter error = new();
         InvocationConfiguration configuration = new() { Error = error, Output = TextWriter.Null };

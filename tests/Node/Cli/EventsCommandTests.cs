@@ -11,7 +11,7 @@ namespace MeshNet.Node.Tests.Cli;
 /// <summary><c>meshnet events</c> against the daemon's own HTTP server.</summary>
 public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly FakeControl _control = new();
@@ -49,7 +49,7 @@ public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
         Assert.EndsWith(" two", await _output.NextAsync(), StringComparison.Ordinal);
 
         await _interrupt.CancelAsync();
-        Assert.Equal(0, await running.WaitAsync(Patience));
+        Assert.Equal(0, await running.WaitAsync(Timeout));
         Assert.Equal("", _error.ToString());
     }
 
@@ -62,7 +62,7 @@ public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
         Assert.Matches(
             """^{"Number":\d+,"Time":"[^"]+Z","Host":"node1","Kind":"repaired","Subject":"demo","Text":"it said \\"no\\"","Correlation":""}$""", await _output.NextAsync());
         await _interrupt.CancelAsync();
-        await running.WaitAsync(Patience);
+        await running.WaitAsync(Timeout);
     }
 
     [Fact]
@@ -80,13 +80,13 @@ public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
 
         Assert.EndsWith(" two", await _output.NextAsync(), StringComparison.Ordinal);
         await _interrupt.CancelAsync();
-        Assert.Equal(0, await running.WaitAsync(Patience));
+        Assert.Equal(0, await running.WaitAsync(Timeout));
     }
 
     [Fact]
     public async Task A_time_that_is_none_is_an_error_and_not_an_endless_wait()
     {
-        Assert.Equal(1, await Run("events", "--since", "yesterday").WaitAsync(Patience));
+        Assert.Equal(1, await Run("events", "--since", "yesterday").WaitAsync(Timeout));
 
         Assert.StartsWith("meshnet: 'yesterday' is no time to begin at: ", _error.ToString(), StringComparison.Ordinal);
     }

@@ -12,10 +12,10 @@ internal sealed class JournalHosts : IMeshHosts
 {
     public ConcurrentDictionary<NodeId, EventJournal> Journals { get; } = [];
 
-    public IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan patience, CancellationToken cancellation) =>
+    public IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
-    public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan patience, CancellationToken cancellation)
+    public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         NodeId id = NodeId.Parse(host);
         Member member = new(id, host, new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive);

@@ -16,7 +16,7 @@ internal sealed class LineWriter : StringWriter
 
     public async Task<string> NextAsync()
     {
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(30));
-        return await _lines.Reader.ReadAsync(patience.Token);
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(30));
+        return await _lines.Reader.ReadAsync(timeout.Token);
     }
 }

@@ -20,7 +20,7 @@ public sealed class StatusCommandTests : IDisposable
     public async Task The_way_to_each_host_is_said_with_the_reason_for_the_longer_one()
     {
         string words = await Print(JsonSerializer.Serialize(
-            Report with { Ways = [new("fast", "docker-node2", "direct", ""), new("fast", "docker-node3", "vxlan", "the router 192.0.2.254 is between")] },
+            Report with { Paths = [new("fast", "docker-node2", "direct", ""), new("fast", "docker-node3", "vxlan", "the router 192.0.2.254 is between")] },
             ModelJson.Default.StatusReport));
 
         Assert.Contains("way:        fast to docker-node2: direct\n", words, StringComparison.Ordinal);

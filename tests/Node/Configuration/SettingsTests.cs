@@ -115,7 +115,7 @@ public sealed class SettingsTests : IDisposable
 
     [Fact]
     public void A_timer_may_be_switched_off_without_a_unit() =>
-        Assert.Equal(TimeSpan.Zero, Load("meshnet.driver.start-patience = 0").Driver.StartPatience);
+        Assert.Equal(TimeSpan.Zero, Load("meshnet.driver.start-patience = 0").Driver.StartTimeout);
 
     [Fact]
     public void A_token_is_never_printed()

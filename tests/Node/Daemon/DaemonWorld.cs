@@ -40,7 +40,7 @@ internal sealed class DaemonWorld : IDisposable
 
     public FakeDisk Disk { get; } = new();
 
-    public FakeEdges Edges { get; } = new();
+    public FakeEdges Adapters { get; } = new();
 
     public NodeScript Node { get; } = new();
 
@@ -64,7 +64,7 @@ internal sealed class DaemonWorld : IDisposable
         LoadedSettings started = Load();
         NodeScript plugin = Plugin;
         NodeScript node = Node;
-        MeshGround ground = new(_system, started.Settings, Disk, Identities, new("this machine", "", []), Edges, _ => Made.By(() => new ScriptedActor(node)))
+        DaemonContext context = new(_system, started.Settings, Disk, Identities, new("this machine", "", []), Adapters, _ => PropsFactory.Create(() => new ScriptedActor(node)))
         {
             Times = Times,
             Events = new(_directory.Path, "rim", TimeProvider.System, _system.Log),
@@ -72,9 +72,9 @@ internal sealed class DaemonWorld : IDisposable
             Port = Port,
             Admin = HasAdmin ? (self, parts) => AdminSystem.Start(_system, self, parts.Transport, parts.Membership, _directory.Path) : null,
         };
-        IActorRef actor = _system.ActorOf(Made.By(() => new ScriptedActor(plugin)));
+        IActorRef actor = _system.ActorOf(PropsFactory.Create(() => new ScriptedActor(plugin)));
         _plugins.Add(actor);
-        return new(ground, actor);
+        return new(context, actor);
     }
 
     /// <summary>What Docker's plugins were told of this host's place, in order. They end with it.</summary>
@@ -87,7 +87,7 @@ internal sealed class DaemonWorld : IDisposable
     public async Task<IActorRef> EndedActorAsync()
     {
         NodeScript script = Plugin;
-        IActorRef actor = _system.ActorOf(Made.By(() => new ScriptedActor(script)));
+        IActorRef actor = _system.ActorOf(PropsFactory.Create(() => new ScriptedActor(script)));
         await actor.GracefulStop(TimeSpan.FromSeconds(30));
         return actor;
     }
@@ -101,7 +101,7 @@ internal sealed class DaemonWorld : IDisposable
     /// <summary>Nothing of an attempt is left, in memory, in the kernel or on the disk.</summary>
     public async Task AssertNothingIsLeftAsync(NodeDaemon daemon)
     {
-        Assert.Empty(Edges.Standing);
+        Assert.Empty(Adapters.Standing);
         Assert.Empty(Disk.Rows);
         Assert.False(File.Exists(Path.Combine(_directory.Path, "last-start")));
         Assert.Equal("not in a mesh", (await daemon.StatusAsync(default)).State);
@@ -157,7 +157,7 @@ internal sealed class FakeDisk : IDurableStore
 }
 
 /// <summary>Edges that count what stands open, and fail where the test says.</summary>
-internal sealed class FakeEdges : IMeshEdges, IPortProbe
+internal sealed class FakeEdges : IMeshAdapters, IPortProbe
 {
     public static readonly IPEndPoint Own = new(IPAddress.Parse("192.0.2.10"), 7946);
 
@@ -192,7 +192,7 @@ internal sealed class FakeEdges : IMeshEdges, IPortProbe
         return new MemoryStream();
     }
 
-    public MeshNodeEdges Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, Opened opened)
+    public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, DisposeStack opened)
     {
         foreach (string name in new[] { "sockets", "overlays", "names" })
         {
@@ -225,7 +225,7 @@ internal sealed class FakeEdges : IMeshEdges, IPortProbe
     public Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation) =>
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);
 
-    public Task<TraceHalf> TraceAsync(TraceWay way, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
+    public Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
 
     public ImmutableArray<Refusal> ReadRefusals(NetworkId network) => [];
 
@@ -284,7 +284,7 @@ internal sealed class NodeScript
         CountOverlays => new OverlayCount(0),
         GetDriverStatus => new DriverStatus([], new DriverCounters(Repairs: 2)),
         GetGatewayStatus => new GatewayStatus(new ObjectStatus("docker_gwbridge", ObjectState.Done), [], null, [], 0, ""),
-        GetNamesStatus => new NamesStatus(new NameCounts(11, 0, 12, 0, 0), []),
+        GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetIngressStatus => IngressStatus.Empty,
         GetBridges => BridgesStatus.Empty,
         GetTunnel => TunnelStatus.Empty,

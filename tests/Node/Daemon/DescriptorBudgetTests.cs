@@ -27,8 +27,8 @@ public sealed class DescriptorBudgetTests
     [Fact]
     public void Sandboxes_share_one_bound()
     {
-        Places all = new(1);
-        (Places first, Places second) = (new(1, all), new(1, all));
+        ConcurrencyLimit all = new(1);
+        (ConcurrencyLimit first, ConcurrencyLimit second) = (new(1, all), new(1, all));
         Assert.True(first.TryEnter());
         Assert.False(second.TryEnter());
         first.Leave();

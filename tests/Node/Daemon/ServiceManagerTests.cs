@@ -35,9 +35,9 @@ public sealed class ServiceManagerTests : IDisposable
     [Fact]
     public async Task The_daemon_lives_when_all_of_its_parts_answer_and_the_plugin_does()
     {
-        IActorRef plugin = _system.ActorOf(Made.By(() => new QuietActor()));
+        IActorRef plugin = _system.ActorOf(PropsFactory.Create(() => new QuietActor()));
         ServiceManager manager = Listen(isAbstract: false);
-        IActorRef watchdog = _system.ActorOf(Made.By(() => new WatchdogActor(manager, plugin)));
+        IActorRef watchdog = _system.ActorOf(PropsFactory.Create(() => new WatchdogActor(manager, plugin)));
 
         await Look(watchdog, plugin, isAnswered: false);
         Assert.Equal(0, _heard.Available);
@@ -78,7 +78,7 @@ public sealed class ServiceManagerTests : IDisposable
     private async Task Look(IActorRef watchdog, IActorRef plugin, bool isAnswered)
     {
         _ = await watchdog.Ask<ActorIdentity>(new Identify(null));
-        _system.EventStream.Publish(new HostLook([], null) { IsAnswered = isAnswered });
+        _system.EventStream.Publish(new HostSnapshot([], null) { IsAnswered = isAnswered });
         foreach (IActorRef actor in (IActorRef[])[watchdog, plugin, watchdog])
         {
             _ = await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(10));

@@ -139,7 +139,7 @@ public sealed class NameServerTests : IAsyncLifetime, IDisposable
             new NameSandbox(_sandbox.Path, EngineResolver: true, ResolverFile: null), TestTables.Demo("10.50.0.6"), default);
 
         Assert.Equal(["10.50.0.6"], _sandbox.Dig("web"));
-        Assert.Null(server.Trouble);
+        Assert.Null(server.Error);
     }
 
     [PrivilegedFact]

@@ -47,7 +47,7 @@ public sealed class RestartTests : IDisposable
             await SandboxNamespace.OpenAsync(_sandbox.Path, TimeSpan.FromSeconds(1), default),
             new NameSandbox(_sandbox.Path, EngineResolver: true, ResolverFile: null),
             TestTables.Demo(),
-            new(s_settings, new NameCounters(), new UpstreamForwarder(s_settings), new Places(1), loop));
+            new(s_settings, new NameCounters(), new UpstreamForwarder(s_settings), new ConcurrencyLimit(1), loop));
 
         Assert.True(Eventually.Holds(() => Lookup(kept, "web") == "172.18.0.9"));
         server.Beat();

@@ -12,7 +12,7 @@ public sealed class SandboxResolverTests
     {
         SteppedTime time = new();
         int reads = 0;
-        KeptRoutes routes = new(() => Task.FromResult(($"{++reads}", "")), time);
+        CachedRoutes routes = new(() => Task.FromResult(($"{++reads}", "")), time);
         for (int query = 0; query < 1000; query++)
         {
             Assert.Equal("1", (await routes.ReadAsync()).V4);
@@ -27,7 +27,7 @@ public sealed class SandboxResolverTests
     {
         SteppedTime time = new();
         int reads = 0;
-        KeptRoutes routes = new(() => Task.FromException<(string V4, string V6)>(new IOException($"{++reads}")), time);
+        CachedRoutes routes = new(() => Task.FromException<(string V4, string V6)>(new IOException($"{++reads}")), time);
         await Assert.ThrowsAsync<IOException>(routes.ReadAsync);
         await Assert.ThrowsAsync<IOException>(routes.ReadAsync);
         Assert.Equal(1, reads);
@@ -83,7 +83,7 @@ public sealed class SandboxResolverTests
     public void Nothing_is_allocated_from_one_datagram_to_the_next(string pattern, DnsType type)
     {
         NameCounters counters = new();
-        NameTable table = TestTables.Demo(others: 5000, virtualAddress: "10.50.0.9", ipv6: new((UInt128)0xfd << 120, 64));
+        NameTable table = TestTables.Demo(others: 5000, virtualIp: "10.50.0.9", ipv6: new((UInt128)0xfd << 120, 64));
         SandboxResolver resolver = Resolver(table, new(), counters);
         using Socket server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         using Socket asker = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };

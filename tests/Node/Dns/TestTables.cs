@@ -9,9 +9,9 @@ internal static class TestTables
     public const string ContainerId = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
     /// <summary>A table with a container "web" (alias "www") at the address, and further ones on five hosts under the alias "all".</summary>
-    /// <param name="virtualAddress">One for the name "web".</param>
+    /// <param name="virtualIp">One for the name "web".</param>
     public static NameTable Demo(
-        string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualAddress = null, Ipv6Subnet? ipv6 = null,
+        string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualIp = null, Ipv6Subnet? ipv6 = null,
         EndpointHealth health = EndpointHealth.None)
     {
         Assert.True(Block.TryParse("10.50.0.0/16", out Block subnet));
@@ -21,9 +21,9 @@ internal static class TestTables
             ImmutableSortedDictionary<string, string>.Empty, ImmutableSortedDictionary<string, string>.Empty)
         {
             Ipv6 = ipv6,
-            Auxiliary = virtualAddress is null
+            Auxiliary = virtualIp is null
                 ? ImmutableSortedDictionary<string, string>.Empty
-                : ImmutableSortedDictionary<string, string>.Empty.Add("web", virtualAddress),
+                : ImmutableSortedDictionary<string, string>.Empty.Add("web", virtualIp),
         };
         NodeId owner = new(1);
         List<EndpointView> endpoints = [new(new EndpointId(1), owner, Record("web", unit, ContainerId, "www") with { Ports = [new("tcp", 80, 80)], Health = health })];
@@ -33,7 +33,7 @@ internal static class TestTables
         }
 
         NetworkView view = new(new NetworkId(1), network, owner, Closing: false, NameLoses: false,
-            EndpointTable.Judge(endpoints));
+            EndpointTable.Evaluate(endpoints));
         return new NameTable([new NetworkNames(view)]);
     }
 

@@ -10,7 +10,7 @@ public sealed class EngineFailureTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
 
-    public static TheoryData<Func<EngineEdge, Task>> Calls =>
+    public static TheoryData<Func<EngineAdapter, Task>> Calls =>
     [
         engine => engine.DescribeAsync(default),
         engine => engine.ListContainersAsync(default),
@@ -28,7 +28,7 @@ public sealed class EngineFailureTests
 
     [Theory]
     [MemberData(nameof(Calls))]
-    public async Task A_refusal_is_told_in_the_engines_own_words(Func<EngineEdge, Task> call)
+    public async Task A_refusal_is_told_in_the_engines_own_words(Func<EngineAdapter, Task> call)
     {
         await using FakeDaemon daemon = FakeDaemon.Answering(409, """{"message":"network with name demo already exists"}""");
 
@@ -53,7 +53,7 @@ public sealed class EngineFailureTests
 
     [Theory]
     [MemberData(nameof(Calls))]
-    public async Task A_missing_socket_is_named_together_with_what_to_do(Func<EngineEdge, Task> call)
+    public async Task A_missing_socket_is_named_together_with_what_to_do(Func<EngineAdapter, Task> call)
     {
         using DockerClient client = EngineClient.Open("/nonexistent/docker.sock");
 
@@ -78,7 +78,7 @@ public sealed class EngineFailureTests
             using DockerClient client = EngineClient.Open(path);
 
             EngineException failure = await Assert.ThrowsAsync<EngineException>(() =>
-                new EngineEdge(client, TimeProvider.System).ListNetworksAsync(default));
+                new EngineAdapter(client, TimeProvider.System).ListNetworksAsync(default));
 
             Assert.StartsWith($"not reachable at {path}: no Docker daemon listens there", failure.Message, StringComparison.Ordinal);
         }
@@ -90,10 +90,10 @@ public sealed class EngineFailureTests
 
     [Theory]
     [MemberData(nameof(Calls))]
-    public async Task A_call_without_an_answer_ends_at_its_limit(Func<EngineEdge, Task> call)
+    public async Task A_call_without_an_answer_ends_at_its_limit(Func<EngineAdapter, Task> call)
     {
         await using FakeDaemon daemon = new((_, _, cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken));
-        EngineEdge engine = daemon.Engine(new() { Read = Soon, Inspect = Soon, Change = Soon });
+        EngineAdapter engine = daemon.Engine(new() { Read = Soon, Inspect = Soon, Change = Soon });
 
         EngineException failure = await Assert.ThrowsAsync<EngineException>(() => call(engine));
 

@@ -97,7 +97,7 @@ public sealed class EngineStreamTests
 
             await stream.WriteAsync("0\r\n\r\n"u8.ToArray(), cancellationToken);
         });
-        EngineEdge engine = daemon.Engine();
+        EngineAdapter engine = daemon.Engine();
         List<long> heard = [];
         for (long since = 1700000000000000001L; heard.Count < 9; since = heard[^1] + 1)
         {
@@ -188,7 +188,7 @@ public sealed class EngineStreamTests
         });
         using CancellationTokenSource cancel = new();
         TaskCompletionSource<EngineEvent> first = new();
-        EngineEdge engine = daemon.Engine();
+        EngineAdapter engine = daemon.Engine();
         Task watch = engine.WatchAsync(null, happened => first.TrySetResult(happened), cancel.Token);
         await first.Task.WaitAsync(TimeSpan.FromSeconds(10));
 
@@ -203,7 +203,7 @@ public sealed class EngineStreamTests
     }
 
     /// <summary>Watches until the stream is over, and returns what came and why it ended.</summary>
-    private static async Task<(List<EngineEvent> Events, EngineException End)> WatchAsync(EngineEdge engine, long? since)
+    private static async Task<(List<EngineEvent> Events, EngineException End)> WatchAsync(EngineAdapter engine, long? since)
     {
         using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(10));
         List<EngineEvent> events = [];

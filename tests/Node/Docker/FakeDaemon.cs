@@ -43,7 +43,7 @@ internal sealed class FakeDaemon : IAsyncDisposable
     public static byte[] Chunk(string text) => Encoding.UTF8.GetBytes($"{Encoding.UTF8.GetByteCount(text):x}\r\n{text}\r\n");
 
     /// <summary>The product's own way to this daemon.</summary>
-    public EngineEdge Engine(EngineLimits? limits = null)
+    public EngineAdapter Engine(EngineLimits? limits = null)
     {
         DockerClient client = EngineClient.Open(SocketPath, limits);
         _clients.Add(client);

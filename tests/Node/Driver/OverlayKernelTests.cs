@@ -58,7 +58,7 @@ public sealed class OverlayKernelTests : IDisposable
     {
         NetworkPlan narrow = Plan with { Mtu = 1270, Ipv6 = new((UInt128)0xfd << 120, 64) };
         _kernel.Reconcile(narrow);
-        Assert.Contains("raise the hosts' MTU by 10", Assert.Single(_kernel.PrepareLink(narrow, Link).Faults).Words, StringComparison.Ordinal);
+        Assert.Contains("raise the hosts' MTU by 10", Assert.Single(_kernel.PrepareLink(narrow, Link).Faults).Message, StringComparison.Ordinal);
     }
 
     [PrivilegedFact]
@@ -157,7 +157,7 @@ public sealed class OverlayKernelTests : IDisposable
         KernelFault fault = Assert.Single(_kernel.AttachLink(Plan, Link, int.MaxValue).Faults);
 
         Assert.Equal((KernelObject.Link, Name), (fault.Object, fault.Key));
-        Assert.Contains("ENOENT", fault.Words, StringComparison.Ordinal);
+        Assert.Contains("ENOENT", fault.Message, StringComparison.Ordinal);
     }
 
     [PrivilegedFact]
@@ -168,7 +168,7 @@ public sealed class OverlayKernelTests : IDisposable
         KernelFault fault = Assert.Single(_kernel.Reconcile(Plan with { Network = new NetworkId(0xe) }).Faults);
 
         Assert.Equal(KernelObject.Overlay, fault.Object);
-        Assert.Contains("A VXLAN device with the specified VNI already exists", fault.Words, StringComparison.Ordinal);
+        Assert.Contains("A VXLAN device with the specified VNI already exists", fault.Message, StringComparison.Ordinal);
         _kernel.Delete(new NetworkId(0xe));
     }
 

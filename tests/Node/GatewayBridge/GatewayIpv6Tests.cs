@@ -57,7 +57,7 @@ public sealed class GatewayIpv6Tests
         using GatewayWorld world = new();
         Open(world);
         world.Host.Execute("sysctl", "-qw", "net.ipv6.conf.all.forwarding=0");
-        Assert.Contains("sysctl -w net.ipv6.conf.all.forwarding=1", Assert.Single(world.Kernel.Apply(PlanOf(world)).Faults).Words, StringComparison.Ordinal);
+        Assert.Contains("sysctl -w net.ipv6.conf.all.forwarding=1", Assert.Single(world.Kernel.Apply(PlanOf(world)).Faults).Message, StringComparison.Ordinal);
     }
 
     private static GatewayPlan Stand(GatewayWorld world)

@@ -136,7 +136,7 @@ public sealed class GatewayKernelTests
         KernelFault fault = Assert.Single(world.Kernel.Apply(Plan(world.Lease(0))).Faults);
 
         Assert.Equal((KernelObject.Setting, "net.ipv4.ip_forward"), (fault.Object, fault.Key));
-        Assert.Contains("sysctl -w net.ipv4.ip_forward=1", fault.Words, StringComparison.Ordinal);
+        Assert.Contains("sysctl -w net.ipv4.ip_forward=1", fault.Message, StringComparison.Ordinal);
         Assert.Equal("0", world.Host.Execute("sysctl", "-n", "net.ipv4.ip_forward").Trim());
     }
 
@@ -166,11 +166,11 @@ public sealed class GatewayKernelTests
         server.Bind(Any(8080));
         server.Listen();
 
-        Assert.Equal("is in use on this host: see 'ss -lntup'", world.Kernel.PortObstacle(Web));
-        Assert.Null(world.Kernel.PortObstacle(Web with { HostPort = 8081 }));
+        Assert.Equal("is in use on this host: see 'ss -lntup'", world.Kernel.PortError(Web));
+        Assert.Null(world.Kernel.PortError(Web with { HostPort = 8081 }));
         Assert.Equal(
             "cannot be published: this host does not have the address",
-            world.Kernel.PortObstacle(Web with { HostAddress = IPAddress.Parse("192.0.2.99") }));
+            world.Kernel.PortError(Web with { HostAddress = IPAddress.Parse("192.0.2.99") }));
     }
 
     [PrivilegedFact]
@@ -187,10 +187,10 @@ public sealed class GatewayKernelTests
     {
         using GatewayWorld world = new();
         Block subnet = new(Ipv4.ToUnit(IPAddress.Parse("172.18.0.0")), 16);
-        Assert.Equal(GatewayReport.Nothing, world.Kernel.MendEngineGateway(subnet));
+        Assert.Equal(GatewayReport.Nothing, world.Kernel.RepairEngineGateway(subnet));
 
         world.Host.Execute("iptables", "-N", "DOCKER");
-        GatewayReport report = world.Kernel.MendEngineGateway(subnet);
+        GatewayReport report = world.Kernel.RepairEngineGateway(subnet);
 
         Assert.Empty(report.Faults);
         Assert.Equal(2, report.Edits.Length);
@@ -199,7 +199,7 @@ public sealed class GatewayKernelTests
             world.Host.Execute("iptables", "-t", "nat", "-S"),
             StringComparison.Ordinal);
         Assert.Contains("-A FORWARD -i docker_gwbridge -o docker_gwbridge -j DROP", world.Host.Execute("iptables", "-S"), StringComparison.Ordinal);
-        Assert.Empty(world.Kernel.MendEngineGateway(subnet).Edits);
+        Assert.Empty(world.Kernel.RepairEngineGateway(subnet).Edits);
     }
 
     [PrivilegedFact]

@@ -16,7 +16,7 @@ internal sealed class GatewayWorld : IDisposable
     public static readonly IPAddress OutsideAddress = IPAddress.Parse("192.0.2.2");
     public static readonly Block Subnet = new(Ipv4.ToUnit(IPAddress.Parse("172.31.240.0")), 20);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly string _directory = $"/run/mn-t-{Guid.NewGuid():N}";
 
@@ -77,7 +77,7 @@ internal sealed class GatewayWorld : IDisposable
     /// <returns>The client's address as the server sees it.</returns>
     public static IPAddress Meet(TestNamespace server, IPEndPoint at, TestNamespace client, IPEndPoint to)
     {
-        IPAddress? seen = TryMeet(server, at, client, to, Patience);
+        IPAddress? seen = TryMeet(server, at, client, to, Timeout);
         Assert.NotNull(seen);
         return seen;
     }
@@ -86,22 +86,22 @@ internal sealed class GatewayWorld : IDisposable
     public static bool AreApart(TestNamespace server, IPEndPoint at, TestNamespace client, IPEndPoint to) =>
         TryMeet(server, at, client, to, TimeSpan.FromMilliseconds(700)) is null;
 
-    private static IPAddress? TryMeet(TestNamespace server, IPEndPoint at, TestNamespace client, IPEndPoint to, TimeSpan patience)
+    private static IPAddress? TryMeet(TestNamespace server, IPEndPoint at, TestNamespace client, IPEndPoint to, TimeSpan timeout)
     {
         using Socket listener = server.Namespace.CreateSocket(at.AddressFamily, SocketType.Stream);
-        Assert.True(SpinWait.SpinUntil(() => CanBind(listener, at), patience));
+        Assert.True(SpinWait.SpinUntil(() => CanBind(listener, at), timeout));
         listener.Listen();
         using Socket caller = client.Namespace.CreateSocket(to.AddressFamily, SocketType.Stream);
         Task connecting = caller.ConnectAsync(to);
-        if (Task.WaitAny([connecting], patience) < 0 || !connecting.IsCompletedSuccessfully)
+        if (Task.WaitAny([connecting], timeout) < 0 || !connecting.IsCompletedSuccessfully)
         {
             return null;
         }
 
-        using Socket answerer = listener.AcceptAsync().WaitAsync(Patience).GetAwaiter().GetResult();
+        using Socket answerer = listener.AcceptAsync().WaitAsync(Timeout).GetAwaiter().GetResult();
         answerer.Send(Encoding.ASCII.GetBytes("hello"));
         byte[] word = new byte[5];
-        caller.ReceiveTimeout = (int)Patience.TotalMilliseconds;
+        caller.ReceiveTimeout = (int)Timeout.TotalMilliseconds;
         Assert.Equal(5, caller.Receive(word));
         return ((IPEndPoint)answerer.RemoteEndPoint!).Address;
     }

@@ -28,12 +28,12 @@ public sealed class DatagramRelayTests : IDisposable
     private async Task RelaysAfter(int datagrams, IngressTarget broken)
     {
         const int Burst = 50;
-        using Socket door = Bound(Port);
+        using Socket listener = Bound(Port);
         using Socket server = Bound(ServerPort);
         using Socket client = Bound(0);
         using SemaphoreSlim routed = new(0);
         IngressTarget[] targets = [broken];
-        Task relay = new DatagramRelay(_host.Namespace, door, () =>
+        Task relay = new DatagramRelay(_host.Namespace, listener, () =>
         {
             IngressRoute route = new("udp", Port, [.. targets]);
             routed.Release();
@@ -41,7 +41,7 @@ public sealed class DatagramRelayTests : IDisposable
         }).RunAsync();
         for (int sent = 1; sent <= datagrams; sent++)
         {
-            client.SendTo([0], door.LocalEndPoint!);
+            client.SendTo([0], listener.LocalEndPoint!);
             if (sent > Burst)
             {
                 Assert.True(await routed.WaitAsync(Timeout), $"the relay stopped after {sent - Burst} datagrams");
@@ -49,10 +49,10 @@ public sealed class DatagramRelayTests : IDisposable
         }
 
         targets[0] = new(IPAddress.Loopback, ServerPort, 1, IsHere: true);
-        client.SendTo([1], door.LocalEndPoint!);
+        client.SendTo([1], listener.LocalEndPoint!);
 
         Assert.Equal(1, await server.ReceiveAsync(new byte[4]).WaitAsync(Timeout));
-        door.Dispose();
+        listener.Dispose();
         await relay.WaitAsync(Timeout);
     }
 

@@ -25,9 +25,9 @@ public sealed class IngressKernelTests : IDisposable
     {
         Assert.Equal(new IngressPlace(AddressOf(0)), _kernel.Locate(_world.Containers[0].ProcessId));
         _world.Containers[0].Inside.Execute("ip", "route", "delete", "default");
-        Assert.StartsWith("has no way out", _kernel.Locate(_world.Containers[0].ProcessId).Obstacle, StringComparison.Ordinal);
+        Assert.StartsWith("has no way out", _kernel.Locate(_world.Containers[0].ProcessId).Error, StringComparison.Ordinal);
         _world.Containers[0].Inside.Execute("ip", "route", "add", "default", "via", "172.31.240.77");
-        Assert.Contains("which is not this host", _kernel.Locate(_world.Containers[0].ProcessId).Obstacle, StringComparison.Ordinal);
+        Assert.Contains("which is not this host", _kernel.Locate(_world.Containers[0].ProcessId).Error, StringComparison.Ordinal);
     }
 
     [PrivilegedFact]
@@ -141,7 +141,7 @@ public sealed class IngressKernelTests : IDisposable
             other.Listen();
             IngressReport refused = _kernel.Apply([Here(0), Here(1) with { Port = 81 }]);
             Assert.Equal([new PortRange("tcp", 81, 81)], refused.Open.AsEnumerable());
-            Assert.Equal("80/tcp is in use by another program: see 'ss -lntup'", refused.Faults.Select(fault => $"{fault.Key} {fault.Words}").Single());
+            Assert.Equal("80/tcp is in use by another program: see 'ss -lntup'", refused.Faults.Select(fault => $"{fault.Key} {fault.Message}").Single());
             using Socket caller = _world.Outside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
             caller.Connect(new IPEndPoint(HostAddress, 80));
             other.Accept().Dispose();
@@ -159,7 +159,7 @@ public sealed class IngressKernelTests : IDisposable
         _world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1, new PublishedPort("tcp", null, 80, 80))));
         IngressReport refused = _kernel.Apply([Here(0)]);
         Assert.Empty(refused.Open);
-        Assert.StartsWith("is published by container 000000000000", refused.Faults.Single().Words, StringComparison.Ordinal);
+        Assert.StartsWith("is published by container 000000000000", refused.Faults.Single().Message, StringComparison.Ordinal);
     }
 
     [PrivilegedTheory]

@@ -35,7 +35,7 @@ public sealed class MeshEntryTests : DaemonTest
         Assert.Equal(status, failure is ControlException refused ? refused.Status : 0);
         await _world.AssertNothingIsLeftAsync(daemon);
         Assert.Equal(typeof(MeshAbsent), (await _world.ToldPluginAsync())[^1]);
-        Mend();
+        Repair();
         NodeDaemon patient = _world.Start();
         await patient.InitAsync("", default);
         await patient.DisposeAsync();
@@ -51,7 +51,7 @@ public sealed class MeshEntryTests : DaemonTest
         await Assert.ThrowsAsync<StoreException>(() => daemon.InitAsync("", default));
         Assert.NotEmpty(_world.Disk.Rows);
 
-        Mend();
+        Repair();
         if (restart)
         {
             await daemon.DisposeAsync();
@@ -171,7 +171,7 @@ public sealed class MeshEntryTests : DaemonTest
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => joining);
         Assert.Contains(LeaveCluster.Instance, _world.Node.Asked);
         await _world.AssertNothingIsLeftAsync(daemon);
-        Mend();
+        Repair();
         await daemon.InitAsync("", default);
         await daemon.DisposeAsync();
     }
@@ -187,7 +187,7 @@ public sealed class MeshEntryTests : DaemonTest
         Task<string> second = daemon.JoinAsync(Join, default);
         Assert.DoesNotContain(_world.Node.Asked, asked => asked is JoinCluster);
 
-        Mend();
+        Repair();
         await interrupt.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
@@ -206,7 +206,7 @@ public sealed class MeshEntryTests : DaemonTest
         await daemon.DisposeAsync();
 
         Assert.Equal(503, (await Fails(init, "the daemon is stopping")).Status);
-        Assert.Empty(_world.Edges.Standing);
+        Assert.Empty(_world.Adapters.Standing);
         Assert.Empty(_world.Disk.Rows);
     }
 
@@ -243,14 +243,14 @@ public sealed class MeshEntryTests : DaemonTest
                 _world.Disk.Refuses = write => write.Value is not null && $"disk {write.Bucket}.{Key(write)}" == row;
                 break;
             default:
-                _world.Edges.FailsAt = step;
+                _world.Adapters.FailsAt = step;
                 break;
         }
     }
 
-    private void Mend()
+    private void Repair()
     {
-        _world.Edges.FailsAt = "";
+        _world.Adapters.FailsAt = "";
         _world.Disk.Refuses = _ => false;
         _world.Disk.RefusesAlone = _ => false;
         _world.Node.FailsToStart = false;

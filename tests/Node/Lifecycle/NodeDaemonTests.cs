@@ -22,7 +22,7 @@ public sealed class NodeDaemonTests : DaemonTest
         Assert.Matches(@"^echo MNET1-\S+ \| meshnet join --token - \S+$", await daemon.InitAsync("", default));
         StatusReport inside = await daemon.StatusAsync(default);
         Assert.Equal(("ready", "192.0.2.10:7946"), (inside.State, inside.Address));
-        Assert.Equal(["sockets", "overlays", "names"], _world.Edges.Standing);
+        Assert.Equal(["sockets", "overlays", "names"], _world.Adapters.Standing);
 
         await daemon.LeaveAsync(default);
         await _world.AssertNothingIsLeftAsync(daemon);
@@ -31,7 +31,7 @@ public sealed class NodeDaemonTests : DaemonTest
         Assert.NotEqual(inside.NodeId, (await daemon.StatusAsync(default)).NodeId);
         Assert.Equal([typeof(MeshAbsent), typeof(MeshEntered), typeof(MeshAbsent), typeof(MeshEntered)], await _world.ToldPluginAsync());
         await daemon.DisposeAsync();
-        Assert.Empty(_world.Edges.Standing);
+        Assert.Empty(_world.Adapters.Standing);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class NodeRemovalTests : DaemonTest
     {
         Member former = new(new NodeId(2), "former", IPEndPoint.Parse(address), new Incarnation(1, 0), 1, status);
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(former);
-        _world.Edges.Answering.Add(former.Address);
+        _world.Adapters.Answering.Add(former.Address);
         NodeDaemon daemon = _world.Start();
 
         string answer = await daemon.JoinAsync(Join with { Replace = "former" }, default);
@@ -43,7 +43,7 @@ public sealed class NodeRemovalTests : DaemonTest
     {
         Member other = new(new NodeId(2), "other", IPEndPoint.Parse("192.0.2.30:7946"), new Incarnation(1, 0), 1, MemberStatus.Alive);
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
-        _world.Edges.Answering.Add(other.Address);
+        _world.Adapters.Answering.Add(other.Address);
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
 
@@ -53,7 +53,7 @@ public sealed class NodeRemovalTests : DaemonTest
         Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
         Assert.Equal("removed other", await daemon.RemoveNodesAsync(new(["other"], AssertOff: false, Force: true), default));
 
-        _world.Edges.Answering.Clear();
+        _world.Adapters.Answering.Clear();
         Assert.Equal("removed other", await daemon.RemoveNodesAsync(new(["other"], AssertOff: false), default));
         await daemon.DisposeAsync();
     }
@@ -66,7 +66,7 @@ public sealed class NodeRemovalTests : DaemonTest
         Member dead = new(new NodeId(UInt128.MaxValue / 3), "twin", IPEndPoint.Parse("192.0.2.30:7946"), new Incarnation(1, 0), 1, MemberStatus.Dead);
         Member live = dead with { Id = new NodeId(UInt128.MaxValue / 5), Status = MemberStatus.Alive };
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(dead, live);
-        _world.Edges.Answering.Add(live.Address);
+        _world.Adapters.Answering.Add(live.Address);
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
 
@@ -85,7 +85,7 @@ public sealed class NodeRemovalTests : DaemonTest
     {
         Member other = new(new NodeId(2), "other", IPEndPoint.Parse("192.0.2.30:7946"), new Incarnation(1, 0), 1, MemberStatus.Alive);
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
-        _world.Edges.Answering.Add(other.Address);
+        _world.Adapters.Answering.Add(other.Address);
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
 

@@ -11,7 +11,7 @@ namespace MeshNet.Node.Tests.Logging;
 /// <summary>What the daemon writes to its log, and what it leaves out.</summary>
 public sealed class DaemonLogTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly StringWriter _written = new();
     private DaemonLog? _log;
@@ -65,7 +65,7 @@ public sealed class DaemonLogTests : IDisposable
     public async Task A_failure_is_logged_with_its_cause_and_the_feature_whose_actor_failed()
     {
         Start();
-        IActorRef actor = _system!.ActorOf(Made.By(() => new Falling()), "clumsy");
+        IActorRef actor = _system!.ActorOf(PropsFactory.Create(() => new Falling()), "clumsy");
         await Assert.ThrowsAsync<AskTimeoutException>(() => actor.Ask<string>("fall", TimeSpan.FromMilliseconds(200)));
 
         Assert.EndsWith(" ERROR clumsy: the sky fell", Lines[0], StringComparison.Ordinal);
@@ -169,8 +169,8 @@ public sealed class DaemonLogTests : IDisposable
     public async Task Messages_to_actors_that_have_ended_are_no_news()
     {
         Start();
-        IActorRef actor = _system!.ActorOf(Made.By(() => new Falling()), "gone");
-        await actor.GracefulStop(Patience);
+        IActorRef actor = _system!.ActorOf(PropsFactory.Create(() => new Falling()), "gone");
+        await actor.GracefulStop(Timeout);
         actor.Tell("too late");
         await _system.Terminate();
 

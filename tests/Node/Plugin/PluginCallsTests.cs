@@ -8,7 +8,7 @@ namespace MeshNet.Node.Tests.Plugin;
 /// <summary>What becomes of an answer that comes when nobody waits for it any more.</summary>
 public sealed class PluginCallsTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly RequestPool Question = new("10.9.0.0/24", "", ImmutableSortedDictionary<string, string>.Empty, V6: false);
     private static readonly PoolGranted Granted = new("pool", new Block(0x0a090000, 24), Gateway: 0x0a090001);
 
@@ -16,7 +16,7 @@ public sealed class PluginCallsTests : IDisposable
     private readonly Channel<(object Message, IActorRef Sender)> _heard = Channel.CreateUnbounded<(object, IActorRef)>();
     private readonly IActorRef _plugin;
 
-    public PluginCallsTests() => _plugin = _system.ActorOf(Made.By(() => new Listener(_heard.Writer)));
+    public PluginCallsTests() => _plugin = _system.ActorOf(PropsFactory.Create(() => new Listener(_heard.Writer)));
 
     public void Dispose() => _system.Dispose();
 
@@ -24,7 +24,7 @@ public sealed class PluginCallsTests : IDisposable
     public async Task A_pool_that_is_granted_after_dockerd_hung_up_goes_back_at_once()
     {
         using CancellationTokenSource connection = new();
-        Task<PoolGranted> call = new PluginCalls(_plugin, Patience).AskAsync<PoolGranted>(Question, connection.Token);
+        Task<PoolGranted> call = new PluginCalls(_plugin, Timeout).AskAsync<PoolGranted>(Question, connection.Token);
         (_, IActorRef asker) = await Next();
         await connection.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
@@ -49,7 +49,7 @@ public sealed class PluginCallsTests : IDisposable
     [Fact]
     public async Task A_pool_that_arrives_is_kept()
     {
-        PluginCalls calls = new(_plugin, Patience);
+        PluginCalls calls = new(_plugin, Timeout);
         Task<PoolGranted> call = calls.AskAsync<PoolGranted>(Question, CancellationToken.None);
         (await Next()).Sender.Tell(Granted);
         Assert.Equal(Granted, await call);
@@ -62,7 +62,7 @@ public sealed class PluginCallsTests : IDisposable
         await next;
     }
 
-    private async Task<(object Message, IActorRef Sender)> Next() => await _heard.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+    private async Task<(object Message, IActorRef Sender)> Next() => await _heard.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
 
     private sealed class Listener : ReceiveActor
     {

@@ -40,8 +40,8 @@ public sealed class PluginHandlerAddressTests : PluginHandlerTest
         Block lan = new(0x0A320000, 24);
         _machines["10.50.0.9"] = Mac;
         _calls.Answer(
-            new AddressGranted(0x0A320009, lan) { IsGuest = true }, new AddressGranted(0x0A32000A, lan) { IsGuest = true }, Acknowledged.Instance,
-            new AddressGranted(0x0A320009, lan) { IsGuest = true }, Acknowledged.Instance);
+            new AddressGranted(0x0A320009, lan) { IsIpamOnly = true }, new AddressGranted(0x0A32000A, lan) { IsIpamOnly = true }, Acknowledged.Instance,
+            new AddressGranted(0x0A320009, lan) { IsIpamOnly = true }, Acknowledged.Instance);
 
         Assert.Equal("10.50.0.10/24", (await _handler.RequestAddressAsync(new() { PoolId = "lan" }, None)).Address);
         Assert.Equal(new ReleaseAddress("lan", 0x0A320009), _calls.Asked[^1]);
@@ -55,7 +55,7 @@ public sealed class PluginHandlerAddressTests : PluginHandlerTest
     public async Task Without_ipv4_an_address_is_that_of_a_place_and_released_with_it()
     {
         Assert.True(Ipv6Subnet.TryParse("fd00:1::/64", out Ipv6Subnet subnet));
-        _calls.Answer(new Ipv6Places("places"), new AddressGranted(9, subnet.Places), new Ipv6Places("places"), Acknowledged.Instance);
+        _calls.Answer(new Ipv6Places("places"), new AddressGranted(9, subnet.ConcurrencyLimit), new Ipv6Places("places"), Acknowledged.Instance);
 
         Assert.Equal("fd00:1::9/64", (await _handler.RequestAddressAsync(new() { PoolId = "fd00:1::/64", Address = "fd00:1::9" }, None)).Address);
         Assert.Equal(new RequestAddress("places", 9, ForGateway: false), _calls.Asked[^1]);

@@ -8,7 +8,7 @@ internal sealed class RequestFuzzer(Random random)
 {
     private const int MaxDepth = 6;
 
-    private static readonly string[] Words =
+    private static readonly string[] Message =
     [
         "NetworkID", "EndpointID", "SandboxKey", "Interface", "MacAddress", "Options", "IPv4Data", "Pool", "PoolID", "Address",
         "AddressSpace", "AuxAddresses", "com.docker.network.generic", "com.docker.network.portmap", "com.docker.network.internal",
@@ -55,12 +55,12 @@ internal sealed class RequestFuzzer(Random random)
         2 => random.Next(-70_000, 70_000).ToString(System.Globalization.CultureInfo.InvariantCulture),
         3 => "1e999",
         4 => "\"\\ud800\"",
-        5 => $"\"{Words[random.Next(Words.Length)]}\"",
+        5 => $"\"{Message[random.Next(Message.Length)]}\"",
         6 => "\"AgAAAAAB\"",
         7 => $"[{string.Join(',', Enumerable.Range(0, random.Next(4)).Select(_ => Value(depth + 1)))}]",
         _ => $"{{{string.Join(',', Enumerable.Range(0, random.Next(6)).Select(_ => Member(depth + 1)))}}}",
     };
 
     private string Member(int depth) =>
-        $"\"{(random.Next(20) == 0 ? "\\udc00" : Words[random.Next(Words.Length)])}\":{Value(depth)}";
+        $"\"{(random.Next(20) == 0 ? "\\udc00" : Message[random.Next(Message.Length)])}\":{Value(depth)}";
 }

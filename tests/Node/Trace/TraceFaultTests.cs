@@ -10,7 +10,7 @@ public sealed class TraceFaultTests
     private const int There = 1;
     private const string Restart = "systemctl restart meshnet";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private static readonly Fault[] Faults =
     [
@@ -87,7 +87,7 @@ public sealed class TraceFaultTests
         {
             fault.Break(world);
             TraceStep found = await NamedAsync(world, fault.Side, fault.What);
-            Mend(world, fault, found.Fault!.Mend);
+            Repair(world, fault, found.Fault!.Repair);
             await WorksAsync(world, fault.What);
         }
 
@@ -105,7 +105,7 @@ public sealed class TraceFaultTests
         return step;
     }
 
-    private static void Mend(TraceWorld world, Fault fault, string command)
+    private static void Repair(TraceWorld world, Fault fault, string command)
     {
         if (fault.Undo is { } undo)
         {
@@ -122,12 +122,12 @@ public sealed class TraceFaultTests
     }
 
     /// <summary>A port that comes up forwards when the kernel has looked after its carrier, which it does in its own time.</summary>
-    private static async Task WorksAsync(TraceWorld world, string mended)
+    private static async Task WorksAsync(TraceWorld world, string repaired)
     {
         Stopwatch clock = Stopwatch.StartNew();
         while (await FirstAsync(world) is { } step)
         {
-            Assert.True(clock.Elapsed < Patience, $"after '{mended}' was mended: {step}");
+            Assert.True(clock.Elapsed < Timeout, $"after '{repaired}' was mended: {step}");
         }
     }
 

@@ -67,7 +67,7 @@ public sealed class TraceSearchTests
         NetworkRecord record = new(name, 1, new Block(0x0a000000, 24), 0x0a000001, 4097, 0, false, false, none, none);
         return new(
             new NetworkId((UInt128)id),
-            new(new NetworkId((UInt128)id), record, Node1, false, false, EndpointTable.Judge(endpoints))
+            new(new NetworkId((UInt128)id), record, Node1, false, false, EndpointTable.Evaluate(endpoints))
             {
                 Uses = ImmutableSortedDictionary<NodeId, NetworkUse>.Empty.Add(Node2, new([.. stopped], More: false)),
             });

@@ -50,7 +50,7 @@ internal sealed class TraceWorld : IDisposable
     public async Task<ImmutableArray<TraceStep>> TraceAsync()
     {
         TraceHalf[] halves = await Task.WhenAll(ReadAsync(0), ReadAsync(1));
-        return TraceJudge.Judge(new("host1", halves[0]), new("host2", halves[1]));
+        return TraceCheck.Evaluate(new("host1", halves[0]), new("host2", halves[1]));
     }
 
     public void Dispose()
@@ -70,10 +70,10 @@ internal sealed class TraceWorld : IDisposable
             _lab.Overlays[side],
             Port,
             async (to, bytes, cancellation) => await echo.TryAsync(to, bytes, cancellation) is not null);
-        return reader.ReadAsync(Way(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0, default);
+        return reader.ReadAsync(Path(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0, default);
     }
 
-    private TraceWay Way(int side)
+    private TracePath Path(int side)
     {
         NetworkPlan plan = new(
             NetworkId.Parse(TwoHosts.NetworkName),
@@ -88,8 +88,8 @@ internal sealed class TraceWorld : IDisposable
             ImmutableSortedDictionary<EndpointId, string>.Empty);
         return new($"host{side + 1}", plan, new string('c', 64), Link(side), Link(1 - side), new NodeId((UInt128)(2 - side)))
         {
-            OwnStation = Station(side),
-            PeerStation = Station(1 - side),
+            OwnStation = Endpoint(side),
+            PeerStation = Endpoint(1 - side),
             PeerVtep = _lab.Vtep(1 - side),
         };
     }
@@ -100,7 +100,7 @@ internal sealed class TraceWorld : IDisposable
         return new(EndpointId.Parse(veth.LinkName[2..].PadRight(32, '0')), Ipv4.ToUnit(veth.Addresses[0].Address), veth.Mac);
     }
 
-    private TraceStation Station(int side)
+    private TraceStation Endpoint(int side)
     {
         OverlayLink link = Link(side);
         string name = side == 0 ? "web" : "redis";

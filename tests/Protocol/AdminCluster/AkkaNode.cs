@@ -7,7 +7,7 @@ internal interface IAkkaHost
 {
     NodeId Id { get; }
 
-    Steward Steward { get; }
+    AdminSupervisor AdminSupervisor { get; }
 
     TimeSpan Now { get; }
 
@@ -26,23 +26,23 @@ internal interface IAkkaHost
     void HearOfEnd();
 
     /// <summary>Does what the steward wants.</summary>
-    void Carry(StewardEffect effect);
+    void Carry(AdminSupervisorEffect effect);
 
     /// <summary>Does all of it, and asks the steward again when that is due.</summary>
-    void Obey(Steward steward, IReadOnlyList<StewardEffect> effects)
+    void Obey(AdminSupervisor supervisor, IReadOnlyList<AdminSupervisorEffect> effects)
     {
-        foreach (StewardEffect effect in effects)
+        foreach (AdminSupervisorEffect effect in effects)
         {
             Carry(effect);
         }
 
-        if (steward.NextWakeUp is { } due)
+        if (supervisor.NextWakeUp is { } due)
         {
             After(due > Now ? due - Now : TimeSpan.Zero, () =>
             {
-                if (steward.NextWakeUp <= Now)
+                if (supervisor.NextWakeUp <= Now)
                 {
-                    Obey(steward, steward.Advance(Now));
+                    Obey(supervisor, supervisor.Advance(Now));
                 }
             });
         }
@@ -71,9 +71,9 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
     public AkkaGossip Gossip { get; private set; } = AkkaGossip.Empty;
 
     /// <summary>As the steward hears of them: the oldest first.</summary>
-    public IslandMember[] Members => [.. Gossip.Members
+    public AdminMember[] Members => [.. Gossip.Members
         .OrderBy(member => member.Value.Age)
-        .Select(member => new IslandMember(member.Key.Host, member.Key.Start, StatusOf(member.Key)))];
+        .Select(member => new AdminMember(member.Key.Host, member.Key.Start, StatusOf(member.Key)))];
 
     public bool HasConverged => Gossip.HasConverged(Self) && !Gossip.Unreachable.Any();
 
@@ -83,7 +83,7 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
 
     private bool IsDown => IsMember && Gossip.Members[Self].Status == AkkaStatus.Down;
 
-    private bool IsResting => host.Steward.IsCalm && host.Now < _restsUntil;
+    private bool IsResting => host.AdminSupervisor.IsCalm && host.Now < _restsUntil;
 
     public void Begin()
     {
@@ -206,7 +206,7 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
     private void Observe()
     {
         ImmutableSortedSet<Incarnate> unreachable =
-            [.. Gossip.Members.Keys.Where(member => member != Self && (host.Steward.Unreachable.Contains(member.Host) || _quarantined.Contains(member)))];
+            [.. Gossip.Members.Keys.Where(member => member != Self && (host.AdminSupervisor.Unreachable.Contains(member.Host) || _quarantined.Contains(member)))];
         if (!unreachable.SetEquals(Gossip.Observations.GetValueOrDefault(Self)?.Unreachable ?? []))
         {
             Change(Gossip.Observe(Self, unreachable));
@@ -297,12 +297,12 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
         }
     }
 
-    private IslandStatus StatusOf(Incarnate member) => Gossip.Members[member].Status switch
+    private AdminMemberStatus StatusOf(Incarnate member) => Gossip.Members[member].Status switch
     {
-        AkkaStatus.Down => IslandStatus.Down,
-        _ when _quarantined.Contains(member) => IslandStatus.Quarantined,
-        AkkaStatus.Joining => IslandStatus.Joining,
-        _ => IslandStatus.Up,
+        AkkaStatus.Down => AdminMemberStatus.Down,
+        _ when _quarantined.Contains(member) => AdminMemberStatus.Quarantined,
+        AkkaStatus.Joining => AdminMemberStatus.Joining,
+        _ => AdminMemberStatus.Up,
     };
 
     private void Change(AkkaGossip gossip) => Take(gossip.ChangedBy(Self));

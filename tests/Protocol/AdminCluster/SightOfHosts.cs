@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.AdminCluster;
 /// <summary>What the membership of one host holds of the others.</summary>
 internal sealed class SightOfHosts(NodeId self)
 {
-    private readonly SortedDictionary<NodeId, int> _places = [];
+    private readonly SortedDictionary<NodeId, int> _concurrencyLimit = [];
 
     public MembershipView View { get; private set; } = new(self, ImmutableSortedDictionary<NodeId, Member>.Empty);
 
@@ -16,7 +16,7 @@ internal sealed class SightOfHosts(NodeId self)
         Members = View.Members.ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value with { Status = MemberStatus.Dead }),
     };
 
-    public void Take(StewardHost host, MemberStatus? status)
+    public void Take(AdminSupervisorHost host, MemberStatus? status)
     {
         View = View with
         {
@@ -24,18 +24,18 @@ internal sealed class SightOfHosts(NodeId self)
                 ? View.Members.SetItem(host.Id, new Member(host.Id, host.ToString(), new IPEndPoint(0, 0), default, 0, said) { Admin = host.Place })
                 : View.Members.Remove(host.Id),
         };
-        _places[host.Id] = host.Places;
+        _concurrencyLimit[host.Id] = host.ConcurrencyLimit;
     }
 
     /// <returns>Whether that is news.</returns>
     public bool TakePlace(NodeId host, AdminPlace place, int number)
     {
-        if (!View.Members.TryGetValue(host, out Member? member) || _places[host] >= number)
+        if (!View.Members.TryGetValue(host, out Member? member) || _concurrencyLimit[host] >= number)
         {
             return false;
         }
 
-        _places[host] = number;
+        _concurrencyLimit[host] = number;
         View = View with { Members = View.Members.SetItem(host, member with { Admin = place }) };
         return true;
     }

@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Tests.Bridges;
 /// <summary>A host's own bridge is exported only where no other host has its subnet, or a part of it.</summary>
 public sealed class BridgeServiceTests
 {
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     [Fact]
     public void All_hosts_know_what_one_exports_until_it_is_withdrawn()
@@ -40,7 +40,7 @@ public sealed class BridgeServiceTests
     }
 
     private string[] Exported(int index) =>
-        [.. _cluster.Brain(index).View.Bridges[_cluster.Nodes[0]].Select(bridge => $"{bridge.Name} {bridge.Subnet}")];
+        [.. _cluster.Machine(index).View.Bridges[_cluster.Nodes[0]].Select(bridge => $"{bridge.Name} {bridge.Subnet}")];
 
     private static ExportBridge Export(string name, string subnet) => new(name, Parse(subnet));
 

@@ -25,7 +25,7 @@ internal static class MeshViews
             name, 1, block, block.Start + 1, 100 + id, 0, @internal, FromPool: false,
             ImmutableSortedDictionary<string, string>.Empty, ImmutableSortedDictionary<string, string>.Empty);
         return new(new NetworkId(id), record, Self, Closing: false, NameLoses: false,
-            EndpointTable.Judge(endpoints));
+            EndpointTable.Evaluate(endpoints));
     }
 
     public static EndpointView Endpoint(

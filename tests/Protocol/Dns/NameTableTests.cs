@@ -165,7 +165,7 @@ public sealed class NameTableTests
         Assert.Equal("web.demo", Find(table, "200.0.0.10.in-addr.arpa", DnsType.Ptr).Pointer);
         Assert.Equal(NameAnswerKind.Unknown, Find(table, "router").Kind);
         Assert.Equal(NameAnswerKind.NoSuchName, Find(table, "201.0.0.10.in-addr.arpa", DnsType.Ptr).Kind);
-        VirtualAddress address = Assert.Single(table.VirtualAddresses);
+        VirtualIp address = Assert.Single(table.VirtualIps);
         Assert.Equal((Unit("10.0.0.200"), "10.0.0.1 10.0.0.2"), (address.Address, string.Join(' ', address.Containers.Select(Ipv4.ToText))));
     }
 

@@ -33,11 +33,11 @@ public sealed class EndpointTableTests
                 endpoints[id] = endpoint;
             }
 
-            EndpointView[] judged = [.. endpoints.Values.Select(endpoint => Judge(endpoint, endpoints.Values))];
-            Assert.Equal(judged, table.All.Values);
-            Assert.Equal(judged.Where(endpoint => endpoint.NameLoses), table.NameLosers.Values);
-            Assert.Equal(judged.Where(endpoint => endpoint.Record.Address == 3), table.At(3));
-            Assert.Equal(judged.Where(endpoint => NameComparer.AreOne(endpoint.Record.Name, "WEB")), table.Named("WEB"));
+            EndpointView[] evaluated = [.. endpoints.Values.Select(endpoint => Evaluate(endpoint, endpoints.Values))];
+            Assert.Equal(evaluated, table.All.Values);
+            Assert.Equal(evaluated.Where(endpoint => endpoint.NameLoses), table.NameLosers.Values);
+            Assert.Equal(evaluated.Where(endpoint => endpoint.Record.Address == 3), table.At(3));
+            Assert.Equal(evaluated.Where(endpoint => NameComparer.AreOne(endpoint.Record.Name, "WEB")), table.Named("WEB"));
         }
     }
 
@@ -54,7 +54,7 @@ public sealed class EndpointTableTests
         Assert.Same(one, table.All[new(1)]);
     }
 
-    private static EndpointView Judge(EndpointView endpoint, IReadOnlyCollection<EndpointView> all)
+    private static EndpointView Evaluate(EndpointView endpoint, IReadOnlyCollection<EndpointView> all)
     {
         EndpointView atAddress = HolderOfAddress(endpoint, all);
         EndpointView withMac = all.Where(other => other.Record.Mac == endpoint.Record.Mac && HolderOfAddress(other, all) == other).MinBy(Stamp) ?? endpoint;

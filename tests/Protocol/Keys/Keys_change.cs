@@ -12,7 +12,7 @@ public sealed class Keys_change
     [Fact]
     public void Every_host_uses_the_new_key_and_has_retired_the_old_one()
     {
-        BrainCluster cluster = new(5);
+        StateMachineCluster cluster = new(5);
         KeyId old = cluster.Keys(0).Spoken;
         Rotate(cluster, 2);
         cluster.Pass(Soon);
@@ -24,7 +24,7 @@ public sealed class Keys_change
     [Fact]
     public void While_a_host_that_can_be_reached_lacks_the_key_nobody_uses_it()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         KeyId old = cluster.Keys(0).Spoken;
         cluster.Cut.Add((cluster.Nodes[0], cluster.Nodes[2]));
         cluster.Cut.Add((cluster.Nodes[1], cluster.Nodes[2]));
@@ -43,7 +43,7 @@ public sealed class Keys_change
     [Fact]
     public void A_host_that_left_just_before_a_rotation_is_told_why_nobody_confirms_it()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         // As if its daemon had died before it could answer.
         cluster.Send(2, LeaveMesh.Instance);
         cluster.Pass(TimeSpan.FromSeconds(3));
@@ -51,9 +51,9 @@ public sealed class Keys_change
         cluster.SetPeers(1, 0);
         cluster.SetPeers(2);
         Rotate(cluster, 0);
-        cluster.Brain(2).Refused(cluster.Now);
+        cluster.Machine(2).Refused(cluster.Now);
         cluster.Pass(Soon);
-        cluster.Brain(2).Refused(cluster.Now);
+        cluster.Machine(2).Refused(cluster.Now);
 
         Assert.Contains($"'meshnet node rm {cluster.Nodes[2]} --assert-off'", cluster.Ask<Refused>(2, LeaveMesh.Instance).Reason, StringComparison.Ordinal);
     }
@@ -61,7 +61,7 @@ public sealed class Keys_change
     [Fact]
     public void A_host_that_was_off_catches_up_by_its_letter()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         cluster.Stop(2);
         Rotate(cluster, 0);
         cluster.Pass(Soon);
@@ -77,7 +77,7 @@ public sealed class Keys_change
     [Fact]
     public void The_maker_may_die_once_one_other_has_the_news()
     {
-        BrainCluster cluster = new(4);
+        StateMachineCluster cluster = new(4);
         cluster.Cut.UnionWith([(cluster.Nodes[0], cluster.Nodes[2]), (cluster.Nodes[0], cluster.Nodes[3])]);
         Rotate(cluster, 0);
         cluster.Stop(0);
@@ -88,7 +88,7 @@ public sealed class Keys_change
     [Fact]
     public void Of_two_changes_on_two_sides_of_a_partition_one_wins_although_both_were_done()
     {
-        BrainCluster cluster = new(4);
+        StateMachineCluster cluster = new(4);
         cluster.CutBetween([0, 1], [2, 3]);
         Rotate(cluster, 0);
         Rotate(cluster, 3);
@@ -106,7 +106,7 @@ public sealed class Keys_change
     [Fact]
     public void Who_joined_with_the_old_token_meanwhile_is_shut_out_and_told_so()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         cluster.Cut.UnionWith([(cluster.Nodes[0], cluster.Nodes[2]), (cluster.Nodes[1], cluster.Nodes[2])]);
         Rotate(cluster, 0);
         int joiner = cluster.Join();
@@ -115,7 +115,7 @@ public sealed class Keys_change
         KeyReport report = cluster.Ask<KeyReport>(0, GetKeyReport.Instance);
         Assert.Equal(KeyProgress.LeftOut, report.Hosts.Single(host => host.Node == cluster.Nodes[joiner]).Progress);
         Assert.StartsWith(
-            "the mesh's key was changed without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Trouble, StringComparison.Ordinal);
+            "the mesh's key was changed without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Error, StringComparison.Ordinal);
         Assert.All([0, 1, 2], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Spoken.Stamp: 1 }));
     }
 
@@ -123,25 +123,25 @@ public sealed class Keys_change
     [Fact]
     public void Who_reaches_nobody_and_is_refused_is_told_why()
     {
-        BrainCluster cluster = new(3);
-        cluster.Brain(2).Refused(cluster.Now);
+        StateMachineCluster cluster = new(3);
+        cluster.Machine(2).Refused(cluster.Now);
         cluster.Pass(Soon);
-        cluster.Brain(2).Refused(cluster.Now);
-        Assert.Null(cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Trouble);
+        cluster.Machine(2).Refused(cluster.Now);
+        Assert.Null(cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error);
 
         cluster.Stop(0);
         cluster.Stop(1);
-        cluster.Brain(2).Refused(cluster.Now);
-        Assert.Null(cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Trouble);
+        cluster.Machine(2).Refused(cluster.Now);
+        Assert.Null(cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error);
         cluster.Pass(Soon);
-        cluster.Brain(2).Refused(cluster.Now);
-        Assert.StartsWith("the mesh's key was changed without this host", cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Trouble, StringComparison.Ordinal);
+        cluster.Machine(2).Refused(cluster.Now);
+        Assert.StartsWith("the mesh's key was changed without this host", cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Who_has_not_joined_yet_keeps_the_key_that_lets_it_in()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         cluster.Stop(0);
         int joiner = cluster.Join();
         cluster.Pass(Soon);
@@ -155,7 +155,7 @@ public sealed class Keys_change
     [Fact]
     public void Who_joined_with_the_new_token_changes_the_key_like_any_other()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         Rotate(cluster, 0);
         cluster.Pass(Soon);
         int joiner = cluster.Join(cluster.Ask<JoinSecret>(1, GetJoinSecret.Instance).Secret);
@@ -171,7 +171,7 @@ public sealed class Keys_change
     [Fact]
     public void A_retired_key_does_not_help_a_removed_host_to_make_another()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         cluster.Stop(2);
         long removal = cluster.Send(0, new RemoveNodes([cluster.Nodes[2].ToString()], AssertOff: true));
         cluster.Pass(Soon);
@@ -192,10 +192,10 @@ public sealed class Keys_change
     [Fact]
     public void A_host_of_an_earlier_version_is_named_and_nothing_changes()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         NodeId old = new(77);
         LogEntry entry = new(RecordKey.Node, new LogVersion(1, 1), new NodeRecord("docker-node7", IPAddress.Parse("192.0.2.7"), 1500, "0.1").Encode());
-        cluster.Brain(0).Receive(old, new Push(new LogDelta(old, LogVersion.Zero, new LogVersion(1, 1), Reset: false, [entry]), 0, 1, 0), cluster.Now);
+        cluster.Machine(0).Receive(old, new Push(new LogDelta(old, LogVersion.Zero, new LogVersion(1, 1), Reset: false, [entry]), 0, 1, 0), cluster.Now);
         Refused refused = cluster.Ask<Refused>(0, RotateKey.Instance);
         Assert.StartsWith("docker-node7 runs meshnet 0.1, which cannot change keys", refused.Reason, StringComparison.Ordinal);
         Assert.True(cluster.Keys(0) is { IsSettled: true, Spoken.Stamp: 0 });
@@ -205,20 +205,20 @@ public sealed class Keys_change
     [Fact]
     public void A_forged_public_key_gets_no_letter()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         cluster.Stop(2);
         KeyPair thief = KeyPair.Make(new SplitMix64(99));
-        NodeLog log = cluster.Brain(0).Replicas.Log(cluster.Nodes[2])!;
+        NodeLog log = cluster.Machine(0).Replicas.Log(cluster.Nodes[2])!;
         KeyRecord forged = KeyRecord.Decode(log.Value(RecordKey.Key)) with { Own = thief.Public };
         LogVersion next = new(9, 1);
         LogDelta delta = new(log.Owner, log.Watermark, next, Reset: false, [new LogEntry(RecordKey.Key, next, forged.Encode())]);
-        cluster.Brain(0).Receive(cluster.Nodes[1], new Push(delta, 0, 1, 0), cluster.Now);
+        cluster.Machine(0).Receive(cluster.Nodes[1], new Push(delta, 0, 1, 0), cluster.Now);
         cluster.Pass(Soon);
         Assert.Contains(cluster.Told, told => told.Text.Contains("shows another public key than before", StringComparison.Ordinal));
 
         Rotate(cluster, 0);
         KeyNews news = cluster.News(0)!;
-        Assert.Null(KeyLetters.Open(news, news.For(log.Owner)!, thief, KeyRecord.Decode(cluster.Brain(0).Replicas.Own.Value(RecordKey.Key)).Own));
+        Assert.Null(KeyWrapping.Open(news, news.For(log.Owner)!, thief, KeyRecord.Decode(cluster.Machine(0).Replicas.Own.Value(RecordKey.Key)).Own));
     }
 
     /// <summary>Hosts crash and are cut off at any moment, and several operators change the key, in histories drawn from seeds.</summary>
@@ -228,7 +228,7 @@ public sealed class Keys_change
         for (ulong seed = 1; seed <= 40; seed++)
         {
             SplitMix64 random = new(seed);
-            BrainCluster cluster = new(2 + random.Next(4));
+            StateMachineCluster cluster = new(2 + random.Next(4));
             int count = cluster.Nodes.Count;
             for (int step = 0; step < 30; step++)
             {
@@ -255,13 +255,13 @@ public sealed class Keys_change
         }
     }
 
-    private static void Rotate(BrainCluster cluster, int host) => cluster.Ask<KeyReport>(host, RotateKey.Instance);
+    private static void Rotate(StateMachineCluster cluster, int host) => cluster.Ask<KeyReport>(host, RotateKey.Instance);
 
-    private static void AssertSettled(BrainCluster cluster, string where = "")
+    private static void AssertSettled(StateMachineCluster cluster, string where = "")
     {
         string[] keys = [.. Enumerable.Range(0, cluster.Nodes.Count).Select(i => $"{cluster.Keys(i).Spoken} {cluster.Keys(i).IsSettled}").Distinct()];
         Assert.True(keys is [var all] && all.EndsWith("True", StringComparison.Ordinal), $"{where}: {string.Join(", ", keys)}");
         KeyReport report = cluster.Ask<KeyReport>(0, GetKeyReport.Instance);
-        Assert.Equal((cluster.Nodes.Count, null), (report.Hosts.Count(host => host.Progress == KeyProgress.Switched), report.Trouble));
+        Assert.Equal((cluster.Nodes.Count, null), (report.Hosts.Count(host => host.Progress == KeyProgress.Switched), report.Error));
     }
 }

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>A container's IPv6 address goes with its IPv4 address, so whoever owns the one owns the other, on any host.</summary>
 public sealed class Addresses_of_both_families
 {
-    private readonly BrainCluster _cluster = new(2);
+    private readonly StateMachineCluster _cluster = new(2);
 
     [Fact]
     public void The_address_that_docker_asks_for_second_goes_with_the_first_on_every_host()
@@ -26,7 +26,7 @@ public sealed class Addresses_of_both_families
     [Fact]
     public void Without_a_subnet_of_the_users_a_network_gets_a_unique_local_one()
     {
-        NetworkRecord[] records = [.. new[] { Make("one", ""), Make("two", "") }.Select(id => _cluster.Brain(1).View.Networks[id].Record)];
+        NetworkRecord[] records = [.. new[] { Make("one", ""), Make("two", "") }.Select(id => _cluster.Machine(1).View.Networks[id].Record)];
         Assert.All(records, record => Assert.Equal((0xfd, 64), ((int)(record.Ipv6!.Value.Start >> 120), (int)record.Ipv6.Value.PrefixLength)));
         Assert.NotEqual(records[0].Ipv6, records[1].Ipv6);
     }
@@ -56,17 +56,17 @@ public sealed class Addresses_of_both_families
     public void A_subnet_that_cannot_be_is_refused_in_words(string subnet, string mtu, string words)
     {
         Make("other", "fd00:2::/64");
-        ImmutableSortedDictionary<string, string> options = mtu.Length == 0 ? BrainCluster.NoOptions : BrainCluster.NoOptions.Add("mtu", mtu);
+        ImmutableSortedDictionary<string, string> options = mtu.Length == 0 ? StateMachineCluster.NoOptions : StateMachineCluster.NoOptions.Add("mtu", mtu);
         Refused refused = _cluster.Ask<Refused>(
-            0, new CreateNetwork("demo", "172.30.0.0/16", Internal: false, BrainCluster.NoOptions, options) { Ipv6 = subnet });
+            0, new CreateNetwork("demo", "172.30.0.0/16", Internal: false, StateMachineCluster.NoOptions, options) { Ipv6 = subnet });
         Assert.Contains(words, refused.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_gateways_are_at_the_same_place_of_both_subnets()
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/24", "", BrainCluster.NoOptions, V6: false));
-        BindNetwork bind = new("engine", pool.Subnet, pool.Subnet.Start + 254, Internal: false, BrainCluster.NoOptions)
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/24", "", StateMachineCluster.NoOptions, V6: false));
+        BindNetwork bind = new("engine", pool.Subnet, pool.Subnet.Start + 254, Internal: false, StateMachineCluster.NoOptions)
         {
             Ipv6 = "fd00:1::/64",
             Ipv6Gateway = IPAddress.Parse("fd00:1::1"),
@@ -92,13 +92,13 @@ public sealed class Addresses_of_both_families
     {
         string engine = $"engine-{host}-{name}";
         string subnet = name is "one" or "demo" || host > 0 ? ipv4 : "";
-        PoolGranted pool = _cluster.Ask<PoolGranted>(host, new RequestPool(subnet, "", BrainCluster.NoOptions, V6: false));
-        _cluster.Ask<NetworkBound>(host, new BindNetwork(engine, pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions) { Ipv6 = ipv6 });
-        return _cluster.Ask<NetworkBound>(host, new NameNetwork(engine, name, BrainCluster.NoOptions, NetworkTraits.None)).Network;
+        PoolGranted pool = _cluster.Ask<PoolGranted>(host, new RequestPool(subnet, "", StateMachineCluster.NoOptions, V6: false));
+        _cluster.Ask<NetworkBound>(host, new BindNetwork(engine, pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions) { Ipv6 = ipv6 });
+        return _cluster.Ask<NetworkBound>(host, new NameNetwork(engine, name, StateMachineCluster.NoOptions, NetworkTraits.None)).Network;
     }
 
     private static BindAddress Bind(int host, string name, uint address) =>
-        new($"engine-{host}-demo", BrainCluster.EndpointOf(name, host), address, Mac: null);
+        new($"engine-{host}-demo", StateMachineCluster.EndpointOf(name, host), address, Mac: null);
 
     private static Ipv6Subnet Subnet(string text) => Ipv6Subnet.TryParse(text, out Ipv6Subnet subnet) ? subnet : throw new FormatException(text);
 }

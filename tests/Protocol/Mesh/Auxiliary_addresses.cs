@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 public sealed class Auxiliary_addresses
 {
     private const uint Router = 0xAC1E0005;
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     [Fact]
     public void Nobody_gets_them_on_any_host_and_whoever_asks_is_told_their_name()
@@ -54,10 +54,10 @@ public sealed class Auxiliary_addresses
     [InlineData("172.30.0.5", "--aux-address b=172.30.0.5 is the address of --aux-address a as well: each name needs one of its own")]
     public void What_cannot_be_kept_is_refused_in_words(string second, string reason)
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/28", "", BrainCluster.NoOptions, V6: false));
-        BindNetwork bind = new("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions)
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/28", "", StateMachineCluster.NoOptions, V6: false));
+        BindNetwork bind = new("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions)
         {
-            Auxiliary = BrainCluster.NoOptions.Add("a", "172.30.0.5").Add("b", second),
+            Auxiliary = StateMachineCluster.NoOptions.Add("a", "172.30.0.5").Add("b", second),
         };
         Assert.Equal(reason, _cluster.Ask<Refused>(0, bind).Reason);
     }
@@ -65,7 +65,7 @@ public sealed class Auxiliary_addresses
     [Fact]
     public void One_that_docker_asks_for_under_two_names_is_refused_when_it_asks_again()
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/28", "", BrainCluster.NoOptions, V6: false));
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/28", "", StateMachineCluster.NoOptions, V6: false));
         RequestAddress router = new(pool.PoolId, Router, ForGateway: false);
         _cluster.Ask<AddressGranted>(0, router);
         Assert.Equal(
@@ -74,18 +74,18 @@ public sealed class Auxiliary_addresses
 
     private NetworkId Make(params (string Name, string Address)[] auxiliary)
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/28", "", BrainCluster.NoOptions, V6: false));
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/28", "", StateMachineCluster.NoOptions, V6: false));
         foreach ((_, string address) in auxiliary)
         {
             Assert.True(Ipv4.TryParse(address, out uint parsed));
             _cluster.Ask<AddressGranted>(0, new RequestAddress(pool.PoolId, parsed, ForGateway: false));
         }
 
-        BindNetwork bind = new("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions)
+        BindNetwork bind = new("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions)
         {
-            Auxiliary = BrainCluster.NoOptions.AddRange(auxiliary.Select(one => KeyValuePair.Create(one.Name, one.Address))),
+            Auxiliary = StateMachineCluster.NoOptions.AddRange(auxiliary.Select(one => KeyValuePair.Create(one.Name, one.Address))),
         };
         _cluster.Ask<NetworkBound>(0, bind);
-        return _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", BrainCluster.NoOptions, NetworkTraits.None)).Network;
+        return _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", StateMachineCluster.NoOptions, NetworkTraits.None)).Network;
     }
 }

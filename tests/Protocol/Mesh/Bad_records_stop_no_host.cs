@@ -7,9 +7,9 @@ public sealed class Bad_records_stop_no_host
 {
     private static readonly string Longest = new('a', TextLimits.TextBytesMax);
     private static readonly string TooLong = new('ä', (TextLimits.TextBytesMax / 2) + 1);
-    private static readonly EndpointId First = BrainCluster.EndpointOf("first", 0);
+    private static readonly EndpointId First = StateMachineCluster.EndpointOf("first", 0);
 
-    private readonly BrainCluster _cluster = new(2);
+    private readonly StateMachineCluster _cluster = new(2);
     private readonly NetworkId _network;
     private readonly uint _address;
 
@@ -24,7 +24,7 @@ public sealed class Bad_records_stop_no_host
     [Fact]
     public void A_text_beyond_the_limit_is_refused_with_the_limit_and_nothing_is_written()
     {
-        ImmutableSortedDictionary<string, string> none = BrainCluster.NoOptions;
+        ImmutableSortedDictionary<string, string> none = StateMachineCluster.NoOptions;
         IMeshRequest[] requests =
         [
             new CreateNetwork("other", "", Internal: false, none.Add("k", TooLong), none),
@@ -35,11 +35,11 @@ public sealed class Bad_records_stop_no_host
             new DescribeEndpoint(First, "first", "c", [TooLong], EndpointHealth.None),
             new AttachContainer("demo", new EndpointId(5), "second", "c", [TooLong], null),
         ];
-        LogVersion before = _cluster.Brain(0).Replicas.Own.Watermark;
+        LogVersion before = _cluster.Machine(0).Replicas.Own.Watermark;
 
         Assert.All(requests, asked => Assert.Contains("has 65538 bytes, and the limit is 65536", _cluster.Ask<Refused>(0, asked).Reason, StringComparison.Ordinal));
         Assert.Contains("the limit is 1048576", _cluster.Ask<Refused>(0, Describe([.. Enumerable.Repeat(Longest, 17)])).Reason, StringComparison.Ordinal);
-        Assert.Equal(before, _cluster.Brain(0).Replicas.Own.Watermark);
+        Assert.Equal(before, _cluster.Machine(0).Replicas.Own.Watermark);
     }
 
     [Fact]
@@ -47,18 +47,18 @@ public sealed class Bad_records_stop_no_host
     {
         _cluster.Ask<Acknowledged>(0, Describe(TextLimits.Fitting([TooLong, Longest])));
 
-        Assert.Equal([Longest], _cluster.Brain(1).View.Networks[_network].Endpoints[First].Record.Aliases.ToArray());
+        Assert.Equal([Longest], _cluster.Machine(1).View.Networks[_network].Endpoints[First].Record.Aliases.ToArray());
     }
 
     [Fact]
     public void A_longer_text_that_an_earlier_version_stored_is_read()
     {
-        LogEntry entry = _cluster.Brain(0).Replicas.Own.Entry(RecordKey.Endpoint(_network, First))!;
+        LogEntry entry = _cluster.Machine(0).Replicas.Own.Entry(RecordKey.Endpoint(_network, First))!;
         entry = entry with { Value = (EndpointRecord.Decode(entry.Value) with { Aliases = [TooLong] }).Encode() };
 
         RestartWith(new(Buckets.Log, LogRows.Key(entry.Key), LogRows.Value(entry)));
 
-        Assert.Equal(_address, _cluster.Brain(0).View.Networks[_network].Endpoints[First].Address);
+        Assert.Equal(_address, _cluster.Machine(0).View.Networks[_network].Endpoints[First].Address);
         AssertContainersStart();
     }
 
@@ -69,24 +69,24 @@ public sealed class Bad_records_stop_no_host
         NodeId stranger = new(99);
         LogEntry entry = new(new(kind, 0, 0), new LogVersion(1, 1), [0xFF]);
 
-        _cluster.Brain(0).Receive(stranger, new LogDelta(stranger, LogVersion.Zero, entry.Version, Reset: false, [entry]), _cluster.Now);
+        _cluster.Machine(0).Receive(stranger, new LogDelta(stranger, LogVersion.Zero, entry.Version, Reset: false, [entry]), _cluster.Now);
         _cluster.Pass(TimeSpan.FromSeconds(3));
         _cluster.Start(_cluster.Nodes[0]);
         _cluster.Pass(TimeSpan.FromSeconds(3));
 
         // These two have no content.
-        Assert.Equal(kind is RecordKind.Withdrawn or RecordKind.EstateTaken ? 0 : 1, _cluster.Brain(1).Unreadable.Length);
+        Assert.Equal(kind is RecordKind.Withdrawn or RecordKind.OrphansAdopted ? 0 : 1, _cluster.Machine(1).Unreadable.Length);
         AssertContainersStart();
     }
 
     [Fact]
     public void An_unreadable_record_of_its_own_keeps_its_address_from_other_containers()
     {
-        LogEntry entry = _cluster.Brain(0).Replicas.Own.Entry(RecordKey.Endpoint(_network, First))! with { Value = [0xFF] };
+        LogEntry entry = _cluster.Machine(0).Replicas.Own.Entry(RecordKey.Endpoint(_network, First))! with { Value = [0xFF] };
 
         RestartWith(new(Buckets.Log, LogRows.Key(entry.Key), LogRows.Value(entry)));
 
-        Assert.Contains("of host1 cannot be read", Assert.Single(_cluster.Brain(0).Unreadable), StringComparison.Ordinal);
+        Assert.Contains("of host1 cannot be read", Assert.Single(_cluster.Machine(0).Unreadable), StringComparison.Ordinal);
         AssertContainersStart();
     }
 
@@ -100,7 +100,7 @@ public sealed class Bad_records_stop_no_host
         RestartWith(new(bucket, _cluster.Copy(0).Read(bucket).Last().Key, [0xFF]));
 
         Assert.Single(_cluster.Told, told => told.Text.Contains($"a row of '{bucket}'", StringComparison.Ordinal));
-        Assert.Equal(_cluster.Brain(1).Replicas.RootHash, _cluster.Brain(0).Replicas.RootHash);
+        Assert.Equal(_cluster.Machine(1).Replicas.RootHash, _cluster.Machine(0).Replicas.RootHash);
         AssertContainersStart();
     }
 

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>Now and then a node finds out how long one of its changes takes to reach everybody.</summary>
 public sealed class Changes_are_followed
 {
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     public Changes_are_followed()
     {
@@ -32,7 +32,7 @@ public sealed class Changes_are_followed
     public void Who_is_off_is_not_waited_for()
     {
         _cluster.Stop(2);
-        _cluster.Ask<NetworkBound>(0, new CreateNetwork("demo", "", Internal: false, BrainCluster.NoOptions, BrainCluster.NoOptions));
+        _cluster.Ask<NetworkBound>(0, new CreateNetwork("demo", "", Internal: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions));
 
         Assert.Equal(TimeSpan.Zero, Assert.Single(_cluster.Spread, spread => spread.By == _cluster.Nodes[0]).After);
     }

@@ -13,7 +13,7 @@ public sealed class Chaos
     public void No_two_containers_share_an_address_and_all_hosts_agree_in_the_end(ulong seed)
     {
         SplitMix64 random = new(seed);
-        BrainCluster cluster = BrainCluster.InHaste(Nodes);
+        StateMachineCluster cluster = StateMachineCluster.InHaste(Nodes);
         Containers containers = new(cluster);
         NetworkId[] networks = [cluster.MakeNetwork(0, "wide", "172.30.0.0/24"), cluster.MakeNetwork(1, "tiny", "172.31.0.0/28")];
         cluster.Pass(TimeSpan.FromSeconds(2));
@@ -32,12 +32,12 @@ public sealed class Chaos
         cluster.Pass(TimeSpan.FromSeconds(5));
         for (int i = 0; i < Nodes; i++)
         {
-            Assert.Equal(cluster.Brain(0).Replicas.RootHash, cluster.Brain(i).Replicas.RootHash);
-            Assert.Null(cluster.Brain(i).Quarantine);
+            Assert.Equal(cluster.Machine(0).Replicas.RootHash, cluster.Machine(i).Replicas.RootHash);
+            Assert.Null(cluster.Machine(i).Quarantine);
         }
     }
 
-    private static void Act(BrainCluster cluster, Containers containers, SplitMix64 random, NetworkId[] networks, int step)
+    private static void Act(StateMachineCluster cluster, Containers containers, SplitMix64 random, NetworkId[] networks, int step)
     {
         int node = random.Next(Nodes);
         switch (random.Next(10))

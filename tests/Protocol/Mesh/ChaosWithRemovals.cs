@@ -19,7 +19,7 @@ public sealed class ChaosWithRemovals
     public void No_address_is_shared_and_every_estate_finds_its_heir(ulong seed)
     {
         SplitMix64 random = new(seed);
-        BrainCluster cluster = BrainCluster.InHaste(Nodes);
+        StateMachineCluster cluster = StateMachineCluster.InHaste(Nodes);
         Containers containers = new(cluster);
         NetworkId[] networks = [cluster.MakeNetwork(0, "wide", "172.30.0.0/24"), cluster.MakeNetwork(1, "tiny", "172.31.0.0/26")];
         cluster.Pass(TimeSpan.FromSeconds(2));
@@ -41,7 +41,7 @@ public sealed class ChaosWithRemovals
         Check(cluster, containers, networks);
     }
 
-    private void Act(BrainCluster cluster, Containers containers, SplitMix64 random, NetworkId[] networks, int step)
+    private void Act(StateMachineCluster cluster, Containers containers, SplitMix64 random, NetworkId[] networks, int step)
     {
         int node = random.Next(cluster.Nodes.Count);
         switch (random.Next(24))
@@ -79,7 +79,7 @@ public sealed class ChaosWithRemovals
         }
     }
 
-    private void AssertOffWhoIsOff(BrainCluster cluster)
+    private void AssertOffWhoIsOff(StateMachineCluster cluster)
     {
         cluster.Pass(TimeSpan.FromSeconds(10));
         foreach (int off in _off)
@@ -88,7 +88,7 @@ public sealed class ChaosWithRemovals
             for (int attempt = 0; answer is not NodesRemoved && attempt < AttemptsMax; attempt++)
             {
                 // The first may have been removed without having heard of it yet.
-                int by = Enumerable.Range(0, cluster.Nodes.Count).First(i => cluster.IsUp(i) && !cluster.Brain(i).IsRemoved);
+                int by = Enumerable.Range(0, cluster.Nodes.Count).First(i => cluster.IsUp(i) && !cluster.Machine(i).IsRemoved);
                 long request = cluster.Send(by, new RemoveNodes([cluster.Nodes[off].ToString()], AssertOff: true));
                 cluster.Pass(TimeSpan.FromSeconds(12));
                 answer = cluster.Answer(request);
@@ -98,20 +98,20 @@ public sealed class ChaosWithRemovals
         }
     }
 
-    private static void EndWithdrawn(BrainCluster cluster, Containers containers)
+    private static void EndWithdrawn(StateMachineCluster cluster, Containers containers)
     {
         for (int i = 0; i < cluster.Nodes.Count; i++)
         {
-            if (cluster.IsUp(i) && cluster.Brain(i).IsRemoved)
+            if (cluster.IsUp(i) && cluster.Machine(i).IsRemoved)
             {
                 containers.EndAll(i);
             }
         }
     }
 
-    private void Check(BrainCluster cluster, Containers containers, NetworkId[] networks)
+    private void Check(StateMachineCluster cluster, Containers containers, NetworkId[] networks)
     {
-        int[] members = [.. Enumerable.Range(0, cluster.Nodes.Count).Where(i => cluster.IsUp(i) && !cluster.Brain(i).IsRemoved)];
+        int[] members = [.. Enumerable.Range(0, cluster.Nodes.Count).Where(i => cluster.IsUp(i) && !cluster.Machine(i).IsRemoved)];
         EpochReport first = cluster.Ask<EpochReport>(members[0], GetEpoch.Instance);
         Assert.All(first.Removals, removal => Assert.True(removal.Settled, $"{removal.Name} waits for {string.Join(", ", removal.WaitsFor)}"));
         Assert.All(_off, off => Assert.Contains(first.Removals, removal => removal.Node == cluster.Nodes[off]));
@@ -119,23 +119,23 @@ public sealed class ChaosWithRemovals
         Assert.Equal(members.Select(i => cluster.Nodes[i]), first.Voters.Order());
         foreach (int i in members)
         {
-            Assert.Equal(cluster.Brain(members[0]).Replicas.RootHash, cluster.Brain(i).Replicas.RootHash);
-            Assert.Null(cluster.Brain(i).Quarantine);
-            EndpointView[] shown = [.. cluster.Brain(i).View.Networks.Values.SelectMany(network => network.Endpoints.Values)];
+            Assert.Equal(cluster.Machine(members[0]).Replicas.RootHash, cluster.Machine(i).Replicas.RootHash);
+            Assert.Null(cluster.Machine(i).Quarantine);
+            EndpointView[] shown = [.. cluster.Machine(i).View.Networks.Values.SelectMany(network => network.Endpoints.Values)];
             Assert.Empty(containers.Addresses.Except(shown.Select(endpoint => endpoint.Record.Address)));
             Assert.Empty(shown.Select(endpoint => endpoint.Owner).Except(members.Select(member => cluster.Nodes[member])));
         }
 
         foreach (SpaceId space in networks.Select(SpaceId.Of).Append(SpaceId.Vni).Append(SpaceId.AutomaticPool))
         {
-            Block[] owned = [.. members.SelectMany(i => cluster.Brain(i).Ledger.Space(space).Owned.Keys).Order()];
+            Block[] owned = [.. members.SelectMany(i => cluster.Machine(i).Ledger.Space(space).Owned.Keys).Order()];
             Assert.Equal(RootOf(cluster, members[0], space).Size, owned.Aggregate(0UL, (sum, block) => sum + block.Size));
             Assert.DoesNotContain(owned.Zip(owned.Skip(1)), pair => pair.First.Overlaps(pair.Second));
         }
     }
 
-    private static Block RootOf(BrainCluster cluster, int member, SpaceId space) =>
+    private static Block RootOf(StateMachineCluster cluster, int member, SpaceId space) =>
         space == SpaceId.Vni ? new Block(0, 8)
         : space == SpaceId.AutomaticPool ? new Block(0x0A000000, 8)
-        : cluster.Brain(member).View.Networks[space.Network].Record.Subnet;
+        : cluster.Machine(member).View.Networks[space.Network].Record.Subnet;
 }

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Tests.Mesh;
 
 /// <summary>All hosts' containers as their engines see them: those that start, and those that run and share no address.</summary>
-internal sealed class Containers(BrainCluster cluster)
+internal sealed class Containers(StateMachineCluster cluster)
 {
     private readonly SortedDictionary<(int Node, string Name), (NetworkId Network, uint Address)> _running = [];
     private readonly List<Start> _starting = [];
@@ -25,7 +25,7 @@ internal sealed class Containers(BrainCluster cluster)
         (int node, string name) = _running.Keys.ElementAt(random.Next(_running.Count));
         if (cluster.IsUp(node) && _running.Remove((node, name)))
         {
-            cluster.Send(node, new DeleteEndpoint(BrainCluster.EndpointOf(name, node)));
+            cluster.Send(node, new DeleteEndpoint(StateMachineCluster.EndpointOf(name, node)));
         }
     }
 
@@ -57,11 +57,11 @@ internal sealed class Containers(BrainCluster cluster)
 
     private void Proceed(Start start, object answer)
     {
-        EndpointId endpoint = BrainCluster.EndpointOf(start.Name, start.Node);
+        EndpointId endpoint = StateMachineCluster.EndpointOf(start.Name, start.Node);
         switch (start.Stage, answer)
         {
             case (Stage.Address, AddressGranted granted):
-                string engineNetwork = $"engine-{start.Node}-{cluster.Brain(start.Node).View.Networks[start.Network].Record.Name}";
+                string engineNetwork = $"engine-{start.Node}-{cluster.Machine(start.Node).View.Networks[start.Network].Record.Name}";
                 long created = cluster.Send(start.Node, new BindAddress(engineNetwork, endpoint, granted.Address, Mac: null));
                 _starting.Add(start with { Request = created, Stage = Stage.Endpoint });
                 break;

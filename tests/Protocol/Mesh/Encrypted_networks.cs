@@ -5,9 +5,9 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>An encrypted network is made only where no member would carry its packets in clear.</summary>
 public sealed class Encrypted_networks
 {
-    private static readonly ImmutableSortedDictionary<string, string> s_encrypted = BrainCluster.NoOptions.Add("encrypted", "");
+    private static readonly ImmutableSortedDictionary<string, string> s_encrypted = StateMachineCluster.NoOptions.Add("encrypted", "");
 
-    private readonly BrainCluster _cluster = new(2);
+    private readonly StateMachineCluster _cluster = new(2);
 
     [Fact]
     public void They_need_a_host_that_can_encrypt()
@@ -18,7 +18,7 @@ public sealed class Encrypted_networks
         Describe(1);
         Assert.Equal("an encrypted network is not possible on this host: the kernel has no WireGuard", Refusal(0));
         NetworkId made = _cluster.Ask<NetworkBound>(1, Create()).Network;
-        Assert.True(_cluster.Brain(0).View.Networks[made].IsEncrypted);
+        Assert.True(_cluster.Machine(0).View.Networks[made].IsEncrypted);
     }
 
     [Fact]
@@ -41,14 +41,14 @@ public sealed class Encrypted_networks
         Describe(0);
         _cluster.Ask<Acknowledged>(1, new DescribeTunnel(new(null, 7949, "") { NeedsRevision = fromThisVersion }));
         _cluster.Ask<NetworkBound>(0, Create() with { Name = "payroll" });
-        Assert.Empty(Encryption.Problems(_cluster.Brain(0).View));
+        Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
 
         Run(1, revision);
 
         Assert.StartsWith("host host2 runs an earlier version of MeshNet", Refusal(0), StringComparison.Ordinal);
-        Assert.Matches("host2 .*payroll.* in clear", Assert.Single(Encryption.Problems(_cluster.Brain(0).View)));
+        Assert.Matches("host2 .*payroll.* in clear", Assert.Single(Encryption.Problems(_cluster.Machine(0).View)));
         Run(1, ProtocolRevision.SyntheticNonces);
-        Assert.Empty(Encryption.Problems(_cluster.Brain(0).View));
+        Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class Encrypted_networks
         DescribeWithoutRevision(1);
 
         _cluster.Ask<NetworkBound>(0, Create());
-        Assert.Empty(Encryption.Problems(_cluster.Brain(0).View));
+        Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
     }
 
     [Fact]
@@ -79,15 +79,15 @@ public sealed class Encrypted_networks
     [Fact]
     public void Docker_makes_them_the_same_way()
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("", "", BrainCluster.NoOptions, V6: false));
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("", "", StateMachineCluster.NoOptions, V6: false));
         BindNetwork bind = new("engine", pool.Subnet, pool.Gateway, Internal: false, s_encrypted);
         Assert.Contains("does not know yet", Refusal(0, bind), StringComparison.Ordinal);
 
         Describe(0);
         Describe(1);
         _cluster.Ask<NetworkBound>(0, bind);
-        NetworkId made = _cluster.Ask<NetworkBound>(0, new NameNetwork("engine", "demo", BrainCluster.NoOptions, NetworkTraits.Attachable)).Network;
-        Assert.Equal(NetworkTraits.Attachable | NetworkTraits.Encrypted, _cluster.Brain(1).View.Networks[made].Record.Traits);
+        NetworkId made = _cluster.Ask<NetworkBound>(0, new NameNetwork("engine", "demo", StateMachineCluster.NoOptions, NetworkTraits.Attachable)).Network;
+        Assert.Equal(NetworkTraits.Attachable | NetworkTraits.Encrypted, _cluster.Machine(1).View.Networks[made].Record.Traits);
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class Encrypted_networks
         _cluster.Heal();
         _cluster.Pass(TimeSpan.FromSeconds(10));
 
-        foreach (MeshView view in new[] { _cluster.Brain(0).View, _cluster.Brain(1).View })
+        foreach (MeshView view in new[] { _cluster.Machine(0).View, _cluster.Machine(1).View })
         {
             Assert.All(made, id => Assert.Equal(id != made[encrypting], view.Networks[id].NameLoses));
             Assert.Equal(2, view.Conflicts.Count(conflict => conflict.Contains($"made on host{2 - encrypting}", StringComparison.Ordinal)));
@@ -118,16 +118,16 @@ public sealed class Encrypted_networks
     [Fact]
     public void A_host_may_make_no_others()
     {
-        BrainCluster cluster = new(1, new() { EncryptsAll = true });
+        StateMachineCluster cluster = new(1, new() { EncryptsAll = true });
         cluster.Ask<Acknowledged>(0, new DescribeTunnel(new(null, 7949, "")));
         Assert.Contains("leave out -o encrypted=false", cluster.Ask<Refused>(0, Create("encrypted", "false")).Reason, StringComparison.Ordinal);
         Assert.Contains("leave out -o mode", cluster.Ask<Refused>(0, Create("mode", "direct")).Reason, StringComparison.Ordinal);
         NetworkId made = cluster.Ask<NetworkBound>(0, Create("mtu", "1300")).Network;
-        Assert.True(cluster.Brain(0).View.Networks[made].IsEncrypted);
+        Assert.True(cluster.Machine(0).View.Networks[made].IsEncrypted);
     }
 
     private static CreateNetwork Create(string option = "encrypted", string value = "") =>
-        new("demo", "", Internal: false, BrainCluster.NoOptions, BrainCluster.NoOptions.Add(option, value));
+        new("demo", "", Internal: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions.Add(option, value));
 
     private string Refusal(int index) => Refusal(index, Create());
 
@@ -139,14 +139,14 @@ public sealed class Encrypted_networks
         return Assert.IsType<Refused>(_cluster.Answer(request)).Reason;
     }
 
-    private void Describe(int index, string obstacle = "") => _cluster.Ask<Acknowledged>(index, new DescribeTunnel(new(null, 7949, obstacle)));
+    private void Describe(int index, string error = "") => _cluster.Ask<Acknowledged>(index, new DescribeTunnel(new(null, 7949, error)));
 
     private void DescribeWithoutRevision(int index) => _cluster.Ask<Acknowledged>(index, new DescribeTunnel(new(null, 7949, "") { NeedsRevision = false }));
 
     /// <summary>The host writes its node record as a program of that revision does at its start.</summary>
     private void Run(int index, ProtocolRevision revision)
     {
-        _cluster.Brain(index).Describe(_cluster.Brain(index).View.Nodes[_cluster.Nodes[index]] with { Revision = revision }, _cluster.Now);
+        _cluster.Machine(index).Describe(_cluster.Machine(index).View.Nodes[_cluster.Nodes[index]] with { Revision = revision }, _cluster.Now);
         _cluster.Pass(TimeSpan.FromMilliseconds(100));
     }
 }

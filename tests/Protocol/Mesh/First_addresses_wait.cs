@@ -8,7 +8,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void Of_two_networks_of_one_name_made_at_once_only_one_gets_an_address()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         (long first, long second) = RaceForAName(cluster);
         cluster.Pass(TimeSpan.FromMilliseconds(300));
 
@@ -20,7 +20,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void Without_the_wait_both_would_get_one()
     {
-        BrainCluster cluster = new(3, Settings with { AcknowledgeTimeout = TimeSpan.Zero });
+        StateMachineCluster cluster = new(3, Settings with { AcknowledgeTimeout = TimeSpan.Zero });
         (long first, long second) = RaceForAName(cluster);
 
         Assert.IsType<AddressGranted>(cluster.Answer(first));
@@ -30,7 +30,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void Nobody_waits_for_time_to_pass_while_all_answer()
     {
-        BrainCluster cluster = new(5);
+        StateMachineCluster cluster = new(5);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
 
         for (int host = 0; host < 5; host++)
@@ -42,7 +42,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void A_member_that_does_not_answer_delays_the_first_address_and_no_longer_than_the_bound()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         CutOff(cluster, 2);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         RequestAddress ask = new(id.ToString(), null, ForGateway: false);
@@ -61,7 +61,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void A_member_that_is_no_longer_alive_is_not_waited_for()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         CutOff(cluster, 2);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         long first = cluster.Send(0, new RequestAddress(id.ToString(), null, ForGateway: false));
@@ -76,7 +76,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void A_network_that_ends_while_its_first_address_waits_gives_none()
     {
-        BrainCluster cluster = new(3);
+        StateMachineCluster cluster = new(3);
         CutOff(cluster, 2);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         long first = cluster.Send(0, new RequestAddress(id.ToString(), null, ForGateway: false));
@@ -90,14 +90,14 @@ public sealed class First_addresses_wait
     [Fact]
     public void The_address_of_a_container_waits_for_its_network_s_name()
     {
-        BrainCluster cluster = new(1);
-        PoolGranted pool = cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/24", "", BrainCluster.NoOptions, V6: false));
+        StateMachineCluster cluster = new(1);
+        PoolGranted pool = cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/24", "", StateMachineCluster.NoOptions, V6: false));
         NetworkId id = cluster.Ask<NetworkBound>(
-            0, new BindNetwork("engine", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions)).Network;
+            0, new BindNetwork("engine", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions)).Network;
 
         long address = cluster.Send(0, new RequestAddress(id.ToString(), null, ForGateway: false));
         Assert.Null(cluster.Answer(address));
-        cluster.Ask<NetworkBound>(0, new NameNetwork("engine", "demo", BrainCluster.NoOptions, NetworkTraits.None));
+        cluster.Ask<NetworkBound>(0, new NameNetwork("engine", "demo", StateMachineCluster.NoOptions, NetworkTraits.None));
 
         Assert.IsType<AddressGranted>(cluster.Answer(address));
     }
@@ -105,7 +105,7 @@ public sealed class First_addresses_wait
     [Fact]
     public void A_restart_waits_for_no_network_that_was_there_before()
     {
-        BrainCluster cluster = new(2, new MeshSettings { EchoTimeout = TimeSpan.Zero });
+        StateMachineCluster cluster = new(2, new MeshSettings { EchoTimeout = TimeSpan.Zero });
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         CutOff(cluster, 1);
         cluster.Start(cluster.Nodes[0]);
@@ -114,7 +114,7 @@ public sealed class First_addresses_wait
     }
 
     /// <summary>Two hosts make a network of one name before either has heard of the other's, and each wants an address of its own.</summary>
-    private static (long First, long Second) RaceForAName(BrainCluster cluster)
+    private static (long First, long Second) RaceForAName(StateMachineCluster cluster)
     {
         CutOff(cluster, 0);
         CutOff(cluster, 1);
@@ -127,7 +127,7 @@ public sealed class First_addresses_wait
         long Ask(int host, NetworkId network) => cluster.Send(host, new RequestAddress(network.ToString(), null, ForGateway: false));
     }
 
-    private static void CutOff(BrainCluster cluster, int index)
+    private static void CutOff(StateMachineCluster cluster, int index)
     {
         NodeId node = cluster.Nodes[index];
         foreach (NodeId other in cluster.Nodes.Where(other => other != node))

@@ -5,7 +5,7 @@ public sealed class Fixed_addresses
 {
     private const uint Subnet = 0xAC1E0000;
 
-    private readonly BrainCluster _cluster = new(2);
+    private readonly StateMachineCluster _cluster = new(2);
 
     [Theory]
     [InlineData(0)]
@@ -94,5 +94,5 @@ public sealed class Fixed_addresses
     private uint Run(int host, NetworkId id, string name, uint? address = null) =>
         Assert.IsType<EndpointBound>(_cluster.Run(host, id, "demo", name, address)).Address;
 
-    private void End(int host, string name) => _cluster.Ask<Acknowledged>(host, new DeleteEndpoint(BrainCluster.EndpointOf(name, host)));
+    private void End(int host, string name) => _cluster.Ask<Acknowledged>(host, new DeleteEndpoint(StateMachineCluster.EndpointOf(name, host)));
 }

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>What a host has already, no network of the mesh gets, on whichever host it is made (R17).</summary>
 public sealed class Host_subnets_are_known
 {
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     public Host_subnets_are_known() => Describe(2, ("10.9.0.0/16", "interface wg0"), ("172.18.0.0/16", "network docker_gwbridge (driver bridge)"));
 
@@ -13,11 +13,11 @@ public sealed class Host_subnets_are_known
     [InlineData("192.168.0.0/16", "subnet 192.168.0.0/16 overlaps the underlay: host1 has the address 192.168.205.1 in it: choose another --subnet")]
     public void A_subnet_that_a_host_has_is_refused_with_the_host_and_its_holder(string subnet, string reason)
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool(subnet, "", BrainCluster.NoOptions, V6: false));
-        BindNetwork bind = new("engine", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions);
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool(subnet, "", StateMachineCluster.NoOptions, V6: false));
+        BindNetwork bind = new("engine", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions);
         Assert.Equal(reason, _cluster.Ask<Refused>(0, bind).Reason);
         _cluster.Ask(0, new ReleasePool(pool.PoolId));
-        Assert.Equal(reason, _cluster.Ask<Refused>(0, new CreateNetwork("demo", subnet, false, BrainCluster.NoOptions, BrainCluster.NoOptions)).Reason);
+        Assert.Equal(reason, _cluster.Ask<Refused>(0, new CreateNetwork("demo", subnet, false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions)).Reason);
     }
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class Host_subnets_are_known
     [InlineData("255.255.255.0/24", "reserved")]
     [InlineData("0.0.5.0/24", "this network")]
     public void A_subnet_that_no_container_can_use_is_refused(string subnet, string use) =>
-        Assert.Contains(use, _cluster.Ask<Refused>(0, new RequestPool(subnet, "", BrainCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
+        Assert.Contains(use, _cluster.Ask<Refused>(0, new RequestPool(subnet, "", StateMachineCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
 
     [Fact]
     public void Automatic_subnets_pass_over_what_any_host_has()
@@ -36,8 +36,8 @@ public sealed class Host_subnets_are_known
         for (int i = 0; i < 12; i++)
         {
             NetworkId made = _cluster.MakeNetwork(i % 3, $"net{i}");
-            Block subnet = _cluster.Brain(0).View.Networks[made].Record.Subnet;
-            Assert.DoesNotContain(_cluster.Brain(0).View.Taken[_cluster.Nodes[2]].Subnets, taken => taken.Subnet.Overlaps(subnet));
+            Block subnet = _cluster.Machine(0).View.Networks[made].Record.Subnet;
+            Assert.DoesNotContain(_cluster.Machine(0).View.Taken[_cluster.Nodes[2]].Subnets, taken => taken.Subnet.Overlaps(subnet));
         }
     }
 
@@ -48,11 +48,11 @@ public sealed class Host_subnets_are_known
         Describe(1, ("10.61.0.0/16", "interface wg0"));
         Assert.StartsWith(
             "network demo (10.61.0.0/24) overlaps 10.61.0.0/16 of interface wg0 on this host",
-            Assert.Single(_cluster.Brain(1).View.Conflicts),
+            Assert.Single(_cluster.Machine(1).View.Conflicts),
             StringComparison.Ordinal);
-        Assert.Empty(_cluster.Brain(0).View.Conflicts);
+        Assert.Empty(_cluster.Machine(0).View.Conflicts);
         Describe(1);
-        Assert.Empty(_cluster.Brain(1).View.Conflicts);
+        Assert.Empty(_cluster.Machine(1).View.Conflicts);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class Host_subnets_are_known
     {
         _cluster.Send(2, LeaveMesh.Instance);
         _cluster.Pass(TimeSpan.FromSeconds(20));
-        Assert.DoesNotContain(_cluster.Nodes[2], _cluster.Brain(0).View.Taken.Keys);
+        Assert.DoesNotContain(_cluster.Nodes[2], _cluster.Machine(0).View.Taken.Keys);
     }
 
     [Theory]
@@ -69,8 +69,8 @@ public sealed class Host_subnets_are_known
     public void Nor_does_it_get_what_a_host_has_of_ipv6(string subnet, string reason)
     {
         DescribeIpv6("fd12:3456::/32", "interface wg0", "fd00:8::/64", "network web (driver bridge)");
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("10.61.0.0/24", "", BrainCluster.NoOptions, V6: false));
-        BindNetwork bind = new("engine", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions) { Ipv6 = subnet };
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("10.61.0.0/24", "", StateMachineCluster.NoOptions, V6: false));
+        BindNetwork bind = new("engine", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions) { Ipv6 = subnet };
         Assert.Equal(reason, _cluster.Ask<Refused>(0, bind).Reason);
         _cluster.Ask(0, new ReleasePool(pool.PoolId));
         Assert.Equal(reason, _cluster.Ask<Refused>(0, CreateWithIpv6(subnet)).Reason);
@@ -84,7 +84,7 @@ public sealed class Host_subnets_are_known
         for (int i = 0; i < 8; i++)
         {
             NetworkId made = _cluster.Ask<NetworkBound>(0, CreateWithIpv6("") with { Name = $"net{i}", Subnet = "" }).Network;
-            Assert.Equal(0xfd8, (int)(_cluster.Brain(0).View.Networks[made].Record.Ipv6!.Value.Start >> 116) & 0xff8);
+            Assert.Equal(0xfd8, (int)(_cluster.Machine(0).View.Networks[made].Record.Ipv6!.Value.Start >> 116) & 0xff8);
         }
     }
 
@@ -95,13 +95,13 @@ public sealed class Host_subnets_are_known
         DescribeIpv6("fd00:8::/48", "interface wg0");
         Assert.StartsWith(
             "network demo (fd00:8::/64) overlaps fd00:8::/48 of interface wg0 on this host",
-            Assert.Single(_cluster.Brain(1).View.Conflicts),
+            Assert.Single(_cluster.Machine(1).View.Conflicts),
             StringComparison.Ordinal);
-        Assert.Empty(_cluster.Brain(0).View.Conflicts);
+        Assert.Empty(_cluster.Machine(0).View.Conflicts);
     }
 
     private static CreateNetwork CreateWithIpv6(string subnet) =>
-        new("demo", "10.61.0.0/24", Internal: false, BrainCluster.NoOptions, BrainCluster.NoOptions) { Ipv6 = subnet };
+        new("demo", "10.61.0.0/24", Internal: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions) { Ipv6 = subnet };
 
     private void Describe(int index, params (string Subnet, string Holder)[] subnets) => _cluster.Ask<Acknowledged>(
         index, new DescribeHostSubnets(new([.. subnets.Select(taken => new TakenSubnet(Parse(taken.Subnet), taken.Holder))])));

@@ -6,7 +6,7 @@ public sealed class Later_versions
     private static readonly byte[] Appended = [0xFE, 0xDC, 0xBA];
     private static readonly NodeId Later = new((UInt128)0xFFFF);
 
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
     private readonly NetworkId _network = new(77);
 
     private static RecordKey Unknown => new((RecordKind)200, 1, 2);
@@ -22,9 +22,9 @@ public sealed class Later_versions
 
         for (int i = 0; i < _cluster.Nodes.Count; i++)
         {
-            Assert.All(entries, entry => Assert.Equal(entry.Value, _cluster.Brain(i).Replicas.Log(Later)?.Value(entry.Key)));
-            Assert.Equal(_cluster.Brain(0).Replicas.RootHash, _cluster.Brain(i).Replicas.RootHash);
-            Assert.Equal("later", _cluster.Brain(i).View.Networks[_network].Record.Name);
+            Assert.All(entries, entry => Assert.Equal(entry.Value, _cluster.Machine(i).Replicas.Log(Later)?.Value(entry.Key)));
+            Assert.Equal(_cluster.Machine(0).Replicas.RootHash, _cluster.Machine(i).Replicas.RootHash);
+            Assert.Equal("later", _cluster.Machine(i).View.Networks[_network].Record.Name);
         }
     }
 
@@ -34,8 +34,8 @@ public sealed class Later_versions
         HearOfLater(NodeOfLater, new(RecordKey.Network(_network), new LogVersion(1, 2), [0xFF]));
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.All(Enumerable.Range(0, _cluster.Nodes.Count), i => Assert.Equal([0xFF], _cluster.Brain(i).Replicas.Log(Later)?.Entry(RecordKey.Network(_network))?.Value));
-        Assert.Contains("of later cannot be read", Assert.Single(_cluster.Brain(2).Unreadable), StringComparison.Ordinal);
+        Assert.All(Enumerable.Range(0, _cluster.Nodes.Count), i => Assert.Equal([0xFF], _cluster.Machine(i).Replicas.Log(Later)?.Entry(RecordKey.Network(_network))?.Value));
+        Assert.Contains("of later cannot be read", Assert.Single(_cluster.Machine(2).Unreadable), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class Later_versions
             new(RecordKey.Leaving, new LogVersion(1, 3), [.. new LeavingRecord(_cluster.Nodes[1], LogVersion.Zero).Encode(), .. Appended]));
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.Equal(NetworkOfLater.Value, _cluster.Brain(1).Replicas.Own.Value(RecordKey.Network(_network)));
+        Assert.Equal(NetworkOfLater.Value, _cluster.Machine(1).Replicas.Own.Value(RecordKey.Network(_network)));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class Later_versions
             new(RecordKey.Leaving, new LogVersion(1, 3), new LeavingRecord(_cluster.Nodes[1], LogVersion.Zero).Encode()));
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.Equal(epoch, _cluster.Brain(1).Replicas.Own.Value(RecordKey.Epoch));
+        Assert.Equal(epoch, _cluster.Machine(1).Replicas.Own.Value(RecordKey.Epoch));
     }
 
     private static LogEntry NodeOfLater => new(
@@ -72,11 +72,11 @@ public sealed class Later_versions
         new LogVersion(1, 2),
         [
             .. new NetworkRecord(
-                "later", 5, new Block(0xAC1E0000, 24), 0xAC1E0001, 77, 0, Internal: false, FromPool: false, BrainCluster.NoOptions, BrainCluster.NoOptions).Encode(),
+                "later", 5, new Block(0xAC1E0000, 24), 0xAC1E0001, 77, 0, Internal: false, FromPool: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions).Encode(),
             .. Appended,
         ]);
 
     /// <summary>Only the first host ever hears from the later version itself.</summary>
-    private void HearOfLater(params LogEntry[] entries) => _cluster.Brain(0).Receive(
+    private void HearOfLater(params LogEntry[] entries) => _cluster.Machine(0).Receive(
         Later, new LogDelta(Later, LogVersion.Zero, entries[^1].Version, Reset: false, [.. entries]), _cluster.Now);
 }

@@ -5,7 +5,7 @@ public sealed class Listeners_are_known
 {
     private static readonly ImmutableArray<MacAddress> s_groups = [new([1, 0, 0x5e, 1, 2, 3])];
 
-    private readonly BrainCluster _cluster = new(2);
+    private readonly StateMachineCluster _cluster = new(2);
     private readonly NetworkId _demo;
 
     public Listeners_are_known()
@@ -20,11 +20,11 @@ public sealed class Listeners_are_known
         EndpointBound web = Assert.IsType<EndpointBound>(_cluster.Run(0, _demo, "demo", "web"));
         _cluster.Ask<Acknowledged>(0, new DescribeListening(_demo, s_groups));
         _cluster.Pass(TimeSpan.FromSeconds(1));
-        Assert.Equal(s_groups.AsEnumerable(), _cluster.Brain(1).View.Networks[_demo].Listening[_cluster.Nodes[0]]);
+        Assert.Equal(s_groups.AsEnumerable(), _cluster.Machine(1).View.Networks[_demo].Listening[_cluster.Nodes[0]]);
 
         _cluster.Ask<Acknowledged>(0, new DeleteEndpoint(web.Endpoint));
         _cluster.Pass(TimeSpan.FromSeconds(1));
-        Assert.Empty(_cluster.Brain(1).View.Networks[_demo].Listening);
+        Assert.Empty(_cluster.Machine(1).View.Networks[_demo].Listening);
     }
 
     [Fact]
@@ -32,6 +32,6 @@ public sealed class Listeners_are_known
     {
         _cluster.Ask<Acknowledged>(0, new DescribeListening(_demo, s_groups));
         _cluster.Pass(TimeSpan.FromSeconds(1));
-        Assert.Empty(_cluster.Brain(1).View.Networks[_demo].Listening);
+        Assert.Empty(_cluster.Machine(1).View.Networks[_demo].Listening);
     }
 }

@@ -9,11 +9,11 @@ public sealed class Macs_follow_addresses
     [Fact]
     public void A_container_that_comes_back_has_the_MAC_that_its_address_had()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         NetworkId network = cluster.MakeNetwork(0, "demo");
         Assert.IsNotType<Refused>(cluster.Run(0, network, "demo", "web"));
         EndpointRecord before = Record(cluster, network, "web");
-        cluster.Ask<Acknowledged>(0, new DeleteEndpoint(BrainCluster.EndpointOf("web", 0)));
+        cluster.Ask<Acknowledged>(0, new DeleteEndpoint(StateMachineCluster.EndpointOf("web", 0)));
 
         Assert.IsNotType<Refused>(cluster.Run(0, network, "demo", "other", before.Address));
 
@@ -25,12 +25,12 @@ public sealed class Macs_follow_addresses
     [Fact]
     public void What_a_user_has_chosen_elsewhere_is_not_given_a_second_time()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         NetworkId network = cluster.MakeNetwork(0, "demo");
-        uint address = cluster.Brain(0).View.Networks[network].Record.Subnet.Start + 9;
+        uint address = cluster.Machine(0).View.Networks[network].Record.Subnet.Start + 9;
         MacAddress derived = DerivedMac.Of(network, address);
         AddressGranted other = cluster.Ask<AddressGranted>(0, new RequestAddress(network.ToString(), Address: address + 1, ForGateway: false));
-        cluster.Ask<EndpointBound>(0, new BindAddress("engine-0-demo", BrainCluster.EndpointOf("early", 0), other.Address, derived));
+        cluster.Ask<EndpointBound>(0, new BindAddress("engine-0-demo", StateMachineCluster.EndpointOf("early", 0), other.Address, derived));
 
         Assert.IsNotType<Refused>(cluster.Run(0, network, "demo", "late", address));
 
@@ -40,12 +40,12 @@ public sealed class Macs_follow_addresses
     [Fact]
     public void Nobody_gets_the_gateways()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         NetworkId network = cluster.MakeNetwork(0, "demo");
-        MacAddress gateway = DerivedMac.Of(network, cluster.Brain(0).View.Networks[network].Record.Gateway);
+        MacAddress gateway = DerivedMac.Of(network, cluster.Machine(0).View.Networks[network].Record.Gateway);
         AddressGranted granted = cluster.Ask<AddressGranted>(0, new RequestAddress(network.ToString(), Address: null, ForGateway: false));
 
-        Refused refused = cluster.Ask<Refused>(0, new BindAddress("engine-0-demo", BrainCluster.EndpointOf("web", 0), granted.Address, gateway));
+        Refused refused = cluster.Ask<Refused>(0, new BindAddress("engine-0-demo", StateMachineCluster.EndpointOf("web", 0), granted.Address, gateway));
 
         Assert.Contains("is that of the network's gateway", refused.Reason, StringComparison.Ordinal);
     }
@@ -59,6 +59,6 @@ public sealed class Macs_follow_addresses
         Assert.All(macs, mac => Assert.True(mac.IsLocallyAdministered && !mac.IsMulticast));
     }
 
-    private static EndpointRecord Record(BrainCluster cluster, NetworkId network, string name) =>
-        cluster.Brain(0).View.Networks[network].Endpoints.Values.Single(endpoint => endpoint.Record.Name == name).Record;
+    private static EndpointRecord Record(StateMachineCluster cluster, NetworkId network, string name) =>
+        cluster.Machine(0).View.Networks[network].Endpoints.Values.Single(endpoint => endpoint.Record.Name == name).Record;
 }

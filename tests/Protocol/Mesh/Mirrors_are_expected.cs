@@ -3,16 +3,16 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>The engine's calls for a mirror carry no mark: they are known because this host has announced them (R15).</summary>
 public sealed class Mirrors_are_expected
 {
-    private static readonly RequestPool SameSubnet = new("172.30.0.0/24", "", BrainCluster.NoOptions, V6: false);
+    private static readonly RequestPool SameSubnet = new("172.30.0.0/24", "", StateMachineCluster.NoOptions, V6: false);
 
-    private readonly BrainCluster _cluster = new(2);
+    private readonly StateMachineCluster _cluster = new(2);
     private readonly NetworkId _demo;
 
     public Mirrors_are_expected()
     {
         PoolGranted pool = _cluster.Ask<PoolGranted>(0, SameSubnet);
-        _cluster.Ask<NetworkBound>(0, new BindNetwork("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions));
-        _demo = _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", BrainCluster.NoOptions, NetworkTraits.Attachable)).Network;
+        _cluster.Ask<NetworkBound>(0, new BindNetwork("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions));
+        _demo = _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", StateMachineCluster.NoOptions, NetworkTraits.Attachable)).Network;
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class Mirrors_are_expected
         Restart();
         Assert.Equal(_demo, _cluster.Ask<NetworkBound>(1, Bind(pool)).Network);
         Assert.IsType<EndpointBound>(_cluster.Run(1, _demo, "demo", "web"));
-        Assert.Equal(NetworkTraits.Attachable, _cluster.Brain(1).View.Networks[_demo].Record.Traits);
+        Assert.Equal(NetworkTraits.Attachable, _cluster.Machine(1).View.Networks[_demo].Record.Traits);
     }
 
     [Fact]
@@ -50,19 +50,19 @@ public sealed class Mirrors_are_expected
     [Fact]
     public void A_draft_that_equals_a_network_of_the_mesh_becomes_its_mirror_with_the_pool_that_docker_knows()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         cluster.CutBetween([0], [1]);
         PoolGranted pool = cluster.Ask<PoolGranted>(1, SameSubnet);
-        cluster.Ask<NetworkBound>(1, new BindNetwork("engine-1-demo", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions));
+        cluster.Ask<NetworkBound>(1, new BindNetwork("engine-1-demo", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions));
         NetworkId demo = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         cluster.Heal();
         cluster.Pass(TimeSpan.FromSeconds(3));
 
         Assert.Equal(demo, cluster.Ask<NetworkBound>(1, new AdoptNetwork("engine-1-demo", demo)).Network);
         AddressGranted granted = cluster.Ask<AddressGranted>(1, new RequestAddress(pool.PoolId, null, ForGateway: false));
-        EndpointBound bound = cluster.Ask<EndpointBound>(1, new BindAddress("engine-1-demo", BrainCluster.EndpointOf("web", 1), granted.Address, Mac: null));
+        EndpointBound bound = cluster.Ask<EndpointBound>(1, new BindAddress("engine-1-demo", StateMachineCluster.EndpointOf("web", 1), granted.Address, Mac: null));
         Assert.Equal(demo, bound.Network);
-        Assert.Single(cluster.Brain(1).View.Networks);
+        Assert.Single(cluster.Machine(1).View.Networks);
     }
 
     private void Restart()
@@ -71,5 +71,5 @@ public sealed class Mirrors_are_expected
         _cluster.Start(_cluster.Nodes[1]);
     }
 
-    private static BindNetwork Bind(PoolGranted pool) => new("engine-1-demo", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions);
+    private static BindNetwork Bind(PoolGranted pool) => new("engine-1-demo", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions);
 }

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>Names that differ only in case are one name (R16): DNS cannot tell them apart.</summary>
 public sealed class Names_differ_in_more_than_case
 {
-    private readonly BrainCluster _cluster = new(4);
+    private readonly StateMachineCluster _cluster = new(4);
 
     [Fact]
     public void A_second_network_of_another_spelling_is_refused_and_told_the_first()
@@ -29,7 +29,7 @@ public sealed class Names_differ_in_more_than_case
 
         for (int i = 0; i < _cluster.Nodes.Count; i++)
         {
-            ImmutableSortedDictionary<NetworkId, NetworkView> networks = _cluster.Brain(i).View.Networks;
+            ImmutableSortedDictionary<NetworkId, NetworkView> networks = _cluster.Machine(i).View.Networks;
             Assert.NotEqual(networks[here].NameLoses, networks[there].NameLoses);
         }
     }
@@ -52,9 +52,9 @@ public sealed class Names_differ_in_more_than_case
         _cluster.Heal();
         _cluster.Pass(TimeSpan.FromSeconds(10));
 
-        EndpointView[] both = [.. _cluster.Brain(1).View.Networks[id].Endpoints.Values.Where(endpoint => endpoint.Record.Name is "Db" or "dB")];
+        EndpointView[] both = [.. _cluster.Machine(1).View.Networks[id].Endpoints.Values.Where(endpoint => endpoint.Record.Name is "Db" or "dB")];
         Assert.Equal(2, both.Length);
         Assert.NotEqual(both[0].NameLoses, both[1].NameLoses);
-        Assert.Single(_cluster.Brain(3).View.Conflicts, sentence => sentence.Contains("cannot be reached by its name", StringComparison.Ordinal));
+        Assert.Single(_cluster.Machine(3).View.Conflicts, sentence => sentence.Contains("cannot be reached by its name", StringComparison.Ordinal));
     }
 }

@@ -5,14 +5,14 @@ public sealed class Networks_end
     [Fact]
     public void A_search_that_begins_anew_gives_no_network_the_number_0()
     {
-        BrainCluster cluster = new(1, new MeshSettings { VniStart = 1 << 24 });
+        StateMachineCluster cluster = new(1, new MeshSettings { VniStart = 1 << 24 });
         Assert.Equal(1u, Make(cluster, "demo").Vni);
     }
 
     [Fact]
     public void Numbers_and_subnets_of_networks_that_have_ended_are_used_last()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         List<uint> vnis = [];
         List<Block> subnets = [];
         for (int i = 0; i < 5; i++)
@@ -22,7 +22,7 @@ public sealed class Networks_end
             vnis.Add(record.Vni);
             subnets.Add(record.Subnet);
             cluster.Ask<Acknowledged>(0, new UnbindNetwork($"engine-0-{name}"));
-            Assert.Empty(cluster.Brain(0).View.Networks);
+            Assert.Empty(cluster.Machine(0).View.Networks);
         }
 
         Assert.Equal(Enumerable.Range(0, 5).Select(i => new MeshSettings().VniStart + (uint)i), vnis);
@@ -32,7 +32,7 @@ public sealed class Networks_end
     [Fact]
     public void What_is_asked_of_a_network_that_is_not_there_is_refused_as_such()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         Assert.True(cluster.Ask<Refused>(0, new CloseNetwork("demo")).IsAbsent);
         Assert.True(cluster.Ask<Refused>(0, new GetAddressSpace("demo")).IsAbsent);
     }
@@ -41,21 +41,21 @@ public sealed class Networks_end
     [Fact]
     public void A_removal_counts_although_a_list_without_the_network_was_faster()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         NetworkId id = cluster.MakeNetwork(0, "demo");
         cluster.Pass(TimeSpan.FromSeconds(11));
         cluster.Ask<Acknowledged>(0, new ReconcileEngine([], [], [], cluster.Now));
-        Assert.False(cluster.Brain(0).View.Networks[id].Closing);
+        Assert.False(cluster.Machine(0).View.Networks[id].Closing);
 
         cluster.Ask<Acknowledged>(0, new UnbindNetwork("engine-0-demo"));
 
-        Assert.Empty(cluster.Brain(0).View.Networks);
+        Assert.Empty(cluster.Machine(0).View.Networks);
     }
 
     [Fact]
     public void After_a_restart_numbers_and_subnets_go_on_behind_those_in_use()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         cluster.MakeNetwork(0, "first");
         NetworkRecord last = Make(cluster, "last");
         cluster.Ask<Acknowledged>(0, new UnbindNetwork("engine-0-first"));
@@ -70,7 +70,7 @@ public sealed class Networks_end
     [Fact]
     public void Endpoints_are_found_again_after_a_restart()
     {
-        BrainCluster cluster = new(1);
+        StateMachineCluster cluster = new(1);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         EndpointBound created = Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "web"));
 
@@ -78,13 +78,13 @@ public sealed class Networks_end
 
         Assert.Equal(created, cluster.Ask<EndpointBound>(0, new JoinEndpoint(created.Endpoint, "web", "container-web")));
         cluster.Ask<Acknowledged>(0, new DeleteEndpoint(created.Endpoint));
-        Assert.Empty(cluster.Brain(0).View.Networks[id].Endpoints);
+        Assert.Empty(cluster.Machine(0).View.Networks[id].Endpoints);
         cluster.Ask<Refused>(0, new JoinEndpoint(created.Endpoint, "web", "container-web"));
     }
 
-    private static NetworkRecord Make(BrainCluster cluster, string name)
+    private static NetworkRecord Make(StateMachineCluster cluster, string name)
     {
         NetworkId id = cluster.MakeNetwork(0, name);
-        return cluster.Brain(0).View.Networks[id].Record;
+        return cluster.Machine(0).View.Networks[id].Record;
     }
 }

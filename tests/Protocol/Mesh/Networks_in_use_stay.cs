@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>A network that a container of any host refers to is not removed, whether the container runs or not (R13).</summary>
 public sealed class Networks_in_use_stay
 {
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
     private readonly NetworkId _demo;
 
     public Networks_in_use_stay()
@@ -23,7 +23,7 @@ public sealed class Networks_in_use_stay
             Neutral(refused.Reason));
         Refused unbinding = _cluster.Ask<Refused>(1, new UnbindNetwork("engine-1-demo"));
         Assert.Equal(refused.Reason, unbinding.Reason);
-        Assert.False(_cluster.Brain(0).View.Networks[_demo].Closing);
+        Assert.False(_cluster.Machine(0).View.Networks[_demo].Closing);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class Networks_in_use_stay
         Assert.Contains("which does not answer (if it is gone for good: 'meshnet node rm", refused.Reason);
 
         _cluster.Start(_cluster.Nodes[0]);
-        Assert.Equal("db web", string.Join(" ", _cluster.Brain(0).View.Networks[_demo].Uses[_cluster.Nodes[0]].Containers));
+        Assert.Equal("db web", string.Join(" ", _cluster.Machine(0).View.Networks[_demo].Uses[_cluster.Nodes[0]].Containers));
     }
 
     [Fact]
@@ -68,8 +68,8 @@ public sealed class Networks_in_use_stay
         _cluster.Send(1, new RemoveNodes([_cluster.Nodes[0].ToString()], AssertOff: true));
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.Empty(_cluster.Brain(1).View.Networks[_demo].Uses);
-        Assert.Empty(_cluster.Brain(2).View.Networks[_demo].Uses);
+        Assert.Empty(_cluster.Machine(1).View.Networks[_demo].Uses);
+        Assert.Empty(_cluster.Machine(2).View.Networks[_demo].Uses);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class Networks_in_use_stay
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
         Assert.IsType<Acknowledged>(_cluster.Answer(leave));
-        Assert.Empty(_cluster.Brain(2).View.Networks[_demo].Uses);
+        Assert.Empty(_cluster.Machine(2).View.Networks[_demo].Uses);
         _cluster.Ask<Acknowledged>(2, new CloseNetwork("demo"));
     }
 
@@ -89,11 +89,11 @@ public sealed class Networks_in_use_stay
         string[] names = [.. Enumerable.Range(10, 9).Select(number => $"c{number}")];
         Report(1, names);
         _cluster.Pass(TimeSpan.FromSeconds(1));
-        ulong revision = _cluster.Brain(2).View.Revision;
+        ulong revision = _cluster.Machine(2).View.Revision;
         Report(1, [.. names, "d1"]);
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(revision, _cluster.Brain(2).View.Revision);
+        Assert.Equal(revision, _cluster.Machine(2).View.Revision);
         Assert.Contains("c10, c11, c12, c13, c14 and others on", _cluster.Ask<Refused>(2, new CloseNetwork("demo")).Reason);
     }
 
@@ -106,7 +106,7 @@ public sealed class Networks_in_use_stay
     {
         for (int i = 0; i < _cluster.Nodes.Count; i++)
         {
-            string name = _cluster.Brain(2).View.Nodes.TryGetValue(_cluster.Nodes[i], out NodeRecord? node) ? node.Name : $"n{i}";
+            string name = _cluster.Machine(2).View.Nodes.TryGetValue(_cluster.Nodes[i], out NodeRecord? node) ? node.Name : $"n{i}";
             sentence = sentence.Replace(name, $"n{i}", StringComparison.Ordinal);
         }
 

@@ -7,7 +7,7 @@ public sealed class Networks_with_several_subnets
 {
     private static readonly string[] s_two = ["172.30.0.0/29", "172.31.0.0/29"];
 
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     [Fact]
     public void Every_host_gives_out_all_of_both_subnets_and_no_address_twice()
@@ -64,7 +64,7 @@ public sealed class Networks_with_several_subnets
         uint gateway = pools[1].Subnet.Start + 9;
         Assert.Equal(gateway, _cluster.Ask<AddressGranted>(0, new RequestAddress(pools[1].PoolId, gateway, ForGateway: true)).Address);
         Assert.Equal(gateway + 1, _cluster.Ask<AddressGranted>(0, new RequestAddress(pools[1].PoolId, gateway + 1, ForGateway: false)).Address);
-        NetworkId demo = Bind(pools, gateway, BrainCluster.NoOptions.Add("printer", "172.31.0.10"));
+        NetworkId demo = Bind(pools, gateway, StateMachineCluster.NoOptions.Add("printer", "172.31.0.10"));
         Mirror(1, demo);
 
         HashSet<string> given = [.. Enumerable.Range(0, 8).Select(count => Assert.IsType<EndpointBound>(_cluster.Run(count % 2, demo, "demo", $"c{count}")).AddressText)];
@@ -86,7 +86,7 @@ public sealed class Networks_with_several_subnets
     public void No_other_network_gets_any_of_them(string subnet, string words)
     {
         Make(s_two);
-        Assert.StartsWith(words, _cluster.Ask<Refused>(1, new RequestPool(subnet, "", BrainCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
+        Assert.StartsWith(words, _cluster.Ask<Refused>(1, new RequestPool(subnet, "", StateMachineCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class Networks_with_several_subnets
         }
 
         _cluster.Pass(TimeSpan.FromSeconds(3));
-        Assert.Null(_cluster.Brain(2).View.Networks.GetValueOrDefault(demo));
+        Assert.Null(_cluster.Machine(2).View.Networks.GetValueOrDefault(demo));
         _cluster.MakeNetwork(1, "one", "10.200.0.0/24");
         _cluster.MakeNetwork(2, "two", "10.201.0.0/24");
     }
@@ -146,10 +146,10 @@ public sealed class Networks_with_several_subnets
         }
 
         SpaceId space = SpaceId.Of(demo);
-        _cluster.Brain(0).Receive(_cluster.Nodes[1], new BlockAsk(space, 1, null, 32, LogVersion.Zero), _cluster.Now);
+        _cluster.Machine(0).Receive(_cluster.Nodes[1], new BlockAsk(space, 1, null, 32, LogVersion.Zero), _cluster.Now);
         _cluster.Pass(TimeSpan.FromSeconds(1));
         Assert.DoesNotContain(_cluster.Ask<AddressSpaceReport>(0, new GetAddressSpace("demo")).Blocks, block => block.Owner == _cluster.Nodes[1]);
-        _cluster.Brain(0).Receive(_cluster.Nodes[1], new BlockAsk(space, 2, null, 32, LogVersion.Zero) { Within = [Parse(s_two[0]), Parse(s_two[1])] }, _cluster.Now);
+        _cluster.Machine(0).Receive(_cluster.Nodes[1], new BlockAsk(space, 2, null, 32, LogVersion.Zero) { Within = [Parse(s_two[0]), Parse(s_two[1])] }, _cluster.Now);
         _cluster.Pass(TimeSpan.FromSeconds(1));
         Assert.Contains(_cluster.Ask<AddressSpaceReport>(0, new GetAddressSpace("demo")).Blocks, block => block.Owner == _cluster.Nodes[1]);
     }
@@ -162,7 +162,7 @@ public sealed class Networks_with_several_subnets
         EndpointBound two = Attach("two", "172.31.0.5");
         Assert.Equal(("fd00:1::5/64", "fd00:1::105/64"), (one.Ipv6, two.Ipv6));
 
-        NameTable names = NameTable.Build(_cluster.Brain(1).View, [demo]);
+        NameTable names = NameTable.Build(_cluster.Machine(1).View, [demo]);
         Assert.Equal([two.Address], names.Find(new("two", DnsType.A, DnsClass.Internet)).Addresses.AsEnumerable());
         Assert.Equal([two.Address], names.Find(new("two", DnsType.Aaaa, DnsClass.Internet)).Addresses.AsEnumerable());
         Assert.Equal(NameAnswerKind.Pointer, names.Find(new("5.0.31.172.in-addr.arpa", DnsType.Ptr, DnsClass.Internet)).Kind);
@@ -174,7 +174,7 @@ public sealed class Networks_with_several_subnets
     }
 
     private EndpointBound Attach(string name, string address) => _cluster.Ask<EndpointBound>(0, new AttachContainer(
-        "demo", BrainCluster.EndpointOf(name, 0), name, name.PadRight(64, 'c'), [], Ipv4.TryParse(address, out uint parsed) ? parsed : null, Mac: null));
+        "demo", StateMachineCluster.EndpointOf(name, 0), name, name.PadRight(64, 'c'), [], Ipv4.TryParse(address, out uint parsed) ? parsed : null, Mac: null));
 
     private NetworkId Make(string[] subnets, string? ipv6 = null)
     {
@@ -187,11 +187,11 @@ public sealed class Networks_with_several_subnets
     [Fact]
     public void The_command_line_makes_one_as_docker_does()
     {
-        CreateNetwork create = new("demo", s_two[1], Internal: false, BrainCluster.NoOptions, BrainCluster.NoOptions)
+        CreateNetwork create = new("demo", s_two[1], Internal: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions)
         {
             Further = [s_two[0]],
             Range = "172.31.0.4/30",
-            Auxiliary = BrainCluster.NoOptions.Add("printer", "172.30.0.2"),
+            Auxiliary = StateMachineCluster.NoOptions.Add("printer", "172.30.0.2"),
         };
         NetworkId demo = _cluster.Ask<NetworkBound>(0, create).Network;
         foreach (int host in Enumerable.Range(0, 3))
@@ -208,24 +208,24 @@ public sealed class Networks_with_several_subnets
     public void One_that_cannot_be_had_gives_the_others_back()
     {
         Make(s_two);
-        CreateNetwork create = new("other", "172.29.0.0/24", Internal: false, BrainCluster.NoOptions, BrainCluster.NoOptions) { Further = ["172.31.0.0/24"] };
+        CreateNetwork create = new("other", "172.29.0.0/24", Internal: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions) { Further = ["172.31.0.0/24"] };
         Assert.Contains("172.31.0.0/24 overlaps network demo", _cluster.Ask<Refused>(0, create).Reason, StringComparison.Ordinal);
         _cluster.Ask<NetworkBound>(0, create with { Further = [] });
     }
 
     private PoolGranted[] Pools(string[] subnets, string[]? ranges = null) =>
     [
-        .. subnets.Select((subnet, index) => _cluster.Ask<PoolGranted>(0, new RequestPool(subnet, ranges?[index] ?? "", BrainCluster.NoOptions, V6: false))),
+        .. subnets.Select((subnet, index) => _cluster.Ask<PoolGranted>(0, new RequestPool(subnet, ranges?[index] ?? "", StateMachineCluster.NoOptions, V6: false))),
     ];
 
     private NetworkId Bind(PoolGranted[] pools, uint? gateway = null, ImmutableSortedDictionary<string, string>? auxiliary = null, string? ipv6 = null)
     {
-        BindNetwork bind = Binding(pools) with { Auxiliary = auxiliary ?? BrainCluster.NoOptions, Ipv6 = ipv6 };
+        BindNetwork bind = Binding(pools) with { Auxiliary = auxiliary ?? StateMachineCluster.NoOptions, Ipv6 = ipv6 };
         _cluster.Ask<NetworkBound>(0, gateway is { } chosen ? bind with { Further = [new(pools[1].Subnet, chosen)] } : bind);
-        return _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", BrainCluster.NoOptions, NetworkTraits.None)).Network;
+        return _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", StateMachineCluster.NoOptions, NetworkTraits.None)).Network;
     }
 
-    private static BindNetwork Binding(PoolGranted[] pools) => new("engine-0-demo", pools[0].Subnet, pools[0].Gateway, Internal: false, BrainCluster.NoOptions)
+    private static BindNetwork Binding(PoolGranted[] pools) => new("engine-0-demo", pools[0].Subnet, pools[0].Gateway, Internal: false, StateMachineCluster.NoOptions)
     {
         Further = [.. pools.Skip(1).Select(pool => new NetworkSubnet(pool.Subnet, pool.Gateway))],
     };
@@ -234,8 +234,8 @@ public sealed class Networks_with_several_subnets
     private void Mirror(int host, NetworkId demo)
     {
         _cluster.Ask<Acknowledged>(host, new ExpectMirror(demo));
-        NetworkRecord record = _cluster.Brain(host).View.Networks[demo].Record;
-        PoolGranted[] pools = [.. record.Parts.Select(part => _cluster.Ask<PoolGranted>(host, new RequestPool($"{part.Subnet}", "", BrainCluster.NoOptions, V6: false)))];
+        NetworkRecord record = _cluster.Machine(host).View.Networks[demo].Record;
+        PoolGranted[] pools = [.. record.Parts.Select(part => _cluster.Ask<PoolGranted>(host, new RequestPool($"{part.Subnet}", "", StateMachineCluster.NoOptions, V6: false)))];
         Assert.Equal(record.Parts.Select(part => part.Gateway), pools.Select(pool => pool.Gateway));
         _cluster.Ask<NetworkBound>(host, Binding(pools) with { EngineNetworkId = $"engine-{host}-demo" });
     }

@@ -7,7 +7,7 @@ public sealed class Ranges_of_addresses
 {
     private static readonly Block s_range = new(0xAC1E0040, 28);
 
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     [Fact]
     public void Every_host_gives_out_what_is_in_the_range_until_it_is_used_up()
@@ -44,15 +44,15 @@ public sealed class Ranges_of_addresses
     [InlineData("", "172.30.0.64/28", "add --subnet")]
     public void A_range_that_cannot_be_is_refused_in_words(string subnet, string range, string words)
     {
-        Assert.Contains(words, _cluster.Ask<Refused>(0, new RequestPool(subnet, range, BrainCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
-        CreateNetwork create = new("demo", subnet, Internal: false, BrainCluster.NoOptions, BrainCluster.NoOptions) { Range = range };
+        Assert.Contains(words, _cluster.Ask<Refused>(0, new RequestPool(subnet, range, StateMachineCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
+        CreateNetwork create = new("demo", subnet, Internal: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions) { Range = range };
         Assert.Contains(words, _cluster.Ask<Refused>(0, create).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_range_of_ipv6_is_refused_with_what_to_give_instead() => Assert.Contains(
         "--ip-range fd00:1::100/120 is not possible: IPv6 addresses go with IPv4 addresses",
-        _cluster.Ask<Refused>(0, new RequestPool("fd00:1::/64", "fd00:1::100/120", BrainCluster.NoOptions, V6: true)).Reason,
+        _cluster.Ask<Refused>(0, new RequestPool("fd00:1::/64", "fd00:1::100/120", StateMachineCluster.NoOptions, V6: true)).Reason,
         StringComparison.Ordinal);
 
     [Fact]
@@ -61,8 +61,8 @@ public sealed class Ranges_of_addresses
         for (int host = 0; host < 3; host++)
         {
             Block range = new(0xAC1E0000 + (64u * (uint)host), 28);
-            PoolGranted pool = _cluster.Ask<PoolGranted>(host, new RequestPool("172.30.0.0/24", range.ToString(), BrainCluster.NoOptions, V6: false));
-            _cluster.Ask<NetworkBound>(host, new HostGuest($"lan-{host}", pool.Subnet, []) { Range = range });
+            PoolGranted pool = _cluster.Ask<PoolGranted>(host, new RequestPool("172.30.0.0/24", range.ToString(), StateMachineCluster.NoOptions, V6: false));
+            _cluster.Ask<NetworkBound>(host, new AdoptIpamOnlyNetwork($"lan-{host}", pool.Subnet, []) { Range = range });
             for (int container = 0; container < 4; container++)
             {
                 Assert.True(range.Contains(_cluster.Ask<AddressGranted>(host, new RequestAddress(pool.PoolId, null, ForGateway: false)).Address));
@@ -72,8 +72,8 @@ public sealed class Ranges_of_addresses
 
     private NetworkId Make(string range)
     {
-        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/24", range, BrainCluster.NoOptions, V6: false));
-        _cluster.Ask<NetworkBound>(0, new BindNetwork("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, BrainCluster.NoOptions));
-        return _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", BrainCluster.NoOptions, NetworkTraits.None)).Network;
+        PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("172.30.0.0/24", range, StateMachineCluster.NoOptions, V6: false));
+        _cluster.Ask<NetworkBound>(0, new BindNetwork("engine-0-demo", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions));
+        return _cluster.Ask<NetworkBound>(0, new NameNetwork("engine-0-demo", "demo", StateMachineCluster.NoOptions, NetworkTraits.None)).Network;
     }
 }

@@ -6,7 +6,7 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// </summary>
 public sealed class Resting_addresses
 {
-    private readonly BrainCluster _cluster = new(3);
+    private readonly StateMachineCluster _cluster = new(3);
 
     [Fact]
     public void The_only_address_of_a_subnet_is_had_again_at_once()
@@ -116,7 +116,7 @@ public sealed class Resting_addresses
     public void A_labelled_container_has_its_own_address_again()
     {
         NetworkId id = _cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
-        AttachContainer attach = new("demo", BrainCluster.EndpointOf("labelled", 0), "labelled", "container-labelled", [], null);
+        AttachContainer attach = new("demo", StateMachineCluster.EndpointOf("labelled", 0), "labelled", "container-labelled", [], null);
         uint mine = _cluster.Ask<EndpointBound>(0, attach).Address;
         End(0, "labelled");
         Assert.NotEqual(mine, Assert.IsType<EndpointBound>(_cluster.Run(0, id, "demo", "other")).Address);
@@ -151,21 +151,21 @@ public sealed class Resting_addresses
         }
 
         Assert.All([0, 1], host => Assert.Equal((8UL, 8UL), Sum(host)));
-        Assert.All([0, 1], host => Assert.Equal(new AddressUse("demo", 0, 0, Resting: 8, Free: 5), Assert.Single(_cluster.Brain(host).AddressUse)));
+        Assert.All([0, 1], host => Assert.Equal(new AddressUse("demo", 0, 0, RecentlyReleased: 8, Free: 5), Assert.Single(_cluster.Machine(host).AddressUse)));
         _cluster.Pass(TimeSpan.FromSeconds(31));
         Assert.IsType<EndpointBound>(_cluster.Run(0, id, "demo", "lives"));
-        Assert.Equal(new AddressUse("demo", Here: 1, Used: 1, 0, Free: 12), Assert.Single(_cluster.Brain(0).AddressUse));
-        Assert.Equal(new AddressUse("demo", Here: 0, Used: 1, 0, Free: 12), Assert.Single(_cluster.Brain(1).AddressUse));
+        Assert.Equal(new AddressUse("demo", Here: 1, Used: 1, 0, Free: 12), Assert.Single(_cluster.Machine(0).AddressUse));
+        Assert.Equal(new AddressUse("demo", Here: 0, Used: 1, 0, Free: 12), Assert.Single(_cluster.Machine(1).AddressUse));
         End(0, "lives");
         _cluster.Pass(TimeSpan.FromSeconds(31));
         Assert.All([0, 1], host => Assert.Equal((0UL, 0UL), Sum(host)));
     }
 
-    private (ulong Used, ulong Resting) Sum(int host)
+    private (ulong Used, ulong RecentlyReleased) Sum(int host)
     {
         ImmutableArray<OwnedBlock> blocks = _cluster.Ask<AddressSpaceReport>(host, new GetAddressSpace("demo")).Blocks;
-        return (blocks.Aggregate(0UL, (sum, block) => sum + block.Used), blocks.Aggregate(0UL, (sum, block) => sum + block.Resting));
+        return (blocks.Aggregate(0UL, (sum, block) => sum + block.Used), blocks.Aggregate(0UL, (sum, block) => sum + block.RecentlyReleased));
     }
 
-    private void End(int host, string name) => _cluster.Ask<Acknowledged>(host, new DeleteEndpoint(BrainCluster.EndpointOf(name, host)));
+    private void End(int host, string name) => _cluster.Ask<Acknowledged>(host, new DeleteEndpoint(StateMachineCluster.EndpointOf(name, host)));
 }

@@ -20,18 +20,18 @@ public sealed class State_at_size
     public void A_record_takes_few_bytes_of_memory()
     {
         byte[][] messages = [.. Enumerable.Range(0, Hosts).Select(host => MessageCodec.Encode(LogOf(host)))];
-        MeshBrain brain = new(new NodeId(1), 1, new MeshSettings(), _random, _ => [], new ClusterSecret(new byte[ClusterSecret.Length]), Now);
+        MeshStateMachine machine = new(new NodeId(1), 1, new MeshSettings(), _random, _ => [], new ClusterSecret(new byte[ClusterSecret.Length]), Now);
         long before = GC.GetTotalMemory(forceFullCollection: true);
         foreach (byte[] message in messages)
         {
-            brain.Receive(new NodeId(2), MessageCodec.Decode(message), Now);
-            brain.Outbox.Committed();
-            brain.Outbox.Effects.Clear();
+            machine.Receive(new NodeId(2), MessageCodec.Decode(message), Now);
+            machine.Outbox.Committed();
+            machine.Outbox.Effects.Clear();
         }
 
-        Assert.Equal(Hosts * EndpointsPerHost, brain.View.Networks.Values.Sum(network => network.Endpoints.Count));
+        Assert.Equal(Hosts * EndpointsPerHost, machine.View.Networks.Values.Sum(network => network.Endpoints.Count));
         double bytesPerRecord = (GC.GetTotalMemory(forceFullCollection: true) - before) / (double)(Hosts * EndpointsPerHost);
-        GC.KeepAlive(brain);
+        GC.KeepAlive(machine);
         Assert.InRange(bytesPerRecord, 200, BytesPerRecordMax);
     }
 
@@ -39,7 +39,7 @@ public sealed class State_at_size
     [Fact]
     public void A_container_costs_a_host_with_many_hardly_more_than_a_host_with_few()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         NetworkId demo = cluster.MakeNetwork(0, "demo", "172.30.0.0/16");
         long few = BytesPerContainer(cluster, demo, 100);
         long many = BytesPerContainer(cluster, demo, 1500);
@@ -50,7 +50,7 @@ public sealed class State_at_size
     [Fact]
     public void The_thousandth_network_costs_hardly_more_than_the_hundredth()
     {
-        BrainCluster cluster = new(2);
+        StateMachineCluster cluster = new(2);
         long few = BytesPerNetwork(cluster, 50);
         long many = BytesPerNetwork(cluster, 1000);
 
@@ -58,10 +58,10 @@ public sealed class State_at_size
     }
 
     /// <summary>What both hosts do to make one more, when there are so many.</summary>
-    private static long BytesPerNetwork(BrainCluster cluster, int others)
+    private static long BytesPerNetwork(StateMachineCluster cluster, int others)
     {
         const int Measured = 50;
-        for (int number = cluster.Brain(0).View.Networks.Count; number < others; number++)
+        for (int number = cluster.Machine(0).View.Networks.Count; number < others; number++)
         {
             cluster.MakeNetwork(0, $"n{number}");
         }
@@ -70,17 +70,17 @@ public sealed class State_at_size
         for (int number = others; number < others + Measured; number++)
         {
             cluster.MakeNetwork(0, $"n{number}");
-            Assert.All([0, 1], host => Assert.Equal(number + 1, cluster.Brain(host).View.Bindings.Count));
+            Assert.All([0, 1], host => Assert.Equal(number + 1, cluster.Machine(host).View.Bindings.Count));
         }
 
         return (GC.GetAllocatedBytesForCurrentThread() - before) / Measured;
     }
 
     /// <summary>What both hosts do for one that comes and goes, when there are so many others.</summary>
-    private static long BytesPerContainer(BrainCluster cluster, NetworkId network, int others)
+    private static long BytesPerContainer(StateMachineCluster cluster, NetworkId network, int others)
     {
         const int Measured = 50;
-        for (int number = cluster.Brain(0).View.Networks[network].Endpoints.Count; number < others; number++)
+        for (int number = cluster.Machine(0).View.Networks[network].Endpoints.Count; number < others; number++)
         {
             Assert.IsType<EndpointBound>(cluster.Run(0, network, "demo", $"c{number}"));
         }
@@ -90,8 +90,8 @@ public sealed class State_at_size
         {
             string name = $"measured{others}-{number}";
             cluster.Run(0, network, "demo", name);
-            Assert.Equal(others + 1, cluster.Brain(1).View.Networks[network].Endpoints.Count);
-            cluster.Ask(0, new DeleteEndpoint(BrainCluster.EndpointOf(name, 0)));
+            Assert.Equal(others + 1, cluster.Machine(1).View.Networks[network].Endpoints.Count);
+            cluster.Ask(0, new DeleteEndpoint(StateMachineCluster.EndpointOf(name, 0)));
         }
 
         return (GC.GetAllocatedBytesForCurrentThread() - before) / Measured;

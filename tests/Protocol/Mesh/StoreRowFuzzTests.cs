@@ -19,7 +19,7 @@ public sealed class StoreRowFuzzTests
         Node, "docker-node1", IPEndPoint.Parse("10.1.2.3:7947"), 3, 4, RememberedPeer.Standing.Member).ToRow();
 
     private static readonly NetworkRecord Network = new(
-        "demo", 5, new Block(0x0A000000, 16), 0x0A000001, 77, 0, Internal: false, FromPool: true, BrainCluster.NoOptions, BrainCluster.NoOptions);
+        "demo", 5, new Block(0x0A000000, 16), 0x0A000001, 77, 0, Internal: false, FromPool: true, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions);
 
     private static readonly EndpointRecord Endpoint = new(
         "web", 6, 0x0A000005, new MacAddress([2, 1, 2, 3, 4, 5]), 7, 8, new string('c', 64), ["www"], EndpointHealth.None);

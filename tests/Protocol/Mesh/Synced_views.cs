@@ -6,26 +6,26 @@ public sealed class Synced_views
     [Fact]
     public void A_node_that_is_alone_has_everything()
     {
-        BrainCluster cluster = new(1);
-        Assert.True(cluster.Brain(0).View.IsSynced);
+        StateMachineCluster cluster = new(1);
+        Assert.True(cluster.Machine(0).View.IsSynced);
         cluster.Start(cluster.Nodes[0]);
-        Assert.True(cluster.Brain(0).View.IsSynced);
+        Assert.True(cluster.Machine(0).View.IsSynced);
     }
 
     [Fact]
     public void After_a_start_the_view_is_the_disks_until_another_node_was_heard()
     {
-        BrainCluster cluster = new(2);
-        Assert.True(cluster.Brain(0).View.IsSynced);
+        StateMachineCluster cluster = new(2);
+        Assert.True(cluster.Machine(0).View.IsSynced);
         cluster.CutBetween([0], [1]);
         cluster.Start(cluster.Nodes[0]);
         cluster.Pass(TimeSpan.FromSeconds(10));
-        MeshBrain brain = cluster.Brain(0);
-        Assert.False(brain.View.IsSynced);
+        MeshStateMachine machine = cluster.Machine(0);
+        Assert.False(machine.View.IsSynced);
 
         cluster.Heal();
         cluster.Pass(TimeSpan.FromSeconds(3));
-        Assert.Same(brain, cluster.Brain(0));
-        Assert.True(brain.View.IsSynced);
+        Assert.Same(machine, cluster.Machine(0));
+        Assert.True(machine.View.IsSynced);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class NameServers : INameServers
     {
         public NameTable Table { get; private set; } = table;
 
-        public string? Trouble => null;
+        public string? Error => null;
 
         public long Repairs => 0;
 

@@ -15,7 +15,7 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public bool HasDefaultRoute(int processId, uint? except) => false;
 
-    public string? PortObstacle(PublishedPort port) => null;
+    public string? PortError(PublishedPort port) => null;
 
     public GatewayReport Apply(GatewayPlan plan) => GatewayReport.Nothing;
 
@@ -23,7 +23,7 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public GatewayReport Remove() => GatewayReport.Nothing;
 
-    public GatewayReport MendEngineGateway(Block subnet) => GatewayReport.Nothing;
+    public GatewayReport RepairEngineGateway(Block subnet) => GatewayReport.Nothing;
 
     public Task<EngineGateway?> FindAsync() => Task.FromResult(_gateway);
 

@@ -7,7 +7,7 @@ internal sealed class QuietTunnel : ITunnelKernel
 {
     public ushort Port => 7949;
 
-    public string? FindObstacle() => null;
+    public string? FindError() => null;
 
     public TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey) => TunnelReport.Nothing;
 

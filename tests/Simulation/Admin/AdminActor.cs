@@ -19,18 +19,18 @@ internal sealed class AdminActor : ReceiveActor, IAkkaHost
 
     public AdminActor(World world, Host host, IActorRef membership, SplitMix64 random)
     {
-        (_world, _host, _membership, Random, Steward) = (world, host, membership, random, new Steward(new StewardOptions(), host.Id));
-        Receive<MembershipView>(view => Do(Steward.See(Now, view)));
-        Receive<MembershipEvent.RemovedByOthers>(_ => Do(Steward.Retire(Now)));
+        (_world, _host, _membership, Random, AdminSupervisor) = (world, host, membership, random, new AdminSupervisor(new AdminSupervisorOptions(), host.Id));
+        Receive<MembershipView>(view => Do(AdminSupervisor.See(Now, view)));
+        Receive<MembershipEvent.RemovedByOthers>(_ => Do(AdminSupervisor.Retire(Now)));
         Receive<Step>(step => step.Action());
         Receive<Heard>(_ => _admin is { HasEnded: false }, heard => heard.Message(_admin!));
         Receive<Heard>(_ => { });
-        Receive<Restart>(_ => Do(Steward.ShutOut(Now)));
+        Receive<Restart>(_ => Do(AdminSupervisor.ShutOut(Now)));
     }
 
     public NodeId Id => _host.Id;
 
-    public Steward Steward { get; }
+    public AdminSupervisor AdminSupervisor { get; }
 
     public TimeSpan Now => _world.Now;
 
@@ -66,37 +66,37 @@ internal sealed class AdminActor : ReceiveActor, IAkkaHost
         {
             if (from is { HasEnded: false } && from == _admin)
             {
-                Do(Steward.See(Now, from.Members, from.HasConverged));
+                Do(AdminSupervisor.See(Now, from.Members, from.HasConverged));
             }
         });
     }
 
-    public void HearOfQuarantine() => Do(Steward.ShutOut(Now));
+    public void HearOfQuarantine() => Do(AdminSupervisor.ShutOut(Now));
 
-    public void HearOfEnd() => Do(Steward.ShutOut(Now));
+    public void HearOfEnd() => Do(AdminSupervisor.ShutOut(Now));
 
-    private void Do(IReadOnlyList<StewardEffect> effects) => ((IAkkaHost)this).Obey(Steward, effects);
+    private void Do(IReadOnlyList<AdminSupervisorEffect> effects) => ((IAkkaHost)this).Obey(AdminSupervisor, effects);
 
-    public void Carry(StewardEffect effect)
+    public void Carry(AdminSupervisorEffect effect)
     {
         switch (effect)
         {
-            case StewardEffect.Found:
+            case AdminSupervisorEffect.Found:
                 _admin!.Join(Id);
                 break;
-            case StewardEffect.Join join:
+            case AdminSupervisorEffect.Join join:
                 _admin!.Join(join.Host);
                 break;
-            case StewardEffect.Down down:
+            case AdminSupervisorEffect.Down down:
                 _admin!.Down(down.Host);
                 break;
-            case StewardEffect.Restart:
+            case AdminSupervisorEffect.Restart:
                 Begin(End());
                 break;
-            case StewardEffect.End:
+            case AdminSupervisorEffect.End:
                 End();
                 break;
-            case StewardEffect.Announce announce:
+            case AdminSupervisorEffect.Announce announce:
                 _membership.Tell(new MoveAdmin(announce.Place));
                 break;
             default:
@@ -108,7 +108,7 @@ internal sealed class AdminActor : ReceiveActor, IAkkaHost
     {
         _host.Admin = _admin = new AkkaNode(this, (uint)(Random.NextUInt64() >> 32) | 1);
         _admin.Begin();
-        Do(Steward.Started(Now, _admin.Self.Start));
+        Do(AdminSupervisor.Started(Now, _admin.Self.Start));
     });
 
     /// <returns>How long it takes.</returns>

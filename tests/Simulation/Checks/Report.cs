@@ -27,10 +27,10 @@ internal static class Report
                 text.AppendLine($"  epoch {epoch.Number}: {string.Join(' ', epoch.Voters.Select(voter => voter.ToShortString()))}");
                 foreach (RemovalReport removal in epoch.Removals)
                 {
-                    text.AppendLine($"  removed {removal.Name}, heir {removal.Heir}, {(removal.Settled ? "settled" : string.Join("; ", removal.WaitsFor))}");
+                    text.AppendLine($"  removed {removal.Name}, heir {removal.Successor}, {(removal.Settled ? "settled" : string.Join("; ", removal.WaitsFor))}");
                 }
 
-                DockerStatus docker = host.Ask<DockerStatus>(parts.DockerEvents, new GetDockerStatus());
+                DockerStatus docker = host.Ask<DockerStatus>(parts.Docker, new GetDockerStatus());
                 text.AppendLine($"  docker {(docker.Reachable ? "reachable" : docker.Error)}");
                 foreach (Actors.Docker.Mirror.MirrorStatus mirror in docker.Networks.Where(mirror => mirror.Error.Length > 0))
                 {

@@ -74,7 +74,7 @@ internal sealed class Rest(World world)
             KeyReport keys = host.Ask<KeyReport>(host.Parts!.Actors.Mesh, GetKeyReport.Instance);
             if (keys.Hosts.FirstOrDefault(other => _sound.Any(one => one.Id == other.Node) && other.Progress != KeyProgress.Switched) is { } late)
             {
-                return $"{host.Name} sees that {late.Name} does not use the mesh's newest key: {late.Progress}, {keys.Trouble}";
+                return $"{host.Name} sees that {late.Name} does not use the mesh's newest key: {late.Progress}, {keys.Error}";
             }
 
             if (Conflicts(View(host)) != conflicts)
@@ -210,7 +210,7 @@ internal sealed class Rest(World world)
             bool isSurplus = named.Length > 1 && named.Any(engine => engine.Attachments.IsEmpty);
             if (isSurplus || (!isMirrored && !isInTheWay))
             {
-                DockerStatus told = host.Ask<DockerStatus>(host.Parts!.DockerEvents, new GetDockerStatus());
+                DockerStatus told = host.Ask<DockerStatus>(host.Parts!.Docker, new GetDockerStatus());
                 string there = string.Join(", ", named.Select(engine =>
                     $"{engine.Id[..6]} (bound: {view.Bindings.GetValueOrDefault(engine.Id) == network.Id}, attachments: {engine.Attachments.Length})"));
                 string why = string.Join("; ", told.Networks.Where(line => line.Name == network.Record.Name).Select(line => line.Error));
@@ -218,7 +218,7 @@ internal sealed class Rest(World world)
             }
         }
 
-        DockerStatus status = host.Ask<DockerStatus>(host.Parts!.DockerEvents, new GetDockerStatus());
+        DockerStatus status = host.Ask<DockerStatus>(host.Parts!.Docker, new GetDockerStatus());
         foreach (EngineNetwork engine in host.Engine.Networks.Values)
         {
             bool isKnown = view.Bindings.TryGetValue(engine.Id, out NetworkId id) && view.Networks.ContainsKey(id);
@@ -235,7 +235,7 @@ internal sealed class Rest(World world)
     private static string? FindWrongUse(Host host)
     {
         MeshView view = View(host);
-        EngineContainer[] containers = [.. host.Engine.Containers.Values.Select(EngineEdge.Row)];
+        EngineContainer[] containers = [.. host.Engine.Containers.Values.Select(EngineAdapter.Row)];
         NetworkReferences references = new(host.Engine.Networks.Values, view);
         ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(containers);
         foreach (NetworkView network in view.Networks.Values)

@@ -284,7 +284,7 @@ internal sealed class Host
         _pasted = started.Node.Secret;
         ulong nonce = Random.NextUInt64();
         SplitMix64 seeds = new(Random.NextUInt64());
-        EngineEdge engine = new(Engine);
+        EngineAdapter engine = new(Engine);
         QuietGateway gateway = new();
         MeshNodeSetup setup = new(
             new SwimIdentity(Id, Name, Address, started.Epoch, nonce) { IsJoining = IsJoining },
@@ -297,12 +297,12 @@ internal sealed class Host
             _world.Options.Mesh,
             new DriverSettings(),
             new GatewaySettings(),
-            _world.Options.DockerEvents,
+            _world.Options.Docker,
             seeds.Child,
-            new MeshNodeEdges(Disk, Network, Kernel, engine, gateway, gateway, Names, _sandboxes, engine, engine, Routes, new QuietIngress(), new QuietBridges(),
+            new MeshNodeAdapters(Disk, Network, Kernel, engine, gateway, gateway, Names, _sandboxes, engine, engine, Routes, new QuietIngress(), new QuietBridges(),
                 new QuietTunnel()));
         System = _world.Loop.CreateSystem(Name);
-        IActorRef guardian = System.ActorOf(Made.By(() => new MeshNodeActor(setup)), "mesh");
+        IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");
         IActorRef plugin = System.ActorOf(PluginActor.Props(engine, engine, new PluginOptions()), "plugin");
         Plugin.Open(plugin);
         _ = _world.Loop.Ask<MeshNodeParts>(guardian, new GetMeshNodeParts(), TimeSpan.FromSeconds(30)).ContinueWith(
@@ -320,7 +320,7 @@ internal sealed class Host
         }
 
         Parts = asked.Result;
-        AdminActor = system.ActorOf(Made.By(() => new AdminActor(_world, this, Parts.Membership, random)), "admin");
+        AdminActor = system.ActorOf(PropsFactory.Create(() => new AdminActor(_world, this, Parts.Membership, random)), "admin");
         if (HasMoved)
         {
             // Perhaps while it was starting.

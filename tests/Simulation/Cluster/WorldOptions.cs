@@ -19,7 +19,7 @@ internal sealed record WorldOptions
     /// <summary>Changes go through trees of several levels, however few the hosts are.</summary>
     public WorldOptions WithPushTrees() => this with { Mesh = Mesh with { PushDirectLimit = 1, PushFanOut = 2 } };
 
-    public DockerEventsOptions DockerEvents { get; init; } = new()
+    public DockerOptions Docker { get; init; } = new()
     {
         ListInterval = TimeSpan.FromSeconds(10),
         Grace = TimeSpan.FromSeconds(3),

@@ -7,21 +7,21 @@ namespace MeshNet.Simulation.Runs;
 internal sealed class KeyOperator(World world, Workload workload)
 {
     /// <summary>A change that was asked for needs its time before the next one helps.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    private TimeSpan _rotatedAt = -Patience;
+    private TimeSpan _rotatedAt = -Timeout;
 
     public void Help()
     {
         foreach (Host host in world.Members.Where(host => host.Parts is not null).ToArray())
         {
-            string advice = Report(host).Trouble ?? "";
+            string advice = Report(host).Error ?? "";
             if (advice.Contains("meshnet reset --force", StringComparison.Ordinal) || (advice.Length > 0 && NeverGotState(host)))
             {
                 // The machine is set up anew, and what it was ends.
                 workload.RemoveForGood(host);
             }
-            else if (advice.Contains("meshnet key rotate", StringComparison.Ordinal) && world.Now >= _rotatedAt + Patience && KnownToAll() is { } known)
+            else if (advice.Contains("meshnet key rotate", StringComparison.Ordinal) && world.Now >= _rotatedAt + Timeout && KnownToAll() is { } known)
             {
                 _rotatedAt = world.Now;
                 workload.RotateKey(known);

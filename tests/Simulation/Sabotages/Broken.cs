@@ -7,7 +7,7 @@ namespace MeshNet.Simulation.Sabotages;
 /// <summary>One rule broken on purpose, and the faults that lead to where it shows.</summary>
 /// <param name="Rule">Of design rules R1–R25.</param>
 /// <param name="Text">What is done wrong.</param>
-/// <param name="Brain">What is broken in the protocol; the rest is broken in the world around it.</param>
+/// <param name="Machine">What is broken in the protocol; the rest is broken in the world around it.</param>
 /// <param name="LyingDisks">Disks say "synced" before they are.</param>
 /// <param name="ForgottenEpochs">The number of the last start is not kept.</param>
 /// <param name="ForgottenBucket">Rows of this bucket are not kept on disks.</param>
@@ -18,7 +18,7 @@ internal sealed record Broken(
     string Name,
     string Rule,
     string Text,
-    Sabotage Brain = Sabotage.None,
+    Sabotage Machine = Sabotage.None,
     bool LyingDisks = false,
     bool ForgottenEpochs = false,
     string? ForgottenBucket = null,
@@ -67,7 +67,7 @@ internal sealed record Broken(
             Faults: menu => Voting(menu).With(Fault.LateJoins)),
         new("forget-ballot", "R19", "a voter does not keep what it promised and accepted", ForgottenBucket: Buckets.Ballot,
             Faults: Votes, Nodes: 3),
-        new("heir-uses-at-once", "R20", "the heir uses a removed node's blocks as soon as the removal is decided", Sabotage.HeirUsesAtOnce,
+        new("heir-uses-at-once", "R20", "the heir uses a removed node's blocks as soon as the removal is decided", Sabotage.SuccessorUsesAtOnce,
             Faults: Voting),
         new("skip-unreachable-grantee", "R20", "the acknowledgement of members that cannot be reached is not waited for",
             Sabotage.SkipUnreachableGrantee, Nodes: 5, Plot: UnheardGrant.Play),
@@ -82,7 +82,7 @@ internal sealed record Broken(
     ];
 
     /// <summary>The same faults with nothing broken.</summary>
-    public Broken Mended => this with { Brain = Sabotage.None, LyingDisks = false, ForgottenEpochs = false, ForgottenBucket = null };
+    public Broken Repaired => this with { Machine = Sabotage.None, LyingDisks = false, ForgottenEpochs = false, ForgottenBucket = null };
 
     /// <summary>Nothing but a vote on two sides.</summary>
     private static Menu Votes(Menu menu) => Menu.Nothing.With(Fault.SplitVotes);
@@ -92,8 +92,8 @@ internal sealed record Broken(
 
     public WorldOptions Apply(WorldOptions options) => options with
     {
-        Mesh = options.Mesh with { Sabotage = Brain },
-        DockerEvents = options.DockerEvents with { Sabotage = Brain },
+        Mesh = options.Mesh with { Sabotage = Machine },
+        Docker = options.Docker with { Sabotage = Machine },
     };
 
     public Menu Apply(Menu menu) => Faults is null ? menu : Faults(menu);

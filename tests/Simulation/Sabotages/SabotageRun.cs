@@ -40,7 +40,7 @@ internal static class SabotageRun
                 return caught is not null;
             }
 
-            if (new SeedRun(outcome.Seed, broken.Nodes ?? nodes, broken.Mended).Run().Violation is { } anyway)
+            if (new SeedRun(outcome.Seed, broken.Nodes ?? nodes, broken.Repaired).Run().Violation is { } anyway)
             {
                 output.WriteLine($"        seed {outcome.Seed} is violated without the sabotage too: {anyway.Summary}");
                 return false;

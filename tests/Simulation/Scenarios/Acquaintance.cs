@@ -15,11 +15,11 @@ internal static class Acquaintance
     {
         foreach (Host host in world.Hosts)
         {
-            MeshBrain brain = new(host.Id, 1, world.Options.Mesh, new SplitMix64((ulong)host.Index), host.Disk.Read, world.Secret, TimeSpan.Zero);
-            Share(brain.Ledger, SpaceId.AutomaticPool, world.Options.Mesh.AutomaticPool, host.Index, world.Hosts.Count);
-            Share(brain.Ledger, SpaceId.Vni, VniSpace.Root, host.Index, world.Hosts.Count);
-            brain.Describe(host.Record, TimeSpan.Zero);
-            host.Disk.Commit(brain.Outbox.Writes);
+            MeshStateMachine machine = new(host.Id, 1, world.Options.Mesh, new SplitMix64((ulong)host.Index), host.Disk.Read, world.Secret, TimeSpan.Zero);
+            Share(machine.Ledger, SpaceId.AutomaticPool, world.Options.Mesh.AutomaticPool, host.Index, world.Hosts.Count);
+            Share(machine.Ledger, SpaceId.Vni, VniSpace.Root, host.Index, world.Hosts.Count);
+            machine.Describe(host.Record, TimeSpan.Zero);
+            host.Disk.Commit(machine.Outbox.Writes);
         }
 
         Write(world.Hosts[0], (RecordKey.Epoch, new EpochRecord(1, [.. world.Hosts.Select(host => host.Id).Order()], []).Encode()));

@@ -19,7 +19,7 @@ internal sealed class Arrivals
         _seen = new TimeSpan?[stage.Hosts.Count];
         foreach (Host host in stage.Hosts)
         {
-            host.System!.ActorOf(Made.By(() => new ViewWitness(view => See(host, view))), "witness");
+            host.System!.ActorOf(PropsFactory.Create(() => new ViewWitness(view => See(host, view))), "witness");
         }
     }
 

@@ -48,7 +48,7 @@ internal static class DeadPeerReturns
         });
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{Removal(rest[0], dead)!.Heir} inherits {settled.TotalSeconds:F1} s after {dead.Name} came back, and not what {recipient.Name} has"));
+            $"{Removal(rest[0], dead)!.Successor} inherits {settled.TotalSeconds:F1} s after {dead.Name} came back, and not what {recipient.Name} has"));
         stage.ComeToRest(60);
         for (int i = 0; i < 9; i++)
         {

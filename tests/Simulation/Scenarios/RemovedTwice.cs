@@ -36,7 +36,7 @@ internal static class RemovedTwice
             CultureInfo.InvariantCulture, $"on two sides of a cut: {Remove(stage, second, cut: true).TotalSeconds:F1} s, 10 s of them cut"));
 
         // All that is left of both subnets is given out once more.
-        Host heir = stage.Hosts[0];
+        Host successor = stage.Hosts[0];
         for (int i = 0; i < 10; i++)
         {
             stage.Run(stage.Hosts[i % (nodes - 2)], Network, $"again{i}");
@@ -44,7 +44,7 @@ internal static class RemovedTwice
         }
 
         stage.ComeToRest(60);
-        ulong number = Stage.Ask<EpochReport>(heir, GetEpoch.Instance).Number;
+        ulong number = Stage.Ask<EpochReport>(successor, GetEpoch.Instance).Number;
         output.WriteLine($"all are in epoch {number}, and nothing of the subnets is lost or twice");
     }
 
@@ -88,8 +88,8 @@ internal static class RemovedTwice
                 return $"{host.Name} tells of {removals.Length} removals of {target.Name}: {string.Join("; ", removals.SelectMany(one => one.WaitsFor))}";
             }
 
-            decided ??= (removal.Epoch, removal.Heir);
-            Stage.Require(decided == (removal.Epoch, removal.Heir), "R19", $"{host.Name} tells of another epoch or heir of {target.Name} than others");
+            decided ??= (removal.Epoch, removal.Successor);
+            Stage.Require(decided == (removal.Epoch, removal.Successor), "R19", $"{host.Name} tells of another epoch or heir of {target.Name} than others");
         }
 
         return null;

@@ -13,7 +13,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
     private readonly MeshActors _mesh;
-    private readonly DockerEventsOptions _options;
+    private readonly DockerOptions _options;
     private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _inspecting = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private const int Terminate = 15;
 
     /// <summary>How long after its note a signal's event is awaited; it comes within some 100 ms.</summary>
-    private static readonly TimeSpan s_signalPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_signalTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A container that still runs after this time goes on in spite of the signal.</summary>
     private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
@@ -40,7 +40,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private readonly SortedSet<string> _wentOn = new(StringComparer.Ordinal);
     private IDisposable? _signals;
 
-    public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerEventsOptions options)
+    public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
     {
         _engine = engine;
         _processes = processes;
@@ -48,7 +48,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         _options = options;
         Receive<EngineEvent>(OnEvent);
         Receive<SignalNoted>(noted => OnNoted(noted.Id));
-        Receive<SignalJudged>(OnJudged);
+        Receive<SignalEvaluated>(OnEvaluated);
         Receive<NoSignal>(none => TakeBack(none.Id));
         Receive<EngineListed>(listed =>
         {
@@ -339,7 +339,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         if (!_stopping.ContainsKey(id) && !_wentOn.Contains(id) && EndpointsSharingNames(id).Any())
         {
             Drain(id);
-            Timers.StartSingleTimer(id, new NoSignal(id), s_signalPatience);
+            Timers.StartSingleTimer(id, new NoSignal(id), s_signalTimeout);
         }
     }
 
@@ -355,19 +355,19 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
         Await(
             _engine.InspectContainerAsync(id, CancellationToken.None),
-            details => new SignalJudged(id, details?.StopSignal == signal),
-            _ => new SignalJudged(id, IsEnd: false));
+            details => new SignalEvaluated(id, details?.StopSignal == signal),
+            _ => new SignalEvaluated(id, IsEnd: false));
     }
 
-    private void OnJudged(SignalJudged judged)
+    private void OnEvaluated(SignalEvaluated evaluated)
     {
-        if (judged.IsEnd)
+        if (evaluated.IsEnd)
         {
-            Drain(judged.Id);
+            Drain(evaluated.Id);
         }
         else
         {
-            TakeBack(judged.Id);
+            TakeBack(evaluated.Id);
         }
     }
 
@@ -441,7 +441,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private sealed record SignalNoted(string Id);
 
     /// <param name="IsEnd">The signal is the one that ends this container.</param>
-    private sealed record SignalJudged(string Id, bool IsEnd);
+    private sealed record SignalEvaluated(string Id, bool IsEnd);
 
     private sealed record NoSignal(string Id);
 }

@@ -21,8 +21,8 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
         [
             .. labels.Items(EngineNames.AliasLabel), .. labels.Items(EngineNames.AliasesLabel), .. labels.Items(EngineNames.ServiceLabel),
         ];
-        JudgeNames();
-        JudgeNetworks(networks);
+        ResolveNameConflicts();
+        ResolveNetworkConflicts(networks);
         if (aliases.Length > AliasesMax)
         {
             Fail($"the label {EngineNames.AliasLabel} has {aliases.Length} names: use at most {AliasesMax}");
@@ -38,7 +38,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
         return new(networks, addresses, macs, aliases, [.. Ports()], _error, [.. _problems.Select(Sentence)]);
     }
 
-    private void JudgeNames()
+    private void ResolveNameConflicts()
     {
         foreach (string label in labels.Keys.Where(label => LabelNames.IsOurs(label) && !LabelNames.IsKnown(label)))
         {
@@ -46,7 +46,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
         }
     }
 
-    private void JudgeNetworks(ImmutableArray<string> networks)
+    private void ResolveNetworkConflicts(ImmutableArray<string> networks)
     {
         if (!labels.ContainsKey(EngineNames.NetworkLabel))
         {

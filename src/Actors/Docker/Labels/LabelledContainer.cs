@@ -17,7 +17,7 @@ internal sealed class LabelledContainer(LabelTarget target)
     /// <summary>The kernel's monotonic clock when it came into <see cref="State"/>.</summary>
     public TimeSpan Since { get; set; }
 
-    public IActorRef Errand { get; set; } = ActorRefs.Nobody;
+    public IActorRef RequestActor { get; set; } = ActorRefs.Nobody;
 
     /// <summary>While releasing: it was started again meanwhile.</summary>
     public bool Again { get; set; }

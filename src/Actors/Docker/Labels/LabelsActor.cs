@@ -11,14 +11,14 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private readonly IContainerProcesses _processes;
     private readonly Starts _starts;
     private readonly MeshActors _mesh;
-    private readonly DockerEventsOptions _options;
+    private readonly DockerOptions _options;
     private readonly SortedDictionary<string, LabelledContainer> _containers = new(StringComparer.Ordinal);
     private IDisposable? _watch;
     private EngineDescription _description = new("", "/var/lib/docker");
     private MeshView? _view;
     private ImmutableArray<LabelStatus> _told = [];
 
-    public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerEventsOptions options)
+    public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
     {
         _engine = engine;
         _processes = processes;
@@ -145,7 +145,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void OnAttached(AttachDone done)
     {
-        if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.Errand))
+        if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.RequestActor))
         {
             return;
         }
@@ -178,7 +178,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void OnTerminated(Terminated ended)
     {
-        LabelledContainer? container = _containers.Values.FirstOrDefault(known => known.IsBusy && known.Errand.Equals(ended.ActorRef));
+        LabelledContainer? container = _containers.Values.FirstOrDefault(known => known.IsBusy && known.RequestActor.Equals(ended.ActorRef));
         if (container is null)
         {
             return;
@@ -191,7 +191,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void OnReleased(ReleaseDone done)
     {
-        if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.Errand))
+        if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.RequestActor))
         {
             return;
         }
@@ -254,8 +254,8 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         Task<StartingProcess>? process = starting ? _starts.Take(container.Id) : null;
         string? file = _description.ResolverFile(container.Id);
         LabelTarget target = container.Target;
-        container.Errand = Context.Watch(Context.ActorOf(
-            Made.By(() => new AttachErrand(_engine, _mesh, _options.Patience, target, process, file))));
+        container.RequestActor = Context.Watch(Context.ActorOf(
+            PropsFactory.Create(() => new AttachRequestActor(_engine, _mesh, _options.Timeout, target, process, file))));
     }
 
     private void Release(LabelledContainer container)
@@ -267,13 +267,13 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
         if (container.State == LabelState.Attaching)
         {
-            Context.Stop(container.Errand);
+            Context.Stop(container.RequestActor);
         }
 
         Enter(container, LabelState.Releasing, "");
         LabelTarget target = container.Target;
-        container.Errand = Context.Watch(Context.ActorOf(
-            Made.By(() => new ReleaseErrand(_mesh, _options.Patience, target.Id, target.Endpoints))));
+        container.RequestActor = Context.Watch(Context.ActorOf(
+            PropsFactory.Create(() => new ReleaseRequestActor(_mesh, _options.Timeout, target.Id, target.Endpoints))));
         Tell();
     }
 

@@ -9,14 +9,14 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
 
     private readonly IEngine _engine;
     private readonly MeshActors _mesh;
-    private readonly DockerEventsOptions _options;
+    private readonly DockerOptions _options;
     private readonly NetworkMirror _mirror;
     private bool _away = true;
 
     /// <summary>The engine can have no network of ours.</summary>
     private bool _isBarred;
 
-    public MirrorActor(IEngine engine, MeshActors mesh, DockerEventsOptions options)
+    public MirrorActor(IEngine engine, MeshActors mesh, DockerOptions options)
     {
         _engine = engine;
         _mesh = mesh;
@@ -98,7 +98,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         switch (step)
         {
             case MirrorStep.Create create:
-                Context.ActorOf(Made.By(() => new ExpectErrand(_mesh.Mesh, _options.Patience, create)));
+                Context.ActorOf(PropsFactory.Create(() => new ExpectRequestActor(_mesh.Mesh, _options.Timeout, create)));
                 break;
             case MirrorStep.Remove { Engine.Id: var id }:
                 Remove(step, id);
@@ -110,13 +110,13 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
                 Remove(step, id);
                 break;
             case MirrorStep.Announce { Engine.Id: var id }:
-                Errand(step, id, Name);
+                RequestActor(step, id, Name);
                 break;
             case MirrorStep.Lodge { Engine.Id: var id }:
-                Errand(step, id, Lodge);
+                RequestActor(step, id, Lodge);
                 break;
             case MirrorStep.Rebind { Engine.Id: var id, Network: var mesh }:
-                Errand(step, id, network => new AdoptNetwork(network.Id, mesh));
+                RequestActor(step, id, network => new AdoptNetwork(network.Id, mesh));
                 break;
         }
     }
@@ -129,12 +129,12 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     private void Remove(MirrorStep step, string id) => Await(
         _engine.RemoveNetworkAsync(id, CancellationToken.None), () => new MirrorDone(step), failure => new MirrorFailed(step, failure.Message));
 
-    private void Errand(MirrorStep step, string id, Func<EngineNetwork, IMeshRequest> request)
+    private void RequestActor(MirrorStep step, string id, Func<EngineNetwork, IMeshRequest> request)
     {
-        Context.ActorOf(Made.By(() => new MirrorErrand(_engine, _mesh.Mesh, _options.Patience, step, id, request)));
+        Context.ActorOf(PropsFactory.Create(() => new MirrorRequestActor(_engine, _mesh.Mesh, _options.Timeout, step, id, request)));
     }
 
-    private static HostGuest Lodge(EngineNetwork network) =>
+    private static AdoptIpamOnlyNetwork Lodge(EngineNetwork network) =>
         network.Subnets is [var text] && Block.TryParse(text, out Block subnet)
             ? new(network.Id, subnet, network.Auxiliary, network.Gateways is [var gateway] && Ipv4.TryParse(gateway, out uint parsed) ? parsed : null)
             {
@@ -158,9 +158,9 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
             Context.Parent.Tell(new Notice(
                 $"network {discard.Name}, which was made on this host, was removed from its engine again: {discard.Reason}"));
         }
-        if (step is MirrorStep.GiveWay way)
+        if (step is MirrorStep.GiveWay path)
         {
-            Context.Parent.Tell(new Notice(way.Reason));
+            Context.Parent.Tell(new Notice(path.Reason));
         }
 
         _mirror.Succeeded(step);

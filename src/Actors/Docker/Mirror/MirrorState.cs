@@ -68,7 +68,7 @@ internal sealed record MirrorState
             }
         }
 
-        return rebound.Aggregate(touched.Aggregate(state, (all, id) => all.Judge(id)), (all, id) => all.Judge(id));
+        return rebound.Aggregate(touched.Aggregate(state, (all, id) => all.Evaluate(id)), (all, id) => all.Evaluate(id));
     }
 
     /// <summary>With these as all that the engine has.</summary>
@@ -80,15 +80,15 @@ internal sealed record MirrorState
     {
         Engine = network is null ? Engine.Remove(engineId) : Engine.SetItem(engineId, network),
         EngineByName = Move(EngineByName, Engine.GetValueOrDefault(engineId)?.Name, network?.Name, engineId, s_noIds),
-    }).Judge(engineId);
+    }).Evaluate(engineId);
 
-    private MirrorState Judge(NetworkId id)
+    private MirrorState Evaluate(NetworkId id)
     {
-        bool isUnbound = View!.Networks.GetValueOrDefault(id) is { Closing: false, NameLoses: false, IsGuest: false } && CopiesOf(id).IsEmpty;
-        return CopiesOf(id).Aggregate(this with { Unbound = isUnbound ? Unbound.Add(id) : Unbound.Remove(id) }, (state, copy) => state.Judge(copy));
+        bool isUnbound = View!.Networks.GetValueOrDefault(id) is { Closing: false, NameLoses: false, IsIpamOnly: false } && CopiesOf(id).IsEmpty;
+        return CopiesOf(id).Aggregate(this with { Unbound = isUnbound ? Unbound.Add(id) : Unbound.Remove(id) }, (state, copy) => state.Evaluate(copy));
     }
 
-    private MirrorState Judge(string engineId) =>
+    private MirrorState Evaluate(string engineId) =>
         this with { Unsettled = Engine.GetValueOrDefault(engineId) is { } engine && !IsSettled(engine) ? Unsettled.Add(engineId) : Unsettled.Remove(engineId) };
 
     private bool IsSettled(EngineNetwork engine)

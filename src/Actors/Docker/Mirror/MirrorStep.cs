@@ -26,7 +26,7 @@ public abstract record MirrorStep
             + $"remove that one with 'docker network rm {other.Id[..12]}', or the mesh's with 'meshnet network rm {ShellCommand.Word(Name)}'",
         Create => $"network {Name} cannot be made in this host's engine: {reason}",
         Remove => $"network {Name} was deleted but is still in this host's engine: {reason}",
-        GiveWay way => $"{way.Cause}: it has to go from this host's engine, but is in use: {reason}",
+        GiveWay path => $"{path.Cause}: it has to go from this host's engine, but is in use: {reason}",
         Discard(_, var conflict) => $"network {Name} in this host's engine is not part of the mesh: {conflict}. "
             + $"It cannot be removed, because it is in use: {reason}",
         Lodge => $"network {Name} in this host's engine gets no addresses from meshnet: {reason}",

@@ -79,9 +79,9 @@ public sealed class NetworkReferences
             {
                 yield return (network, IPAddress.TryParse(reference.FixedAddress, out IPAddress? wanted) ? _view.Networks[network].Record.HolderOf(wanted) : null);
             }
-            else if (Ipv4.TryParse(reference.FixedAddress, out uint address) && GuestOf(reference) is { } guest)
+            else if (Ipv4.TryParse(reference.FixedAddress, out uint address) && IpamOnlyOf(reference) is { } ipamOnlyNetwork)
             {
-                yield return (guest, address);
+                yield return (ipamOnlyNetwork, address);
             }
         }
 
@@ -93,7 +93,7 @@ public sealed class NetworkReferences
     }
 
     /// <summary>The address space of another driver's network that uses our IPAM.</summary>
-    private NetworkId? GuestOf(EngineReference reference) =>
+    private NetworkId? IpamOnlyOf(EngineReference reference) =>
         (_networks.GetValueOrDefault(reference.NetworkId) ?? _networks.Values.FirstOrDefault(network => network.Name == reference.NetworkName)) is { } known
         && known.Driver != EngineNames.Driver
         && _view.Bindings.TryGetValue(known.Id, out NetworkId space)

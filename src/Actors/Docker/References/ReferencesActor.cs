@@ -42,7 +42,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         Receive<NetworkSeen>(OnNetworkSeen);
         Receive<LookAtSuspects>(_ => OnSuspects());
         Receive<MeshView>(OnView);
-        Receive<Mended>(OnMended);
+        Receive<Repaired>(OnRepaired);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _told = null);
         Receive<ListingWanted>(Context.Parent.Tell);
@@ -218,7 +218,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
             }
             else if (_tried.Add(container.Id))
             {
-                Mend(container, broken);
+                Repair(container, broken);
             }
         }
 
@@ -237,14 +237,14 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     private bool IsIdle(EngineContainer container) =>
         !container.Running && !container.Restarting && !_mending.Contains(container.Id);
 
-    private void Mend(EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
+    private void Repair(EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
     {
         _mending.Add(container.Id);
         string names = string.Join(", ", broken.Select(one => one.Present.Name));
         Await(
-            MendAsync(container, broken),
-            told => new Mended(container.Id, told, ""),
-            failure => new Mended(
+            RepairAsync(container, broken),
+            told => new Repaired(container.Id, told, ""),
+            failure => new Repaired(
                 container.Id,
                 "",
                 $"container {container.Name} refers to network {names} as it was before this host's engine got it anew, and cannot be "
@@ -252,7 +252,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     }
 
     /// <summary>The engine is asked again before anything is changed: the references were read some time ago.</summary>
-    private async Task<string> MendAsync(
+    private async Task<string> RepairAsync(
         EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
     {
         EngineContainerDetails? details = await _engine.InspectContainerAsync(container.Id, CancellationToken.None);
@@ -287,22 +287,22 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         return $"{told}, and has been, because its restart policy asks for it";
     }
 
-    private void OnMended(Mended mended)
+    private void OnRepaired(Repaired repaired)
     {
-        _mending.Remove(mended.Id);
-        if (!_containers.ContainsKey(mended.Id))
+        _mending.Remove(repaired.Id);
+        if (!_containers.ContainsKey(repaired.Id))
         {
             return;
         }
 
-        if (mended.Told.Length > 0)
+        if (repaired.Told.Length > 0)
         {
-            Context.Parent.Tell(new Notice(mended.Told));
-            LookUp(mended.Id);
+            Context.Parent.Tell(new Notice(repaired.Told));
+            LookUp(repaired.Id);
         }
-        else if (mended.Problem.Length > 0)
+        else if (repaired.Problem.Length > 0)
         {
-            _problems[mended.Id] = mended.Problem;
+            _problems[repaired.Id] = repaired.Problem;
             TellProblems();
         }
     }
@@ -313,7 +313,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
     private sealed record NetworkSeen(EngineNetwork? Network);
 
-    private sealed record Mended(string Id, string Told, string Problem);
+    private sealed record Repaired(string Id, string Told, string Problem);
 
     private sealed record LookAtSuspects;
 }

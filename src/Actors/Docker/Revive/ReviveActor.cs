@@ -14,7 +14,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     private const string PluginRefusal = "remote: ";
 
     private readonly IEngine _engine;
-    private readonly DockerEventsOptions _options;
+    private readonly DockerOptions _options;
     private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
 
     /// <summary>What could not be looked at or started, and how often in a row.</summary>
@@ -24,17 +24,17 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     /// Containers that do not run and that Docker does not restart: they were looked at, and nothing has happened to them since. The others are
     /// looked at with every list, because no event tells of a restart that was refused.
     /// </summary>
-    private readonly SortedSet<string> _resting = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _recentlyReleased = new(StringComparer.Ordinal);
 
     private bool _isAttempting;
 
-    public ReviveActor(IEngine engine, DockerEventsOptions options)
+    public ReviveActor(IEngine engine, DockerOptions options)
     {
         _engine = engine;
         _options = options;
         Receive<EngineListed>(listed => OnListed(listed.Listing));
         Receive<EngineAway>(_ => Forget());
-        Receive<EngineEvent>(happened => { _resting.Remove(happened.ContainerId); });
+        Receive<EngineEvent>(happened => { _recentlyReleased.Remove(happened.ContainerId); });
         Receive<Retry>(_ => OnRetry());
         Receive<Attempted>(OnAttempted);
         Receive<AttemptFailed>(OnAttemptFailed);
@@ -46,7 +46,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     {
         if (listing.First)
         {
-            _resting.Clear();
+            _recentlyReleased.Clear();
         }
 
         ImmutableSortedSet<string> ours = listing.Ours.SelectMany(network => new[] { network.Id, network.Name }).ToImmutableSortedSet(StringComparer.Ordinal);
@@ -61,13 +61,13 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         ImmutableSortedSet<string> ended = listing.Containers
             .Where(container => !container.Running && (IsInMesh(container) || shared.Contains(container.NetworkMode)))
             .Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal);
-        _resting.IntersectWith(ended);
+        _recentlyReleased.IntersectWith(ended);
         foreach (string id in _failures.Keys.Where(id => !ended.Contains(id)).ToArray())
         {
             _failures.Remove(id);
         }
 
-        _wanted.UnionWith(ended.Except(_resting).Except(_failures.Keys));
+        _wanted.UnionWith(ended.Except(_recentlyReleased).Except(_failures.Keys));
         Attempt();
     }
 
@@ -121,7 +121,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             }
             else if (!outcome.MayRestart)
             {
-                _resting.Add(outcome.Id);
+                _recentlyReleased.Add(outcome.Id);
             }
         }
 

@@ -1,0 +1,229 @@
+using MeshNet.Actors.MeshNode;
+using MeshNet.Protocol.AdminCluster;
+
+namespace MeshNet.Actors.AdminCluster;
+
+/// <summary>
+/// Runs <see cref="AdminSupervisor"/>: tells it what membership and Akka.Cluster see, and carries out what it decides about the admin system. It lives among the
+/// node's own actors, because the admin system may end at any time.
+/// </summary>
+public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
+{
+    private const string WakeUpKey = "wake-up";
+
+    /// <summary>After a failure to make an admin system.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
+    /// <summary>Those who ask while none runs: the rest get no answer.</summary>
+    private const int WaitingMax = 256;
+
+    private readonly NodeId _self;
+    private readonly AdminSupervisor _supervisor;
+    private readonly IActorRef _membership;
+    private readonly Func<Task<ActorSystem>> _make;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly List<IActorRef> _waiting = [];
+    private Task<ActorSystem>? _making;
+    private AdminLife? _life;
+    private MembershipView? _view;
+    private string? _error;
+    private int _restarts;
+    private int _expulsions;
+
+    private AdminSupervisorActor(NodeId self, IActorRef membership, Func<Task<ActorSystem>> make)
+    {
+        _self = self;
+        _supervisor = new AdminSupervisor(new AdminSupervisorOptions(), self);
+        _membership = membership;
+        _make = make;
+
+        Receive<MembershipView>(view =>
+        {
+            _view = view;
+            Carry(_supervisor.See(Now, view));
+        });
+        Receive<MembershipEvent.RemovedByOthers>(_ => Carry(_supervisor.Retire(Now)));
+        Receive<AdminMade>(Begin);
+        Receive<AdminFailed>(Fail);
+        Receive<AdminMembersSeen>(seen => seen.System == _life?.System, seen =>
+        {
+            _life!.See(seen.Members);
+            Carry(_supervisor.See(Now, seen.Members, seen.HasConverged));
+        });
+        Receive<AdminShutOut>(shut => shut.System == _life?.System, _ =>
+        {
+            _expulsions++;
+            Carry(_supervisor.ShutOut(Now));
+        });
+        Receive<WakeUp>(_ => Carry(_supervisor.Advance(Now)));
+        Receive<Retry>(_ => Make(Task.CompletedTask));
+        Receive<RestartAdmin>(_ =>
+        {
+            Carry(_supervisor.ShutOut(Now));
+            Sender.Tell(Akka.Done.Instance);
+        });
+        Receive<GetAdminSystem>(_ => Answer(Sender));
+        Receive<GetAdminStatus>(_ => Sender.Tell(Status()));
+        Receive<EndAdmin>(_ =>
+        {
+            Timers.CancelAll();
+            EndAsync().PipeTo(Sender, success: () => Akka.Done.Instance);
+        });
+        Receive<AdminMembersSeen>(_ => { });
+        Receive<AdminShutOut>(_ => { });
+    }
+
+    /// <param name="membership">Answers <see cref="GetMembershipView"/> and takes <see cref="MoveAdmin"/>.</param>
+    /// <param name="make">Makes an admin system. That takes some 100 ms, so not on a thread that this node's actors run on.</param>
+    public static Props Props(NodeId self, IActorRef membership, Func<Task<ActorSystem>> make) => BackOffSupervisor.Create(() => new AdminSupervisorActor(self, membership, make));
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<MembershipView>(Self);
+        Context.System.EventStream.Subscribe<MembershipEvent.RemovedByOthers>(Self);
+        _membership.Tell(new GetMembershipView());
+        Make(Task.CompletedTask);
+    }
+
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        EndUnwatched();
+    }
+
+    private void Carry(IReadOnlyList<AdminSupervisorEffect> effects)
+    {
+        foreach (AdminSupervisorEffect effect in effects)
+        {
+            _log.Debug("{0}", effect);
+            Carry(effect);
+        }
+
+        _life?.See(_supervisor.Unreachable, _supervisor.IsCalm);
+        if (_supervisor.NextWakeUp is { } due)
+        {
+            TimeSpan delay = due - Now;
+            Timers.StartSingleTimer(WakeUpKey, new WakeUp(), delay > TimeSpan.Zero ? delay : TimeSpan.Zero);
+        }
+        else
+        {
+            Timers.Cancel(WakeUpKey);
+        }
+    }
+
+    private void Carry(AdminSupervisorEffect effect)
+    {
+        switch (effect)
+        {
+            case AdminSupervisorEffect.Found:
+                _life?.Join(_self);
+                break;
+            case AdminSupervisorEffect.Join join:
+                _life?.Join(join.Host);
+                break;
+            case AdminSupervisorEffect.Down down:
+                _life?.Down(down.Host);
+                break;
+            case AdminSupervisorEffect.Restart:
+                _restarts++;
+                Make(EndAsync());
+                break;
+            case AdminSupervisorEffect.End:
+                EndUnwatched();
+                break;
+            case AdminSupervisorEffect.Announce announce:
+                _membership.Tell(new MoveAdmin(announce.Place));
+                break;
+            default:
+                throw new InvalidOperationException($"{effect} is not known to the steward's actor");
+        }
+    }
+
+    /// <param name="former">The end of the one before.</param>
+    private void Make(Task former)
+    {
+        _making = MakeAsync(former);
+        _making.PipeTo(Self, success: system => new AdminMade(system), failure: cause => new AdminFailed(cause));
+    }
+
+    private async Task<ActorSystem> MakeAsync(Task former)
+    {
+        await former.ConfigureAwait(false);
+        return await _make().ConfigureAwait(false);
+    }
+
+    private void Begin(AdminMade made)
+    {
+        if (_making is not { IsCompletedSuccessfully: true } making || making.Result != made.System)
+        {
+            // It was ended while it began.
+            return;
+        }
+
+        _making = null;
+        _error = null;
+        _life = new AdminLife(made.System, Self);
+        _waiting.ForEach(asker => asker.Tell(made.System));
+        _waiting.Clear();
+        Carry(_supervisor.Started(Now, _life.Start));
+    }
+
+    private void Fail(AdminFailed failed)
+    {
+        _making = null;
+        _error = failed.Cause.Message;
+        _log.Error(failed.Cause, "the admin system could not be started, and commands for the whole mesh do not work here; it is tried again");
+        Timers.StartSingleTimer(nameof(Retry), new Retry(), RetryDelay);
+    }
+
+    private void Answer(IActorRef asker)
+    {
+        if (_life is not null)
+        {
+            asker.Tell(_life.System);
+        }
+        else if (_waiting.Count < WaitingMax)
+        {
+            _waiting.Add(asker);
+        }
+    }
+
+    private AdminStatus Status() => new(
+        _life?.Members ?? [],
+        _view?.Members.Values.Count(member => member.Status == MemberStatus.Alive && member.Admin != AdminPlace.None) ?? 0,
+        _restarts,
+        _expulsions,
+        _error);
+
+    private void EndUnwatched() => EndAsync().ContinueWith(
+        failed => _log.Warning("the admin system did not end well: {0}", failed.Exception!.InnerException!.Message),
+        CancellationToken.None,
+        TaskContinuationOptions.OnlyOnFaulted,
+        TaskScheduler.Default);
+
+    /// <summary>Ends the one that runs, or the one that begins as soon as it has begun.</summary>
+    private async Task EndAsync()
+    {
+        AdminLife? life = _life;
+        Task<ActorSystem>? making = _making;
+        _life = null;
+        _making = null;
+        if (making is not null)
+        {
+            ActorSystem made = await making.ConfigureAwait(false);
+            await made.Terminate().ConfigureAwait(false);
+        }
+        else if (life is not null)
+        {
+            await life.EndAsync().ConfigureAwait(false);
+        }
+    }
+
+    private sealed record WakeUp;
+
+    private sealed record Retry;
+}

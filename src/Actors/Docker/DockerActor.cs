@@ -1,0 +1,321 @@
+using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Mirror;
+using MeshNet.Actors.Docker.References;
+using MeshNet.Actors.Docker.Revive;
+using MeshNet.Actors.MeshNode;
+
+namespace MeshNet.Actors.Docker;
+
+/// <summary>Stays connected to the local engine, however long it is away, and hands its events and lists to the parts.</summary>
+public sealed class DockerActor : ReceiveActor, IWithTimers
+{
+    private const string ConnectTimer = "connect";
+    private const string ListTimer = "list";
+    private const string SoonTimer = "soon";
+    private const string EndedTimer = "ended";
+
+    private readonly IEngine _engine;
+    private readonly MeshActors _mesh;
+    private readonly DockerOptions _options;
+    private readonly ILoggingAdapter _log;
+    private readonly Notices _notices;
+    private readonly ImmutableArray<IActorRef> _parts;
+    private readonly CutOff _cutOff = new();
+    private readonly OwnEndpoints _own = new();
+    private EngineStream? _stream;
+    private MeshView? _view;
+    private MirrorReport? _mirrors;
+    private ImmutableSortedSet<string> _ended = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private ImmutableSortedSet<EndpointId> _missing = [];
+    private DockerStatus _status = DockerStatus.Unknown;
+    private long? _lastEvent;
+
+    /// <summary>What happened at <see cref="_lastEvent"/>, as far as it was heard before the present stream.</summary>
+    private ImmutableArray<EngineEvent> _heard = [];
+    private ImmutableArray<EngineEvent> _atLast = [];
+    private int _failures;
+    private bool _listing;
+    private bool _listAgain;
+
+    public DockerActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
+    {
+        _engine = engine;
+        _mesh = mesh;
+        _options = options;
+        _log = Context.GetLogger();
+        _notices = new(options.NoticesMax, options.NoticeAge);
+        _parts =
+        [
+            Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
+            Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
+            Context.ActorOf(PropsFactory.Create(() => new DescribeActor(engine, processes, mesh, options)), "describe"),
+            Context.ActorOf(PropsFactory.Create(() => new ReviveActor(engine, options)), "revive"),
+            Context.ActorOf(PropsFactory.Create(() => new ReferencesActor(engine, mesh)), "references"),
+        ];
+        Receive<Connect>(_ => OnConnect());
+        Receive<Happened>(happened => OnHappened(happened.Event), happened => happened.Stream == _stream && !IsRepeated(happened.Event));
+        Receive<Happened>(_ => { });
+        Receive<StreamEnded>(ended => OnLost(ended.Stream, ended.Reason));
+        Receive<ListNow>(_ => List());
+        Receive<ListingWanted>(_ => ListSoon());
+        Receive<Listed>(OnListed);
+        Receive<ListFailed>(OnListFailed);
+        Receive<EndedLongAgo>(_ => OnEndedLongAgo());
+        Receive<MeshView>(OnView);
+        Receive<Notice>(OnNotice);
+        Receive<MirrorReport>(report => _mirrors = report);
+        Receive<ImmutableArray<LabelStatus>>(containers => _status = _status with { Containers = containers });
+        Receive<ReferenceProblems>(problems => _status = _status with { Broken = problems.Sentences });
+        Receive<GetDockerStatus>(_ => Sender.Tell(_status with { Networks = _mirrors?.Lines ?? [], Notices = _notices.Recent(Now) }));
+        Receive<Acknowledged>(_ => { });
+        Receive<Refused>(refused => OnNotice(new($"the engine's list could not be compared with the mesh: {refused.Reason}")));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<Notice>(Self);
+        _mesh.Mesh.Tell(GetMeshView.Instance);
+        OnConnect();
+    }
+
+    protected override void PostStop() => _stream?.Dispose();
+
+    /// <summary>Until the mesh has said what it knows there is nothing to compare the engine with.</summary>
+    private void OnView(MeshView view)
+    {
+        bool first = _view is null;
+        _view = view;
+        _own.Follow(view);
+        if (first)
+        {
+            List();
+        }
+        else if (_cutOff.CanEvaluateMore(view))
+        {
+            ListSoon();
+        }
+    }
+
+    /// <summary>The stream first, then the list: whatever happens in between is then reported by one of them or by both.</summary>
+    private void OnConnect()
+    {
+        IActorRef self = Self;
+        _heard = _atLast;
+        _stream?.Dispose();
+        _stream = EngineStream.Open(
+            _engine,
+            _lastEvent,
+            (stream, happened) => self.Tell(new Happened(stream, happened), ActorRefs.NoSender),
+            (stream, reason) => self.Tell(new StreamEnded(stream, reason), ActorRefs.NoSender));
+        _listing = false;
+        List();
+    }
+
+    /// <summary>The engine resumes at the moment that it is asked for, not after it: what was heard of that moment comes again.</summary>
+    private bool IsRepeated(EngineEvent happened) => _heard.Contains(happened);
+
+    private void OnHappened(EngineEvent happened)
+    {
+        // A clock that was set back does not move the moment: what the engine still has from there on is all there is.
+        if (_lastEvent is null || happened.TimeNanoseconds > _lastEvent)
+        {
+            (_lastEvent, _atLast) = (happened.TimeNanoseconds, [happened]);
+        }
+        else if (happened.TimeNanoseconds == _lastEvent)
+        {
+            _atLast = _atLast.Add(happened);
+        }
+
+        Publish(happened);
+        if (happened.Kind == EngineEventKind.ContainerDestroyed)
+        {
+            // No answer is wanted: a host that has left refuses, and has nothing to forget.
+            _mesh.Mesh.Tell(new ForgetContainer(happened.ContainerId), ActorRefs.NoSender);
+        }
+
+        if (happened.Kind == EngineEventKind.NetworkDestroyed && happened.Driver != EngineNames.Driver)
+        {
+            // It may have been a guest, and nobody else tells of its end: its subnet is free once the mesh has heard of it.
+            ListSoon();
+        }
+
+        if (happened.Kind is not (EngineEventKind.ContainerDied or EngineEventKind.NetworkDisconnected))
+        {
+            return;
+        }
+
+        // The plugin is told of the end by Docker itself; whether that call got lost shows a moment later.
+        _ended = _ended.Add(happened.ContainerId);
+        if (!Timers.IsTimerActive(EndedTimer))
+        {
+            Timers.StartSingleTimer(EndedTimer, new EndedLongAgo(), _options.ListDelay);
+        }
+    }
+
+    private void OnEndedLongAgo()
+    {
+        ImmutableSortedSet<string> ended = _ended;
+        _ended = ended.Clear();
+        if (_cutOff.Has(ended) || _own.All.Any(own => ended.Contains(own.Endpoint.Record.ContainerId)))
+        {
+            List();
+        }
+    }
+
+    private void OnLost(EngineStream stream, string reason)
+    {
+        if (stream != _stream)
+        {
+            return;
+        }
+
+        _stream.Dispose();
+        _stream = null;
+        if (_status.Reachable || _failures == 0)
+        {
+            _log.Warning("{0}", reason);
+        }
+
+        _status = _status with { Reachable = false, Error = reason };
+        Publish(new EngineAway());
+        Timers.Cancel(ListTimer);
+        Timers.StartSingleTimer(ConnectTimer, new Connect(), _options.Reconnect.After(++_failures));
+    }
+
+    private void ListSoon()
+    {
+        if (!Timers.IsTimerActive(SoonTimer))
+        {
+            Timers.StartSingleTimer(SoonTimer, new ListNow(), _options.ListDelay);
+        }
+    }
+
+    private void List()
+    {
+        if (_stream is null || _view is null)
+        {
+            return;
+        }
+
+        _listAgain = _listing;
+        if (_listing)
+        {
+            return;
+        }
+
+        _listing = true;
+        (EngineStream stream, MeshView before, TimeSpan began) = (_stream, _view, Now);
+        SortedSet<NetworkId> attached = [.. _own.All.Select(own => own.Network.Id)];
+        EngineListing.TakeAsync(_engine, first: !_status.Reachable, id => before.Bindings.TryGetValue(id, out NetworkId bound) && attached.Contains(bound)).PipeTo(
+            Self,
+            success: listing => new Listed(stream, listing, began, before),
+            failure: failure => new ListFailed(stream, failure.Message, failure is EngineException { Fault: EngineFault.Unreachable }));
+        Timers.StartSingleTimer(ListTimer, new ListNow(), _options.ListInterval);
+    }
+
+    private void OnListed(Listed listed)
+    {
+        if (listed.Stream != _stream)
+        {
+            return;
+        }
+
+        _listing = false;
+        _failures = 0;
+        if (!_status.Reachable)
+        {
+            _log.Info("connected to Docker, {0}", EngineDescription.Describe(listed.Listing.Engine.Version));
+        }
+
+        _status = _status with { Reachable = true, Error = "", Version = listed.Listing.Engine.Version };
+        Reconcile(listed);
+        Publish(new EngineListed(listed.Listing, listed.Began, _view!));
+        bool isOpen = _cutOff.Review(listed.Listing, _view!);
+        _status = _status with { CutOff = _cutOff.Problems };
+        if (_listAgain || isOpen)
+        {
+            ListSoon();
+        }
+    }
+
+    private void OnListFailed(ListFailed failed)
+    {
+        if (failed.Stream != _stream)
+        {
+            return;
+        }
+
+        _listing = false;
+        if (failed.Unreachable)
+        {
+            OnLost(failed.Stream, failed.Reason);
+            return;
+        }
+        _status = _status with { Error = $"its containers and networks could not be listed: {failed.Reason}" };
+        Timers.StartSingleTimer(ListTimer, new ListNow(), _options.Again.After(++_failures));
+    }
+
+    private void Reconcile(Listed listed)
+    {
+        // The clock begins with the daemon: what it has from earlier is as old as can be, and is judged from the first list on.
+        TimeSpan judgedUntil = listed.Began > _options.Grace ? listed.Began - _options.Grace : TimeSpan.FromTicks(1);
+        ReconcileEngine request = EngineComparison.Request(listed.Listing, judgedUntil);
+        ImmutableArray<(NetworkView Network, EndpointView Endpoint)> missing = EngineComparison.Missing(listed.Before, request).ToImmutableArray();
+        // Docker forgets an endpoint a moment before it tells the plugin. Only before the first list was there nobody to tell.
+        ImmutableArray<(NetworkView Network, EndpointView Endpoint)> dead = missing.Where(found => listed.Listing.First || _missing.Contains(found.Endpoint.Id)).ToImmutableArray();
+        ImmutableArray<EndpointId> spared = missing.Except(dead).Select(found => found.Endpoint.Id).ToImmutableArray();
+        _missing = [.. spared];
+        if (!spared.IsEmpty)
+        {
+            ListSoon();
+        }
+
+        _mesh.Mesh.Tell(request with { Endpoints = request.Endpoints.Union(spared) });
+        foreach ((NetworkView network, EndpointView endpoint) in dead)
+        {
+            OnNotice(new($"endpoint {endpoint.Record.Name} ({network.Record.TextOf(endpoint.Record.Address)}) of network "
+                + $"{network.Record.Name} was removed: its container ended while meshnet could not be told"));
+            _mesh.Names.Tell(new ReleaseSandbox(endpoint.Id));
+            _mesh.Gateway.Tell(new DisconnectGatewayBridge(endpoint.Id));
+            _mesh.Driver.Tell(new RemoveLink(network.Id, endpoint.Id));
+        }
+    }
+
+    private void OnNotice(Notice notice)
+    {
+        if (_notices.Add(notice.Text, Now))
+        {
+            _log.Warning("{0}", notice.Text);
+        }
+    }
+
+    private void Publish(object message)
+    {
+        foreach (IActorRef part in _parts)
+        {
+            part.Tell(message);
+        }
+    }
+
+    private sealed record Connect;
+
+    private sealed record ListNow;
+
+    private sealed record EndedLongAgo;
+
+    private sealed record Happened(EngineStream Stream, EngineEvent Event);
+
+    private sealed record StreamEnded(EngineStream Stream, string Reason);
+
+    private sealed record Listed(EngineStream Stream, EngineListing Listing, TimeSpan Began, MeshView Before);
+
+    private sealed record ListFailed(EngineStream Stream, string Reason, bool Unreachable);
+}

@@ -1,0 +1,29 @@
+using MeshNet.Actors.Bridges;
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.HostSubnets;
+using MeshNet.Actors.Ingress;
+using MeshNet.Actors.Transport;
+using MeshNet.Actors.Tunnel;
+
+namespace MeshNet.Actors.MeshNode;
+
+/// <summary>The world that a node's actors touch. The executable gives them the real one, the simulator models of it.</summary>
+public sealed record MeshNodeAdapters(
+    IDurableStore Store,
+    IPacketNetwork Network,
+    IOverlayKernel Overlay,
+    ISandboxLocator Sandboxes,
+    IEngineGateway EngineGateway,
+    IGatewayKernel Gateway,
+    INameServers NameServers,
+    ISandboxMemory SandboxMemory,
+    IEngine Engine,
+    IContainerProcesses Processes,
+    IHostRoutes Routes,
+    IIngressKernel Ingress,
+    IBridgeKernel Bridges,
+    ITunnelKernel Tunnel);

@@ -1,0 +1,44 @@
+using MeshNet.Actors.Docker;
+
+namespace MeshNet.Actors.Plugin;
+
+/// <summary>Gives a plugin container its way out by our gateway bridge, once its process is up, which is after Docker's join.</summary>
+internal sealed class EgressRequestActor(
+    IActorRef gateway, IContainerProcesses processes, PluginOptions options, SandboxWithoutGateway sandbox)
+    : RequestActor(options.Timeout)
+{
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+
+    protected override void Begin()
+    {
+        if (sandbox.ContainerId.Length == 0)
+        {
+            Fail("the engine has not said which container it is");
+            return;
+        }
+        processes.FindAsync(sandbox.ContainerId, CancellationToken.None)
+            .PipeTo(NextReply, success: process => new ProcessFound(process));
+        Await<ProcessFound>("the container's process", found =>
+        {
+            if (found.Process == 0)
+            {
+                Fail("the container has no process yet");
+            }
+            else
+            {
+                Connect(found.Process);
+            }
+        });
+    }
+
+    protected override void Fail(string reason)
+    {
+        _log.Warning("endpoint {0}: it cannot reach the outside through the gateway bridge: {1}", sandbox.Endpoint.ToShortString(), reason);
+        Finish();
+    }
+
+    private void Connect(int process) => Ask<Acknowledged>(
+        gateway, new ConnectGatewayBridge(sandbox.Endpoint, sandbox.ContainerId, process, sandbox.Ports), _ => Finish());
+
+    private sealed record ProcessFound(int Process);
+}

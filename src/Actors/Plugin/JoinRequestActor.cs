@@ -1,0 +1,216 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Actors.Plugin;
+
+/// <summary>
+/// One NetworkDriver.Join: the container's name, the endpoint in the mesh, its veth on this host; then the answer, and after it what
+/// needs the sandbox, which Docker makes only once it has the answer.
+/// </summary>
+internal sealed class JoinRequestActor(
+    MeshActors mesh, IEngine engine, PluginOptions options, JoinSandbox join, IActorRef caller)
+    : RequestActor(options.Timeout)
+{
+    private const string LookUpTimer = "look-up";
+
+    private readonly PluginOptions _options = options;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private ContainerFound _container = ContainerFound.Nobody;
+    private bool _answered;
+
+    /// <summary>The engine holds the container's lock meanwhile, so only lists may be read. A late name follows with the start.</summary>
+    protected override void Begin()
+    {
+        Timers.StartSingleTimer(LookUpTimer, ContainerFound.Nobody, _options.LookUp);
+        LookUpAsync().PipeTo(
+            NextReply, success: found => found, failure: failure => ContainerFound.Nobody with { Failure = failure.Message });
+        Await<ContainerFound>("the engine", found =>
+        {
+            Timers.Cancel(LookUpTimer);
+            if (found.Failure.Length != 0)
+            {
+                _log.Warning("endpoint {0}: its container is not known yet: {1}", join.Endpoint.ToShortString(), found.Failure);
+            }
+
+            _container = found;
+            if (found.Unpublished is { } network)
+            {
+                Fail($"network {network} is internal, so port {join.Ports[0].ContainerPort}/{join.Ports[0].Protocol} of the container could not be "
+                    + "reached from outside: leave out -p, or connect the container to a network that is not internal as well");
+                return;
+            }
+
+            Join(reason => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => JoinAfterTheDead(view, reason)));
+        });
+    }
+
+    protected override void Fail(string reason)
+    {
+        if (_answered)
+        {
+            _log.Warning("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), _container.Name, reason);
+        }
+        else
+        {
+            caller.Tell(new Refused(reason));
+        }
+
+        Finish();
+    }
+
+    private void Join(Action<string> otherwise) => Ask<EndpointBound>(
+        mesh.Mesh, new JoinEndpoint(join.Endpoint, _container.Name, _container.Id), Prepare, otherwise);
+
+    /// <summary>
+    /// The name may belong to an endpoint of this host whose end nobody was told: the plugin was away when its container stopped. The
+    /// engine lists every endpoint that it has, so one that it does not list is ended here instead of at the next comparison.
+    /// </summary>
+    private void JoinAfterTheDead(MeshView view, string reason)
+    {
+        EndpointView? dead = view.Bindings.TryGetValue(join.EngineNetworkId, out NetworkId id) && view.Networks.TryGetValue(id, out NetworkView? network)
+            ? network.Endpoints.Values.FirstOrDefault(endpoint => IsUnlisted(view, endpoint))
+            : null;
+        if (dead is null)
+        {
+            Fail(reason);
+            return;
+        }
+
+        IsLabelledAsync(dead).PipeTo(NextReply, success: isLabelled => new Evaluated(isLabelled));
+        Await<Evaluated>(
+            "the engine",
+            evaluated =>
+            {
+                if (evaluated.IsLabelled)
+                {
+                    Fail(reason);
+                    return;
+                }
+
+                mesh.Driver.Tell(new RemoveLink(id, dead.Id), ActorRefs.NoSender);
+                mesh.Names.Tell(new ReleaseSandbox(dead.Id), ActorRefs.NoSender);
+                Ask<Acknowledged>(mesh.Mesh, new DeleteEndpoint(dead.Id), _ => Join(Fail));
+            },
+            _ => Fail(reason));
+    }
+
+    /// <summary>The engine knows nothing of an endpoint that a container has by its label.</summary>
+    private async Task<bool> IsLabelledAsync(EndpointView endpoint) =>
+        endpoint.Record.ContainerId.Length > 0
+        && await engine.FindContainerAsync(endpoint.Record.ContainerId, CancellationToken.None) is { } container
+        && LabelRequest.Read(container.Name, container.NetworkMode, container.Labels)?.EndpointsOf(container.Id).Contains(endpoint.Id) == true;
+
+    private bool IsUnlisted(MeshView view, EndpointView endpoint) =>
+        _container.Name.Length != 0
+            && endpoint.Owner == view.Self
+            && endpoint.Name == _container.Name
+            && endpoint.Id != join.Endpoint
+            && !_container.Listed.Contains(endpoint.Id);
+
+    private void Prepare(EndpointBound created) =>
+        Ask<LinkReady>(
+            mesh.Driver, new PrepareLink(created.Network, new(created.Endpoint, created.Address, created.Mac)), prepared =>
+            {
+                IPAddress? gateway = _options.HasIpv6Egress ? null : prepared.Ipv6Gateway;
+                if (prepared.HasMulticast || gateway is not null)
+                {
+                    Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => Answer(
+                        created,
+                        prepared,
+                        prepared.HasMulticast && IsFirst(view, created.Network, network => DriverOptions.Of(network.Options).Multicast),
+                        IsFirst(view, created.Network, network => network.Ipv6 is not null && DriverOptions.Of(network.Options).IsRouted) ? gateway : null));
+                }
+                else
+                {
+                    Answer(created, prepared, routesMulticast: false, gateway: null);
+                }
+            });
+
+    /// <summary>A container has one such route, and Docker would not start it with two.</summary>
+    private bool IsFirst(MeshView view, NetworkId joined, Func<NetworkRecord, bool> isOfThatKind) => _container.Id.Length > 0 && !view.Networks.Values.Any(network =>
+        network.Id != joined
+        && isOfThatKind(network.Record)
+        && network.Endpoints.Values.Any(endpoint => endpoint.Owner == view.Self && endpoint.Record.ContainerId == _container.Id));
+
+    /// <summary>With the answer Docker looks for docker_gwbridge, unless the container gets its way out from us.</summary>
+    private void Answer(EndpointBound created, LinkReady prepared, bool routesMulticast, IPAddress? gateway)
+    {
+        SandboxJoined joined = new(prepared.InterfaceName, _options.OwnGateway)
+        {
+            RoutesMulticast = routesMulticast,
+            OtherSubnets = prepared.OtherSubnets,
+            Ipv6Gateway = gateway,
+        };
+        if (_options.OwnGateway)
+        {
+            Answer(created, joined);
+        }
+        else
+        {
+            Ask<Acknowledged>(mesh.Gateway, AwaitEngineGateway.Instance, _ => Answer(created, joined), _ => Answer(created, joined));
+        }
+    }
+
+    private void Answer(EndpointBound created, SandboxJoined joined)
+    {
+        caller.Tell(joined);
+        _answered = true;
+        _log.Info(
+            "endpoint {0}: container {1} has {2} in network {3}",
+            created.Endpoint.ToShortString(), _container.Name, created.AddressText, created.Network.ToShortString());
+        if (_options.OwnGateway)
+        {
+            Context.Parent.Tell(new SandboxWithoutGateway(created.Endpoint, _container.Id, join.Ports));
+        }
+
+        Ask<Acknowledged>(
+            mesh.Names,
+            new ServeSandbox(created.Endpoint, created.Network, join.SandboxPath, EngineResolver: true),
+            _ => Finish(),
+            late =>
+            {
+                // A busy engine makes the sandbox later than this waits, and what is wrong with names their actor says itself.
+                _log.Debug("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), _container.Name, late);
+                Finish();
+            });
+    }
+
+    private async Task<ContainerFound> LookUpAsync()
+    {
+        EngineNetwork? network = await engine.InspectNetworkAsync(join.EngineNetworkId, CancellationToken.None);
+        EngineAttachment? attachment = network?.Attachments.FirstOrDefault(attachment => attachment.EndpointId == join.EngineEndpointId);
+        if (attachment is null)
+        {
+            return ContainerFound.Nobody with { Failure = "the engine does not list it" };
+        }
+
+        string id = attachment.ContainerId.Length != 0
+            ? attachment.ContainerId
+            : (await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None))?.Id ?? "";
+        return new(attachment.ContainerName, id, [.. network!.Attachments.Select(listed => EndpointId.Parse(listed.EndpointId))])
+        {
+            Unpublished = network.Internal && await PublishesInVainAsync(id) ? network.Name : null,
+        };
+    }
+
+    /// <summary>Ports are published by any of a container's networks, so one that is on others too may have its way out there.</summary>
+    private async Task<bool> PublishesInVainAsync(string containerId) =>
+        !join.Ports.IsEmpty
+        && containerId.Length > 0
+        && await engine.FindContainerAsync(containerId, CancellationToken.None) is { NetworkCount: 1 };
+
+    private sealed record Evaluated(bool IsLabelled);
+
+    /// <param name="Listed">The endpoints that the engine has on the network.</param>
+    private sealed record ContainerFound(string Name, string Id, ImmutableSortedSet<EndpointId> Listed)
+    {
+        public static readonly ContainerFound Nobody = new("", "", []);
+
+        public string Failure { get; init; } = "";
+
+        /// <summary>The internal network on which the container's ports cannot be published, where it is its only one.</summary>
+        public string? Unpublished { get; init; }
+    }
+}

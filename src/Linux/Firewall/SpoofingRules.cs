@@ -1,0 +1,97 @@
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>
+/// The packet filter between the containers and an overlay's bridge: a port passes only its own MAC and addresses. The key is a port's
+/// name, not its number, so that the rules can be there before the port.
+/// </summary>
+internal static class SpoofingRules
+{
+    public const string Table = $"bridge {OverlayNames.SpoofingTable}";
+    public const string Spoofed = "spoofed";
+
+    private const string Ports = "ports";
+    private const string Macs = "macs";
+    private const string IPv4 = "stations";
+    private const string IPv6 = "stations6";
+
+    /// <summary>Nobody here is a router or gives out addresses. A VLAN tag (0x8100, 0x88a8) would hide a frame's contents from these rules.</summary>
+    public const string Body = $$"""
+        set {{Ports}} {
+            type ifname
+        }
+        set {{Macs}} {
+            type ifname . ether_addr
+        }
+        set {{IPv4}} {
+            type ifname . ether_addr . ipv4_addr
+        }
+        set {{IPv6}} {
+            type ifname . ipv6_addr
+        }
+        chain refuse {
+            counter name {{Spoofed}} drop
+        }
+        # The target of a neighbour advertisement must be the sender's own. nftables before 1.0.9 has no name for that field, and before 1.0.3
+        # takes no raw payload in a concatenation. So the target is copied to the source address, where Linux has it anyway, and checked there.
+        # From 1.1 on only raw payload can be set from raw payload, which leaves the checksum: receivers drop one whose source was another.
+        chain advertisement {
+            iifname . ip6 saddr != @{{IPv6}} goto refuse
+            @nh,64,128 set @th,64,128
+            iifname . ip6 saddr != @{{IPv6}} goto refuse
+        }
+        chain station {
+            udp sport 67 udp dport 68 goto refuse
+            udp sport 547 udp dport 546 goto refuse
+            iifname . ether saddr . ip saddr @{{IPv4}} accept
+            ether type 0x8100 goto refuse
+            ether type 0x88a8 goto refuse
+            iifname . ether saddr != @{{Macs}} goto refuse
+            iifname . arp saddr ether . arp saddr ip @{{IPv4}} accept
+            arp operation request arp saddr ip 0.0.0.0 iifname . arp saddr ether @{{Macs}} accept
+            ether type arp goto refuse
+            ip saddr 0.0.0.0 udp sport 68 udp dport 67 accept
+            ip saddr 0.0.0.0 ip protocol igmp accept
+            ether type ip goto refuse
+            icmpv6 type nd-redirect goto refuse
+            icmpv6 type nd-neighbor-advert jump advertisement
+            ip6 saddr :: meta l4proto ipv6-icmp accept
+            iifname . ip6 saddr @{{IPv6}} accept
+            ether type ip6 goto refuse
+        }
+        chain prerouting {
+            type filter hook prerouting priority dstnat; policy accept;
+            icmpv6 type nd-router-advert goto refuse
+            iifname "{{OverlayNames.Vxlan}}" accept
+            iifname @{{Ports}} goto station
+        }
+
+        """;
+
+    /// <summary>The elements, by set, that let stations speak.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> stations)
+    {
+        ImmutableArray<EndpointVeth> all = [.. stations];
+        ILookup<bool, (EndpointVeth Endpoint, IPAddress Address)> byFamily = all
+            .SelectMany(station => station.Addresses, (station, address) => (station, address.Address))
+            .ToLookup(pair => pair.Address.AddressFamily == AddressFamily.InterNetworkV6);
+        return new()
+        {
+            [Ports] = Texts(all.Select(station => station.LinkName)),
+            [Macs] = Texts(all.Select(station => $"{station.LinkName} . {station.Mac}")),
+            [IPv4] = Texts(byFamily[false].Select(pair => $"{pair.Endpoint.LinkName} . {pair.Endpoint.Mac} . {pair.Address}")),
+            [IPv6] = Texts(byFamily[true].Concat(all.Select(station => (Endpoint: station, Address: LinkLocal(station.Mac))))
+                .Select(pair => $"{pair.Endpoint.LinkName} . {pair.Address}")),
+        };
+    }
+
+    /// <summary>The address that a kernel gives itself, made from the MAC (RFC 4291, appendix A).</summary>
+    private static IPAddress LinkLocal(MacAddress mac)
+    {
+        byte[] from = mac.ToArray();
+        return new([0xfe, 0x80, 0, 0, 0, 0, 0, 0, (byte)(from[0] ^ 2), from[1], from[2], 0xff, 0xfe, from[3], from[4], from[5]]);
+    }
+
+    private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
+}

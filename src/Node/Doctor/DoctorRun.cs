@@ -1,0 +1,100 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Linux.Host;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
+using MeshNet.Node.Cli;
+using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Driver;
+
+namespace MeshNet.Node.Doctor;
+
+/// <summary>Collects the facts about this host and has each subject judged.</summary>
+internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEngine engine)
+{
+    private readonly Ports _ports = new(settings.GossipPort, settings.VxlanPort, settings.Tunnel.Port);
+
+    public async Task<ImmutableArray<Diagnosis>> RunAsync(CancellationToken cancellation)
+    {
+        using OverlayHost host = OverlayHosts.Open(settings);
+        ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
+        all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
+        all.Add(HostChecks.Encryption(host.Tunnel.FindError()));
+        all.Add(FirewallCheck.Evaluate(HostProbe.Firewall(host), _ports));
+        MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
+        PeerPath[] paths = await Task.WhenAll(mesh.Nodes.Where(node => !node.Self && node.Status != "left")
+            .Select(node => PathProbe.RunAsync(
+                node, mesh.Paths.FirstOrDefault(path => path.Id == node.Id), Mtu(host, mesh), host.Tunnel, cancellation))).ConfigureAwait(false);
+        all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
+        all.Add(BootCheck.Evaluate(HostProbe.Unit()));
+        all.Add(HostChecks.Status(mesh.State, mesh.Problems));
+        if (mesh.IsWhole)
+        {
+            // Nothing of a daemon that is down or stuck is left over: the containers' networks outlive it.
+            all.Add(HostChecks.Stale(Stale(host, mesh)));
+        }
+
+        if (mesh.IsInMesh)
+        {
+            all.Add(HostChecks.Paths([.. paths], _ports));
+            all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
+        }
+
+        return all.ToImmutable();
+    }
+
+    private int Mtu(OverlayHost host, MeshFacts mesh) =>
+        settings.UnderlayMtu ?? new HostNetwork(host.Netlink).Find(IPEndPoint.Parse(mesh.Address).Address)?.Mtu ?? 1500;
+
+    private static StaleFacts Stale(OverlayHost host, MeshFacts mesh)
+    {
+        ImmutableArray<EndpointRow> own = [.. mesh.Endpoints.Where(endpoint => endpoint.Node == mesh.Name)];
+        ImmutableArray<string> used = [.. mesh.Networks.Where(network => own.Any(endpoint => endpoint.Network == network.Name)).Select(network => network.Id)];
+        IEnumerable<EndpointId> ids = own.Select(endpoint => EndpointId.Parse(endpoint.Id));
+        return new(
+            mesh.IsInMesh,
+            [.. host.ListNetworks()],
+            [.. host.Netlink.Links.List().Where(link => OverlayNames.IsOurs(link, OverlayNames.LinkPrefix)).Select(link => link.Name)],
+            used,
+            [GatewayLinks.Bridge, .. used.SelectMany(id => OverlayNames.HostLinksOf(id)), .. ids.SelectMany(id => new[] { OverlayLinks.NameOf(id), GatewayLinks.NameOf(id) })]);
+    }
+
+    private async Task<SubnetFacts> SubnetsAsync(OverlayHost host, MeshFacts mesh, CancellationToken cancellation)
+    {
+        Dictionary<int, Link> links = host.Netlink.Links.List().ToDictionary(link => link.Index);
+        IEnumerable<(string What, Block Subnet)> routes = host.Netlink.Routes.List()
+            .Where(route => !route.IsDefault && !OverlayNames.IsOurs(route, links) && route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork)
+            .Select(route => ("a route of this host", Block.Of(route.Destination)));
+        return new(
+            [
+                .. from network in mesh.Networks
+                   from subnet in network.FurtherSubnets.Prepend(network.Subnet)
+                   where subnet.Length > 0
+                   select (network.Name, Parse(subnet)),
+            ],
+            [.. routes, .. await EngineSubnetsAsync(cancellation).ConfigureAwait(false)]);
+    }
+
+    /// <summary>The subnets of other drivers' networks.</summary>
+    private async Task<IEnumerable<(string What, Block Subnet)>> EngineSubnetsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return from network in await engine.ListNetworksAsync(cancellation).ConfigureAwait(false)
+                   where network.Driver != EngineNames.Driver
+                   from pool in network.Subnets
+                   let subnet = Block.TryParse(pool, out Block parsed) ? parsed : (Block?)null
+                   where subnet is not null
+                   select ($"Docker's network {network.Name}", subnet.Value);
+        }
+        catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
+        {
+            // The daemon's own status says that the engine is away; without it its networks have no routes either.
+            return [];
+        }
+    }
+
+    private static Block Parse(string subnet) => Block.TryParse(subnet, out Block block) ? block : throw new CliException($"the daemon reported a bad subnet, {subnet}");
+}

@@ -1,0 +1,64 @@
+namespace MeshNet.Node.Doctor;
+
+/// <summary>From facts to findings. Pure, so that every verdict can be tested without breaking a machine.</summary>
+public static class HostChecks
+{
+    public static Diagnosis Kernel(ImmutableArray<KernelFeature> features) => new(
+        "kernel",
+        string.Join(", ", features.GroupBy(feature => feature.Table is null ? feature.Name : null).Select(same => same.Key ?? $"{same.Count()} nftables tables")),
+        [.. features.Where(feature => feature.Refusal is not null).Select(Refused)]);
+
+    private static Finding Refused(KernelFeature feature) => feature.Table is { } table
+        ? new(
+            $"nftables refuses table {table.Name} ({feature.Refusal}), which is needed for {table.Purpose}",
+            "install libnftables 0.9.8 or later, and all netfilter modules of the running kernel; after a kernel upgrade, reboot",
+            IsHarmless: table.IsOptional)
+        : new($"the kernel cannot create a {feature.Name} ({feature.Refusal}), and overlays need it", $"modprobe {feature.Module}");
+
+    /// <param name="error">Why there is no WireGuard here, and what to do about it; null when there is.</param>
+    public static Diagnosis Encryption(string? error) => new(
+        "encryption", "WireGuard", error is null ? [] : [new("containers of this host cannot be in encrypted networks", error, IsHarmless: true)]);
+
+    public static Diagnosis Paths(ImmutableArray<PeerPath> peers, Ports ports) => new(
+        "paths",
+        peers.IsEmpty ? "no other host is known" : string.Join(", ", peers.Select(peer => $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes")),
+        [.. peers.SelectMany(peer => PathCheck.Evaluate(peer, ports))]);
+
+    public static Diagnosis Subnets(SubnetFacts facts) => new(
+        "subnets",
+        $"{facts.Overlays.DistinctBy(overlay => overlay.Name).Count()} networks, {facts.Others.Length} other uses of addresses",
+        [
+            .. from overlay in facts.Overlays
+               from other in facts.Others
+               where overlay.Subnet.Overlaps(other.Subnet)
+               select new Finding(
+                   $"network {overlay.Name} ({overlay.Subnet}) overlaps {other.What} ({other.Subnet}), which its containers cannot reach",
+                   ShellCommand.Of($"meshnet network rm {overlay.Name}, then create it with another --subnet")),
+        ]);
+
+    public static Diagnosis Stale(StaleFacts facts)
+    {
+        ImmutableArray<string> left =
+        [
+            .. facts.Namespaces.Except(facts.IsInMesh ? facts.UsedNetworks : []).Select(name => $"namespace {name}"),
+            .. facts.Links.Except(facts.IsInMesh ? facts.UsedLinks : []).Select(name => $"link {name}"),
+        ];
+        return new(
+            "left over",
+            $"{facts.Namespaces.Length} overlays and {facts.Links.Length} links, all in use",
+            left.IsEmpty
+                ? []
+                :
+                [
+                    new(
+                        $"left over, not part of any mesh: {string.Join(", ", left)}",
+                        facts.IsInMesh ? "wait 30 s for the daemon to remove them; if they stay, systemctl restart meshnet" : "meshnet reset"),
+                ]);
+    }
+
+    public static Diagnosis Status(string state, ImmutableArray<string> problems) => new(
+        "daemon",
+        state,
+        [.. problems.Select(problem => new Finding(
+            problem, "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there"))]);
+}

@@ -1,0 +1,58 @@
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Netlink;
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Node.Doctor;
+
+/// <summary>Tries what the data path needs, in a network namespace of its own that is removed again.</summary>
+internal static class KernelProbe
+{
+    /// <param name="runDirectory">For the namespace's file.</param>
+    public static ImmutableArray<KernelFeature> Run(string runDirectory)
+    {
+        string path = Path.Combine(runDirectory, $"doctor-{Environment.ProcessId}");
+        try
+        {
+            using NetworkNamespace trial = NamespaceFile.Create(path);
+            using RoutingNetlink netlink = RoutingNetlink.Open(trial);
+            return
+            [
+                Try("bridge", "bridge", () => netlink.Links.CreateBridge(new NewLink { Name = "bridge" })),
+                Try("VXLAN", "vxlan", () => netlink.Links.CreateVxlan(
+                    new NewLink { Name = "vxlan" }, VxlanSettings.Create(1, IPAddress.Loopback, 1))),
+                Try("veth", "veth", () => netlink.Links.CreateVeth(
+                    new NewVeth { Name = TableSample.InnerLink, Peer = new VethPeer { Name = TableSample.OuterLink, Namespace = trial } })),
+                .. TableSamples.All.Select(sample => Try(sample.Name, "nf_tables", () => Load(sample, trial)) with { Table = sample }),
+            ];
+        }
+        catch (IOException refusal)
+        {
+            return [new KernelFeature("network namespace", "none: CONFIG_NET_NS", refusal.Message)];
+        }
+        finally
+        {
+            NamespaceFile.Delete(path);
+        }
+    }
+
+    /// <summary>The daemon reads its tables back to find drift, so the library has to list them too.</summary>
+    private static void Load(TableSample sample, NetworkNamespace trial)
+    {
+        NftablesRunner.Run(sample.Commands, trial);
+        _ = TableContents.Parse(NftablesRunner.ListJson($"list table {sample.Name}", trial));
+    }
+
+    private static KernelFeature Try(string name, string module, Action make)
+    {
+        try
+        {
+            make();
+            return new(name, module, null);
+        }
+        catch (IOException refusal)
+        {
+            return new(name, module, refusal.Message);
+        }
+    }
+}

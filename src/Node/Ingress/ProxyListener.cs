@@ -1,0 +1,156 @@
+using MeshNet.Linux.Host;
+using MeshNet.Linux.Interop;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Node.Ingress;
+
+/// <summary>
+/// Holds a service's port on this host, so that no other program takes it meanwhile, and carries the connections that the packet filter leaves
+/// to it: from 127.0.0.1, over IPv6, from containers of this host, and to hosts that are reached by IPv6. They end with the daemon.
+/// </summary>
+internal sealed class ProxyListener : IDisposable
+{
+    private const int Backlog = 128;
+
+    private readonly NetworkNamespace _host;
+    private readonly Socket _socket;
+    private volatile IngressRoute _route;
+
+    private ProxyListener(NetworkNamespace host, Socket socket, IngressRoute route)
+    {
+        _host = host;
+        _socket = socket;
+        _route = route;
+    }
+
+    /// <summary>Where new connections go.</summary>
+    public IngressRoute Route
+    {
+        get => _route;
+        set => _route = value;
+    }
+
+    /// <exception cref="SocketException">The port is not free.</exception>
+    public static ProxyListener Open(NetworkNamespace host, IngressRoute route)
+    {
+        bool isTcp = route.Protocol == "tcp";
+        Socket socket = OpenSocket(host, isTcp ? SocketType.Stream : SocketType.Dgram);
+        try
+        {
+            socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, route.Port));
+            ProxyListener listener = new(host, socket, route);
+            if (isTcp)
+            {
+                socket.Listen(Backlog);
+                Task.Run(listener.AcceptAsync).ObserveLoop("an ingress TCP listener");
+            }
+            else
+            {
+                Task.Run(new DatagramRelay(host, socket, () => listener.Route).RunAsync).ObserveLoop("an ingress UDP listener");
+            }
+
+            return listener;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    public void Dispose() => _socket.Dispose();
+
+    /// <summary>For both families where the kernel has both.</summary>
+    private static Socket OpenSocket(NetworkNamespace host, SocketType type)
+    {
+        try
+        {
+            Socket socket = host.CreateSocket(AddressFamily.InterNetworkV6, type);
+            socket.DualMode = true;
+            return socket;
+        }
+        catch (SystemCallException)
+        {
+            return host.CreateSocket(AddressFamily.InterNetwork, type);
+        }
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (true)
+        {
+            Socket client;
+            try
+            {
+                client = await _socket.AcceptAsync().ConfigureAwait(false);
+            }
+            catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
+            {
+                return;
+            }
+            catch (SocketException)
+            {
+                // That client is gone already, or there are no descriptors left for a moment.
+                await Task.Delay(TimeSpan.FromMilliseconds(10)).ConfigureAwait(false);
+                continue;
+            }
+
+            if (ConnectionLimit.TryEnter())
+            {
+                CarryAsync(client).Observe("an ingress connection");
+            }
+            else
+            {
+                Refuse(client);
+            }
+        }
+    }
+
+    private async Task CarryAsync(Socket client)
+    {
+        try
+        {
+            using Socket? server = await ConnectAsync().ConfigureAwait(false);
+            if (server is null)
+            {
+                Refuse(client);
+                return;
+            }
+
+            using (client)
+            {
+                await SocketRelay.RunAsync(client, server).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            ConnectionLimit.Leave();
+        }
+    }
+
+    /// <summary>The client hears at once that nobody serves it.</summary>
+    private static void Refuse(Socket client)
+    {
+        client.LingerState = new LingerOption(enable: true, seconds: 0);
+        client.Dispose();
+    }
+
+    /// <summary>Draws one, and another if that one does not answer; null when none does.</summary>
+    private async Task<Socket?> ConnectAsync()
+    {
+        List<IngressTarget> left = [.. _route.Targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];
+        while (left.Count > 0)
+        {
+            IngressTarget target = left[Random.Shared.Next(left.Count)];
+            if (await SocketRelay.ConnectAsync(_host, new(target.Address, target.Port)).ConfigureAwait(false) is { } socket)
+            {
+                return socket;
+            }
+
+            left.RemoveAll(other => other == target);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,150 @@
+using Akka.Actor;
+using Akka.Event;
+using MeshNet.Actors;
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Membership;
+using MeshNet.Actors.Plugin;
+using MeshNet.Node.ActorRuntime;
+using MeshNet.Node.AdminCluster;
+using MeshNet.Node.Api;
+using MeshNet.Node.Underlay;
+using MeshNet.Protocol.Mesh;
+
+namespace MeshNet.Node.Lifecycle;
+
+/// <summary>Whether this host is in a mesh, in memory, on the disk and for the plugin; and the questions to that mesh.</summary>
+internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IAsyncDisposable
+{
+    private readonly ILoggingAdapter _log = context.System.Log;
+    private volatile RunningMesh? _mesh;
+
+    /// <summary>What the daemon remembers between its starts.</summary>
+    public NodeRows Rows { get; } = new(context.Store);
+
+    /// <summary>The mesh that this host is in, if it is in one.</summary>
+    public RunningMesh? Inside => _mesh;
+
+    private DaemonTimes Times => context.Times;
+
+    /// <exception cref="ControlException">This host is in no mesh.</exception>
+    public RunningMesh Mesh() => _mesh ?? throw ControlException.NotInMesh();
+
+    /// <exception cref="ControlException">This host is in no mesh, or takes no part in mesh-wide commands.</exception>
+    public AdminSystem Admin() => Mesh().Admin
+        ?? throw ControlException.Conflict("the admin cluster is off on this host, so it cannot ask others: set meshnet.admin.enabled to on, and restart the daemon");
+
+    /// <summary>Goes on where the last start ended: in the mesh, if this host was in one.</summary>
+    public async Task ResumeAsync(CancellationToken cancellation)
+    {
+        if (Rows.IsErasable && !Rows.Founds && MeshLoader.HasJoined(context.Store.Read))
+        {
+            // Any member can bring the mesh's state, long before the contact answers. Erasing this host now would leave a dead voter.
+            _log.Warning("the daemon ended during a join that the others already count on, so this host stays in the mesh: to take it out, run 'meshnet leave'");
+            Rows.Settle();
+        }
+        else if (Rows.IsErasable)
+        {
+            _log.Warning("the daemon ended while this host was joining or leaving a mesh, so it is in none now: run 'meshnet init' or 'meshnet join'");
+            Erase();
+        }
+
+        if (context.Identities.Read() is null)
+        {
+            _log.Info("this host is not in a mesh: run 'meshnet init' or 'meshnet join'");
+            plugin.Tell(MeshAbsent.Instance);
+        }
+        else
+        {
+            await EnterAsync(cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Starts the actors with the identity that is on the disk.</summary>
+    public async Task EnterAsync(CancellationToken cancellation)
+    {
+        RunningMesh mesh = await RunningMesh.StartAsync(context, cancellation).ConfigureAwait(false);
+        _mesh = mesh;
+        _log.Info(
+            "this host is node {0} ({1}) of mesh {2}, at {3}",
+            mesh.Identity.Node.Name, mesh.Identity.Node.Id.ToShortString(), mesh.Identity.Node.Cluster.ToShortString(), mesh.Underlay.Address);
+        plugin.Tell(new MeshEntered(mesh.Parts.Actors));
+    }
+
+    /// <summary>Ends a mesh that this host has left: nothing of it stays behind, even if the daemon dies on the way.</summary>
+    public async Task ForgetAsync()
+    {
+        Rows.Forsake();
+        await StopAsync().ConfigureAwait(false);
+        Erase();
+        _log.Info("this host has left its mesh");
+    }
+
+    /// <summary>Stops a mesh that this host failed to enter.</summary>
+    public async Task UndoAsync()
+    {
+        await StopAsync().ConfigureAwait(false);
+        try
+        {
+            Erase();
+        }
+        catch (StoreException refused)
+        {
+            // It is marked as not ended, and erased before the next attempt or at the next start.
+            _log.Warning("the unfinished join cannot be erased now: {0}", refused.Message);
+        }
+    }
+
+    public void Erase() => StateEraser.Erase(context.Store, context.Settings.StateDirectory);
+
+    public async Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Mesh().Parts.Actors.Mesh.AskAsync<T>("the mesh's state", request, Times.Answer, cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (ControlException late) when (late.InnerException is AskTimeoutException && request is LeaveMesh)
+        {
+            throw ControlException.Late(
+                $"this host is leaving, but no other host confirmed within {Times.Answer.TotalSeconds:0} s that it has everything: let the daemon run, check in "
+                + "'meshnet status' which hosts do not answer, and run 'meshnet leave' again",
+                late.InnerException);
+        }
+    }
+
+    public Task<MembershipEvent> AskMembershipAsync(object request, CancellationToken cancellation) =>
+        Mesh().Parts.Membership.AskAsync<MembershipEvent>("the membership", request, Times.Answer, cancellation);
+
+    public Task<MembershipView> MembersAsync(CancellationToken cancellation) =>
+        Mesh().Parts.Membership.AskAsync<MembershipView>("the membership", new GetMembershipView(), Times.Answer, cancellation);
+
+    public IDisposable WatchMembers(Action<MembershipView?> changed)
+    {
+        IActorRef membership = Mesh().Parts.Membership;
+        return new Watched(context.System.ActorOf(PropsFactory.Create(() => new MemberWatch(membership, changed))));
+    }
+
+    public Task<GossipStatus> GossipAsync(CancellationToken cancellation) =>
+        Mesh().Parts.Actors.Mesh.AskAsync<GossipStatus>("the mesh's state", new GetGossipStatus(), Times.Answer, cancellation);
+
+    /// <summary>Stops the actors. A restart continues and nobody notices.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_mesh is { } mesh)
+        {
+            _mesh = null;
+            await mesh.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private ValueTask StopAsync()
+    {
+        plugin.Tell(MeshAbsent.Instance);
+        return DisposeAsync();
+    }
+
+    private sealed class Watched(IActorRef watch) : IDisposable
+    {
+        public void Dispose() => watch.Tell(PoisonPill.Instance);
+    }
+}

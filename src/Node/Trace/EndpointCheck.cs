@@ -1,0 +1,98 @@
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Doctor;
+
+namespace MeshNet.Node.Trace;
+
+/// <summary>Judges what a host has for a container of its own: the container's side, its port, and the overlay behind it.</summary>
+internal static class EndpointCheck
+{
+    /// <summary>The daemon compares all that it has made with what should be there, and loses no packet of what is right.</summary>
+    public const string Restart = "systemctl restart meshnet";
+
+    public static Finding? Container(TraceHalf half)
+    {
+        TraceContainer container = half.Container;
+        TraceStation own = half.Own;
+        string name = own.Name;
+        string prefixLength = half.Network.Subnet.Split('/')[^1];
+        string peerSubnet = half.Network.PeerSubnet.Length > 0 ? half.Network.PeerSubnet : half.Network.Subnet;
+        string enter = $"nsenter -t {container.ProcessId} -n ip";
+        return container switch
+        {
+            { ProcessId: 0 } => new($"{name} does not run", ShellCommand.Of($"docker start {name}")),
+            { IsPaused: true } => new($"{name} is paused, so its programs answer nobody", ShellCommand.Of($"docker unpause {name}")),
+            { Interface: "" } => new($"{name} has no interface on network {half.Network.Name}", ShellCommand.Of($"docker restart {name}")),
+            { IsUp: false } => new($"{container.Interface} of {name} is down", $"{enter} link set {container.Interface} up"),
+            _ when container.Mac != own.Mac && !half.Network.AllowsSpoofing => new(
+                $"{container.Interface} of {name} has the MAC {container.Mac}, but the mesh knows it by {own.Mac}, so its frames are dropped as forged",
+                $"{enter} link set {container.Interface} address {own.Mac}"),
+            _ when !container.Addresses.Any(address => address.StartsWith($"{own.Address}/", StringComparison.Ordinal)) => new(
+                $"{container.Interface} of {name} has lost its address {own.Address}",
+                $"{enter} address add {own.Address}/{prefixLength} dev {container.Interface}"),
+            { Usurped.Length: > 0 } => new(
+                $"{name} has the address of {half.Peer.Name} itself, {half.Peer.Address}, and so talks to itself", $"{enter} address del {container.Usurped}"),
+            _ when container.Route != container.Interface => new(
+                $"{name} has no route to {half.Peer.Address} over {container.Interface}: packets go {(container.Route.Length == 0 ? "nowhere" : $"out of {container.Route}")}",
+                container.Detour.Length > 0
+                    ? $"{enter} route del {container.Detour}"
+                    : $"{enter} route replace {peerSubnet} dev {container.Interface} src {own.Address}"),
+            _ when container.FixedMac.Length > 0 && container.FixedMac != half.Peer.Mac => new(
+                $"somebody has told {name} that {half.Peer.Address} has the MAC {container.FixedMac}, but {half.Peer.Name} has {half.Peer.Mac}",
+                $"{enter} neigh del {half.Peer.Address} dev {container.Interface}"),
+            _ when container.LinkMtu > 0 && half.Overlay.Port is { } port && container.LinkMtu != port.Mtu => new(
+                $"{container.Interface} of {name} has an MTU of {container.LinkMtu} bytes, but the other end of its link {port.Mtu}: larger packets are lost",
+                $"{enter} link set {container.Interface} mtu {port.Mtu}"),
+            _ => null,
+        };
+    }
+
+    public static Finding? Port(TraceHalf half)
+    {
+        string name = half.Own.Name;
+        TraceOverlay overlay = half.Overlay;
+        return Link(overlay.Bridge, $"the bridge of network {half.Network.Name}")
+            ?? Link(overlay.Port, $"the port of {name}")
+            ?? (overlay.LetsSpeak
+                ? null
+                : new($"the rules on the port of {name} drop what it sends from its own address {half.Own.Address} and MAC {half.Own.Mac}", Restart));
+    }
+
+    /// <summary>What leads to the other container, held against what the mesh says, here and on its own host.</summary>
+    /// <param name="half">Of the host that sends.</param>
+    /// <param name="other">Of the other container's; null when it said nothing.</param>
+    public static Finding? Peer(TraceHalf half, TraceHalf? other)
+    {
+        TraceStation peer = half.Peer;
+        TraceOverlay overlay = half.Overlay;
+        if (peer.Error.Length > 0)
+        {
+            return new($"nothing is sent to {peer.Name}: {peer.Error}", "meshnet status");
+        }
+
+        if (other is not null && (peer.Address, peer.Mac, peer.Vtep) != (other.Own.Address, other.Own.Mac, other.Own.Vtep))
+        {
+            return new(
+                $"{half.Node} knows {peer.Name} as {Place(peer)}, but {other.Node} says {Place(other.Own)}: the news has not arrived", "meshnet doctor");
+        }
+
+        return half.Underlay is null ? null
+            : Link(overlay.Vxlan, $"the VXLAN device of network {half.Network.Name}")
+                ?? Entry("neighbour", peer.Address, overlay.Neighbour, peer.Mac)
+                ?? Entry("FDB", peer.Mac, overlay.Vtep, peer.Vtep);
+
+        Finding? Entry(string kind, string key, string actual, string wanted) =>
+            actual == wanted ? null
+            : actual.Length == 0 ? new($"there is no {kind} entry for {key}, so nothing reaches {peer.Name}: it should say {wanted}", Restart)
+            : new($"the {kind} entry for {key} says {actual}, but {peer.Name} is at {wanted}", Restart);
+    }
+
+    private static string Place(TraceStation station) => $"{station.Address} ({station.Mac}) behind {station.Vtep}";
+
+    private static Finding? Link(TraceLink? link, string what) => link switch
+    {
+        null => new($"{what} is missing", Restart),
+        { IsUp: false } => new($"{what}, {link.Name}, is down", Restart),
+        { IsOnBridge: false } => new($"{what}, {link.Name}, is not on its bridge", Restart),
+        _ => null,
+    };
+}

@@ -1,0 +1,67 @@
+using MeshNet.Actors.Driver;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Node.Trace;
+
+/// <summary>The way from a container of this host to another, as the replica says that it should be.</summary>
+/// <param name="Node">This host's name.</param>
+/// <param name="Plan">What the kernel here should have of the network.</param>
+/// <param name="ContainerId">Docker's id of the container here.</param>
+/// <param name="Own">The container here.</param>
+/// <param name="Peer">The other one.</param>
+/// <param name="PeerNode">The other one's host.</param>
+public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId, OverlayLink Own, OverlayLink Peer, NodeId PeerNode)
+{
+    public required TraceStation OwnStation { get; init; }
+
+    public required TraceStation PeerStation { get; init; }
+
+    /// <summary>Where packets for the other container go; null where it is on this host, or its host is not known yet.</summary>
+    public IPAddress? PeerVtep { get; init; }
+
+    /// <param name="isPolicyDryRun">This host's containers let in what they should not.</param>
+    /// <exception cref="ControlException">The first container is not on this host, or not enough is known of it yet.</exception>
+    public static TracePath Of(MeshView view, TracePair pair, bool isPolicyDryRun = false)
+    {
+        (NetworkView network, EndpointView from, EndpointView to) = pair;
+        string name = TracePair.NameOf(from);
+        if (from.Owner != view.Self)
+        {
+            throw ControlException.Conflict($"{name} is not on this host: ask {TracePair.NameOf(view, from.Owner)}");
+        }
+
+        if (from.Record.ContainerId.Length == 0)
+        {
+            throw ControlException.Conflict($"Docker has not told yet which container has endpoint {name}: try again in a moment, or see 'meshnet status'");
+        }
+
+        NetworkPlan plan = new NetworkPlanner().Plan(view, network, [from.Id])
+            ?? throw ControlException.Conflict("this host has not told the mesh its own underlay address yet: try again in a moment");
+        NetworkNames names = new(network);
+        NetworkPolicy policy = new(network);
+        return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
+        {
+            OwnStation = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.LetsInAll(to, from) },
+            PeerStation = Endpoint(view, plan, names, to) with { RefusesPings = !policy.LetsInAll(from, to) },
+            PeerVtep = to.Owner == view.Self ? null : view.Nodes.GetValueOrDefault(to.Owner)?.Vtep,
+        };
+    }
+
+    private static OverlayLink Link(EndpointView endpoint) => new(endpoint.Id, endpoint.Address, endpoint.Mac);
+
+    private static TraceStation Endpoint(MeshView view, NetworkPlan plan, NetworkNames names, EndpointView endpoint)
+    {
+        string vtep = view.Nodes.GetValueOrDefault(endpoint.Owner)?.Vtep.ToString() ?? "";
+        return new(
+            TracePair.NameOf(endpoint),
+            TracePair.NameOf(view, endpoint.Owner),
+            vtep,
+            plan.AddressOf(endpoint.Address).ToString(),
+            endpoint.Mac.ToString(),
+            names.NamesOf(endpoint),
+            plan.Withheld.GetValueOrDefault(endpoint.Id) ?? "");
+    }
+}

@@ -1,0 +1,179 @@
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Replication;
+
+namespace MeshNet.Protocol.Epochs;
+
+/// <summary>A removed node's blocks pass to its heir in two steps (R20): all acknowledge with their claims; the rest is taken.</summary>
+public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalAcknowledgements acknowledgements, NetworkService networks)
+{
+    private bool _due = true;
+
+    /// <summary>Something changed that an estate may be waiting for.</summary>
+    public void Notice() => _due = true;
+
+    /// <summary>Acknowledges what is new and takes the estates that are complete. False when there was nothing to look at.</summary>
+    public bool Advance()
+    {
+        if (!_due || context.Epochs.IsRemoved(context.Self))
+        {
+            return false;
+        }
+
+        _due = false;
+        foreach (Removal removal in logs.Unsettled.ToArray())
+        {
+            acknowledgements.Acknowledge(removal);
+        }
+
+        foreach (Removal removal in logs.Unsettled.OrderBy(removal => removal.Epoch).ToArray())
+        {
+            if (context.Epochs.SuccessorOf(removal) == context.Self
+                && (context.Settings.Sabotage == Sabotage.SuccessorUsesAtOnce || !WaitsFor(removal).Any()))
+            {
+                Take(removal);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>The removed node no longer uses anything: it says so itself, or an operator does.</summary>
+    public bool IsOut(NodeId removed) =>
+        context.Replicas.Log(removed)?.Value(RecordKey.Withdrawn) is not null
+        || context.Replicas.Logs.Any(log => log.Value(RecordKey.AssertedOff(removed)) is not null);
+
+    /// <summary>What is missing until the heir may take an estate, as phrases.</summary>
+    public IEnumerable<string> WaitsFor(Removal removal)
+    {
+        foreach (Removal other in logs.Unsettled)
+        {
+            if (MayStillAct(other.Node, removal) && !IsOut(other.Node))
+            {
+                yield return $"the withdrawal of {other.Name} ('meshnet node rm {other.Node.ToShortString()} --assert-off' if it is off for good)";
+            }
+        }
+
+        foreach (NodeId member in MustAcknowledge(removal.Node))
+        {
+            if (acknowledgements.Seen(member, removal.Node) is not { } seen)
+            {
+                yield return $"the acknowledgement of {context.Table.NameOf(member)}";
+            }
+            else if (seen.Watermark > context.Replicas.Watermark(removal.Node))
+            {
+                yield return $"the last records of {removal.Name}, which {context.Table.NameOf(member)} has";
+            }
+        }
+    }
+
+    /// <summary>It may use its own, or get more until it acknowledges; as an heir it may have taken the estate before it knew.</summary>
+    private bool MayStillAct(NodeId node, Removal removal) =>
+        node == removal.Node
+        || !acknowledgements.HasSeen(node, removal.Node)
+        || context.Epochs.SuccessorsOf(removal).Contains(node);
+
+    /// <summary>Every remaining member, and whoever the removed node has given something to, known to us or not.</summary>
+    private SortedSet<NodeId> MustAcknowledge(NodeId removed)
+    {
+        SortedSet<NodeId> members = [.. context.Table.Nodes.Keys];
+        if (context.Replicas.Log(removed) is { } log)
+        {
+            members.UnionWith(log.OfKind(RecordKind.Grant).Select(entry => entry.Key.NodeId).Where(taker => !context.Replicas.HasLeft(taker)));
+        }
+
+        members.ExceptWith(context.Epochs.Removals.Keys);
+        if (context.Settings.Sabotage == Sabotage.SkipUnreachableGrantee)
+        {
+            members.IntersectWith(context.Requester.Peers);
+        }
+
+        return members;
+    }
+
+    private void Take(Removal removal)
+    {
+        foreach (BlockClaim claim in OrphansOf(removal.Node).Remainder().Where(claim => context.IsAlive(claim.Space)).ToArray())
+        {
+            context.Ledger.Inherit(claim.Space, claim.Block, claim.Version);
+        }
+
+        if (context.Replicas.Log(removal.Node) is { } log)
+        {
+            foreach (LogEntry entry in log.OfKind(RecordKind.Network))
+            {
+                networks.Inherit(entry);
+            }
+        }
+
+        context.Journal.Put(RecordKey.OrphansAdopted(removal.Node), []);
+        context.Outbox.Tell($"this host has taken over the addresses and networks of {removal.Name}, which epoch {removal.Epoch} removed");
+    }
+
+    private OrphanedAllocations OrphansOf(NodeId removed)
+    {
+        OrphanedAllocations orphaned = new();
+        foreach (NodeLog log in context.Replicas.Logs)
+        {
+            if (log.Owner == removed)
+            {
+                if (context.Settings.Sabotage != Sabotage.DropRemovedLog)
+                {
+                    AddOwn(orphaned, log);
+                }
+
+                continue;
+            }
+
+            AddOwed(orphaned, log, removed);
+            if (context.Epochs.IsRemoved(log.Owner))
+            {
+                Visit(log, orphaned.ExceptOwned, (_, claim) => orphaned.ExceptGranted(claim));
+            }
+
+            if (acknowledgements.Seen(log.Owner, removed) is { } seen)
+            {
+                seen.Owned.ToList().ForEach(orphaned.ExceptClaimed);
+                seen.Granted.ToList().ForEach(orphaned.ExceptGranted);
+            }
+        }
+
+        Visit(context.Journal.Log, orphaned.ExceptClaimed, (_, _) => { });
+        return orphaned;
+    }
+
+    /// <summary>What was on its way from one removed node to another belongs to the estate of the one that it was given to.</summary>
+    private void AddOwn(OrphanedAllocations orphaned, NodeLog log) => Visit(log, orphaned.AddOwned, (key, claim) =>
+    {
+        if (!context.Epochs.IsRemoved(key.NodeId))
+        {
+            orphaned.AddGranted(claim);
+        }
+    });
+
+    /// <summary>Whatever anyone granted to the removed node, and it never took, belongs to the estate.</summary>
+    private void AddOwed(OrphanedAllocations orphaned, NodeLog donor, NodeId removed)
+    {
+        ulong taken = context.Replicas.Log(removed)?.Value(RecordKey.GrantTaken(donor.Owner)) is { } value ? GrantTaken.Decode(value).Number : 0;
+        Visit(donor, _ => { }, (key, claim) =>
+        {
+            if (key.NodeId == removed && key.Second > taken)
+            {
+                orphaned.AddGranted(claim);
+            }
+        });
+    }
+
+    private static void Visit(NodeLog log, Action<BlockClaim> owned, Action<RecordKey, BlockClaim> granted)
+    {
+        foreach (LogEntry entry in log.OfKind(RecordKind.Block))
+        {
+            owned(new(entry.Key.SpaceId, entry.Key.BlockValue, BlockRecord.Decode(entry.Value!).Version));
+        }
+
+        foreach (LogEntry entry in log.OfKind(RecordKind.Grant))
+        {
+            GrantRecord grant = GrantRecord.Decode(entry.Value!);
+            granted(entry.Key, new(grant.Space, grant.Block, grant.Version));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Ownership;
+
+namespace MeshNet.Protocol.Ipam;
+
+/// <summary>
+/// Networks of other drivers whose addresses come from us, such as macvlan networks on one link of several hosts: those of one subnet share
+/// one space in the whole mesh, which is a network without a name and an overlay. Every host that has such a network holds its record, and
+/// with the last of these the space ends.
+/// </summary>
+public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, NetworkService networks, Subnets subnets)
+{
+    public void Host(long request, AdoptIpamOnlyNetwork asked)
+    {
+        if (networks.Find(asked.EngineNetworkId) is { } bound)
+        {
+            context.Outbox.Reply(request, new NetworkBound(bound.Network));
+        }
+        else if (context.Table.IpamOnly(asked.Subnet) is { } ipamOnlyNetwork)
+        {
+            Hold(request, asked, ipamOnlyNetwork.Id, ipamOnlyNetwork.Record with { Range = asked.Range });
+        }
+        else if (pools.FindBySubnet(asked.Subnet) is { } pool)
+        {
+            Found(request, asked, pool);
+        }
+        else
+        {
+            // It is older than what this host remembers: its pool has lapsed, or the store was lost.
+            pools.Make(asked.Subnet.ToString(), (made, reason) =>
+            {
+                if (made is null)
+                {
+                    context.Outbox.Refuse(request, reason);
+                }
+                else
+                {
+                    Found(request, asked, made);
+                }
+            });
+        }
+    }
+
+    /// <summary>Keeps what this host holds in line with what its engine has, and ends what nobody holds.</summary>
+    public void Advance()
+    {
+        // This runs after every input, so it looks at no network of our own driver.
+        ImmutableArray<NetworkView> ipamOnly = context.Table.IpamOnlyNetworks;
+        foreach (NetworkBinding binding in ipamOnly.Where(IsLost).SelectMany(lost => networks.Bound.Where(bound => bound.Network == lost.Id)).ToArray())
+        {
+            NetworkView winner = context.Table.SubnetWinner(binding.Network)!;
+            networks.BindIpamOnly(binding.EngineNetworkId, winner.Id);
+            NetworkRecord own = NetworkRecord.Decode(context.Journal.Value(RecordKey.Network(binding.Network))!);
+            context.Journal.Put(RecordKey.Network(winner.Id), (winner.Record with { Range = own.Range }).Encode());
+        }
+
+        foreach (NetworkId id in ipamOnly.Select(ipamOnlyNetwork => ipamOnlyNetwork.Id))
+        {
+            if (context.Journal.Value(RecordKey.Network(id)) is not { } held)
+            {
+                continue;
+            }
+
+            if (!networks.IsBound(id))
+            {
+                context.Journal.Delete(RecordKey.Network(id));
+            }
+            else if (context.Allocators.Find(id) is { } book)
+            {
+                // Each host's network has a range of its own, and what others hold of the space has theirs.
+                NetworkRecord record = NetworkRecord.Decode(held);
+                book.Range = record.Range ?? record.Subnet;
+            }
+        }
+
+        foreach (NetworkView ended in context.Table.TakeEndedIpamOnly())
+        {
+            context.Allocators.Close(ended.Id);
+            if (ended.Record.FromPool && context.Table.IpamOnly(ended.Record.Subnet) is null)
+            {
+                subnets.GiveBack(ended.Record.Ipv4Subnets);
+            }
+        }
+    }
+
+    /// <summary>The hosts' own underlay addresses are nobody else's: a macvlan network has the subnet of the link that it is on.</summary>
+    public static void KeepHostsOut(MeshContext context, AddressAllocator book) => book.KeepOut(
+    [
+        .. from host in context.Table.Nodes.Values
+           where host.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork
+           select Ipv4.ToUnit(host.Vtep),
+    ]);
+
+    /// <summary>Two hosts made the space at once, and this one's has given out nothing: it goes over to the other.</summary>
+    private bool IsLost(NetworkView own) =>
+        context.Table.SubnetWinner(own.Id) is { IsIpamOnly: true } winner
+        && winner.Record.Subnet == own.Record.Subnet
+        && context.Allocators.Find(own.Id)?.States.Count is null or 0;
+
+    private void Found(long request, AdoptIpamOnlyNetwork asked, ProvisionalPool pool)
+    {
+        if (asked.Gateway is { } gateway && gateway != pool.Gateway && pool.Subnet.Contains(gateway))
+        {
+            pools.MoveGateway(pool, gateway);
+            pool = pool with { Gateway = gateway };
+        }
+
+        NetworkRecord record = new(
+            "", context.NextLamport(), pool.Subnet, pool.Gateway, 0, 0, Internal: false, pool.FromPool,
+            ImmutableSortedDictionary<string, string>.Empty, ImmutableSortedDictionary<string, string>.Empty)
+        {
+            Traits = NetworkTraits.IpamOnly,
+            Auxiliary = asked.Auxiliary.ToImmutableSortedDictionary(StringComparer.Ordinal),
+            Range = pool.Range ?? asked.Range,
+        };
+        context.Allocators.Find(pool.Id)?.Exclude(record.Excluded.Select(excluded => excluded.Address));
+        pools.Bind(pool);
+        Hold(request, asked, pool.Id, record);
+    }
+
+    private void Hold(long request, AdoptIpamOnlyNetwork asked, NetworkId id, NetworkRecord record)
+    {
+        context.Journal.Put(RecordKey.Network(id), record.Encode());
+        context.Allocators.Open(id, record, context.Now).Range = record.Range ?? record.Subnet;
+        networks.BindIpamOnly(asked.EngineNetworkId, id);
+        context.Outbox.Reply(request, new NetworkBound(id));
+    }
+}

@@ -1,0 +1,40 @@
+namespace MeshNet.Protocol.Keys;
+
+/// <summary>Passes the newest letters on to those who have not said that they have the key. Everybody does, so the maker may die.</summary>
+internal sealed class KeyBroadcaster(MeshContext context, KeyMembers members)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private TimeSpan _nextAt;
+
+    public void Tick(Keyring ring, KeyNews? news)
+    {
+        if (news is not null && context.Now >= _nextAt)
+        {
+            Tell(ring, news);
+        }
+    }
+
+    public void Tell(Keyring ring, KeyNews news)
+    {
+        _nextAt = context.Now + Interval;
+        HashSet<NodeId> near = [.. members.Reachable];
+        List<NodeId> lacking = [.. members.Reachable.Where(Lacks)];
+        context.Random.Shuffle(lacking);
+        lacking.Take(context.Settings.PushFanOut).ToList().ForEach(Send);
+
+        // After a partition both sides may have retired the last key that they had in common: then neither hears the other, and this is all that gets through.
+        NodeId[] away = [.. news.WrappedKeys.Select(wrappedKey => wrappedKey.To).Where(member => member != context.Self && !near.Contains(member) && Lacks(member))];
+        if (away.Length > 0 && context.Random.Next(near.Count + 1) == 0)
+        {
+            Send(away[context.Random.Next(away.Length)]);
+        }
+
+        bool Lacks(NodeId member) => members.Record(member)?.Newest != news.Key;
+
+        void Send(NodeId member) => context.Outbox.Effects.Add(new Effect.Send(member, news)
+        {
+            Under = members.Record(member) is { } record ? ring.Find(record.Newest)?.Id : null,
+        });
+    }
+}

@@ -1,0 +1,389 @@
+using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Ipam;
+using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Ownership;
+using MeshNet.Protocol.Replication;
+
+namespace MeshNet.Protocol.Mesh;
+
+/// <summary>
+/// One node's replicated state and all decisions about it: replication, ownership, networks, endpoints. A state machine: each input
+/// comes with the time, and after it <see cref="Outbox"/> holds what to write and, once that is on disk, what to do. One
+/// input is one commit, so that a crash leaves all or nothing of it.
+/// </summary>
+public sealed class MeshStateMachine
+{
+    /// <summary>Membership starts with every remembered host as dead. Before the first sync, or this long after the start, that means nothing.</summary>
+    private static readonly TimeSpan s_contactTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly MeshContext _context;
+    private readonly Replicator _replicator;
+    private readonly AskService _asks;
+    private readonly EpochService _epochs;
+    private readonly KeyService _keys;
+    private readonly IpamOnlyNetworks _ipamOnly;
+    private readonly ClosingService _closing;
+    private readonly LeaveService _leaving;
+    private readonly SharePrefetcher _shares;
+    private readonly TombstoneCollector _tombstones;
+    private readonly ViewBuilder _views;
+    private readonly RequestRouter _requests;
+    private readonly EchoGuard _echo;
+    private readonly ChangeFollower _follower;
+    private readonly PendingJoin _join;
+    private readonly TimeSpan _startedAt;
+    private ImmutableSortedSet<NodeId> _dead = [];
+
+    /// <param name="epoch">The start epoch, raised and synced before this start (R7).</param>
+    /// <param name="read">The store as the last commit left it.</param>
+    /// <param name="secret">The one that this node came into the mesh with.</param>
+    public MeshStateMachine(NodeId self, uint epoch, MeshSettings settings, IRandomSource random, ReadBucket read, ClusterSecret secret, TimeSpan now)
+    {
+        DamagedRows rows = new(read, Outbox);
+        NodeLog own = MeshLoader.LoadOwn(self, rows.Read);
+        ReplicaSet replicas = new(own, Outbox, settings.Sabotage);
+        Journal journal = new(own, epoch, Outbox);
+        BlockLedger ledger = new(settings, journal, replicas);
+        NetworkTable table = new(settings.Sabotage);
+        OwnerMap owners = new();
+        _context = new MeshContext
+        {
+            Settings = settings,
+            Random = random,
+            Outbox = Outbox,
+            Journal = journal,
+            Replicas = replicas,
+            Table = table,
+            Owners = owners,
+            Ledger = ledger,
+            Allocators = new AddressAllocators(ledger, settings, Outbox),
+            Acknowledgements = new Acknowledgements(settings, replicas, Outbox),
+            Requester = new BlockRequester(settings, epoch, now, ledger, owners, replicas, Outbox, table.NameOf),
+            Now = now,
+        };
+        _replicator = new Replicator(settings, epoch, replicas, new PushTree(settings, random, Outbox), random, Outbox, now);
+        _echo = new EchoGuard(_context);
+        _replicator.OwnLogAhead += _echo.OnOwnLogAhead;
+        _replicator.DigestHeard += _context.Acknowledgements.Hear;
+        MeshServices services = new(_context, epoch, rows.Read, secret);
+        (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
+        _views = new ViewBuilder(_context, services.Networks, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), () => services.Keys.Secret);
+        _requests = new RequestRouter(_context, services, _echo, _views, () => IsUnheard);
+        _closing = new ClosingService(_context, services.Networks, services.Endpoints, _epochs);
+        _asks = new AskService(_context, services.Addresses);
+        _shares = new SharePrefetcher(_context);
+        _tombstones = new TombstoneCollector(_context);
+        _follower = new ChangeFollower(_context);
+        _startedAt = now;
+        Load(rows, services);
+    }
+
+    public Outbox Outbox { get; } = new();
+
+    public NodeId Self => _context.Self;
+
+    /// <summary>This node has once had all that a peer had.</summary>
+    public bool IsSynced => _replicator.IsSynced;
+
+    /// <summary>Why this node no longer allocates or donates, if so (R9).</summary>
+    public string? Quarantine => _echo.Quarantine;
+
+    /// <summary>This node has not had the mesh's state yet, and the others do not count on it.</summary>
+    public bool IsJoining => _join.IsPending;
+
+    public ReplicaSet Replicas => _context.Replicas;
+
+    /// <summary>True when an epoch has removed this node: <see cref="Quarantine"/> says so too.</summary>
+    public bool IsRemoved => _epochs.Removed is not null;
+
+    /// <summary>Who owns what, for <c>meshnet address-space</c>.</summary>
+    public OwnerMap Owners => _context.Owners;
+
+    public BlockLedger Ledger => _context.Ledger;
+
+    /// <summary>The current view; the same instance until something in it changes.</summary>
+    public MeshView View => _views.Current;
+
+    /// <summary>How full the networks are, as far as this replica knows.</summary>
+    public ImmutableArray<AddressUse> AddressUse => AddressUseReporter.Report(_context);
+
+    /// <summary>Sentences about records that cannot be read.</summary>
+    public ImmutableArray<string> Unreadable => UnreadableRecords.Describe(_context);
+
+    /// <summary>Founds the cluster's spaces; once, by the first node.</summary>
+    public void Found(TimeSpan now)
+    {
+        _context.Now = now;
+        _context.Ledger.Found(SpaceId.AutomaticPool, _context.Settings.AutomaticPool);
+        _context.Ledger.Found(SpaceId.Vni, VniSpace.Root);
+        _epochs.Found();
+        Finish();
+    }
+
+    /// <summary>Tells the others who and where this node is.</summary>
+    /// <param name="joins">This start was made for a join: see <see cref="PendingJoin"/>.</param>
+    public void Describe(NodeRecord record, TimeSpan now, bool joins = false)
+    {
+        _context.Now = now;
+        if (IsJoining || (joins && Replicas.Own.Entry(RecordKey.Node) is null))
+        {
+            _join.Hold(record);
+        }
+        else if (!_context.Replicas.HasLeft(Self))
+        {
+            _context.Journal.Put(RecordKey.Node, record.Encode());
+        }
+
+        Finish();
+    }
+
+    /// <summary>The same, for later calls: nothing is written where nothing has changed.</summary>
+    public void Redescribe(NodeRecord record, TimeSpan now)
+    {
+        if (record != _context.Table.Nodes.GetValueOrDefault(Self))
+        {
+            Describe(record, now);
+        }
+    }
+
+    /// <summary>Who can be reached, and so is asked, pushed to and compared with. It ends nobody's records (I2).</summary>
+    /// <param name="displaced">Nodes whose underlay address now belongs to another: nothing may point there for them (R22).</param>
+    /// <param name="dead">Nodes that membership has declared dead: shared names prefer the containers of the others.</param>
+    public void SetPeers(ImmutableArray<NodeId> peers, TimeSpan now, ImmutableSortedSet<NodeId>? displaced = null, ImmutableSortedSet<NodeId>? dead = null)
+    {
+        _context.Now = now;
+        _dead = dead ?? [];
+        _context.Table.Displaced = displaced ?? [];
+        NodeId[] fresh = [.. peers.Except(_replicator.Peers)];
+        _replicator.Peers = peers;
+        _context.Acknowledgements.Peers = peers;
+        _context.Requester.Peers = [.. peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
+        if (fresh.Length > 0)
+        {
+            // This node compares with one that appears or returns at once: waiting for a round would leave the two different for seconds.
+            _replicator.SyncWith(fresh[_context.Random.Next(fresh.Length)]);
+        }
+
+        Finish();
+    }
+
+    /// <summary>Takes what membership knows of this start's right to its id (R9). The next input acts on it.</summary>
+    public void SetIdentity(IdentityState identity, string? quarantine, TimeSpan now)
+    {
+        _context.Now = now;
+        _echo.Follow(identity, quarantine);
+    }
+
+    /// <summary>Whether membership knows a node only from a join that never ended. A node without the mesh's state cannot tell.</summary>
+    public bool NeverJoined(NodeId node) =>
+        !IsJoining && View.IsSynced && _context.Epochs.Current is not null && Replicas.Log(node)?.Entry(RecordKey.Node) is null && !_context.Epochs.IsVoter(node);
+
+    public void Receive(NodeId from, IWireMessage message, TimeSpan now)
+    {
+        if (_echo.Identity != IdentityState.Announced)
+        {
+            // Any answer could show records that the original does not have.
+            return;
+        }
+
+        _context.Now = now;
+        switch (message)
+        {
+            case BlockAsk ask when Quarantine is null && !_leaving.IsLeaving && !_context.Epochs.IsRemoved(from) && !_context.Replicas.HasLeft(from):
+                if (!IsUnheard)
+                {
+                    _asks.Receive(from, ask);
+                }
+
+                break;
+            case BlockAnswer answer:
+                Apply(_replicator.Apply(from, answer.Delta));
+                _context.Requester.Receive(from, answer, now);
+                break;
+            default:
+                if (!_epochs.Receive(from, message))
+                {
+                    Apply(_replicator.Receive(from, message));
+                }
+
+                break;
+        }
+
+        Finish();
+    }
+
+    /// <summary>Takes news of the mesh's key, which come even from those who still have an old one.</summary>
+    /// <param name="isRetired">They were sealed with a retired key.</param>
+    public void Receive(KeyNews news, bool isRetired, TimeSpan now)
+    {
+        _context.Now = now;
+        _keys.Receive(news, isRetired);
+        Finish();
+    }
+
+    /// <summary>Another member seals with this key, which is newer than the one that this node seals with.</summary>
+    public void HearKey(KeyId key, TimeSpan now)
+    {
+        _context.Now = now;
+        _keys.Hear(key);
+        Finish();
+    }
+
+    /// <summary>Somebody cannot open what this node sends.</summary>
+    public void Refused(TimeSpan now)
+    {
+        _context.Now = now;
+        _keys.Refused();
+        Finish();
+    }
+
+    /// <summary>Another member's membership says that this node was removed (R12).</summary>
+    public void ToldRemoved(NodeId by, TimeSpan now)
+    {
+        _context.Now = now;
+        _epochs.ToldRemoved(by);
+        Finish();
+    }
+
+    /// <summary>Takes a request; its answer is a <see cref="Effect.Reply"/> under the same number, now or later.</summary>
+    public void Request(long request, IMeshRequest asked, TimeSpan now)
+    {
+        _context.Now = now;
+        _requests.Take(request, asked);
+        Finish();
+    }
+
+    public void Tick(TimeSpan now)
+    {
+        _context.Now = now;
+        _replicator.Tick(now);
+        _context.Requester.Tick(now);
+        _context.Acknowledgements.Tick();
+        _context.Allocators.Tick(now);
+        _tombstones.Tick();
+        _epochs.Tick();
+        _keys.Tick();
+        if (Quarantine is null && !_leaving.IsLeaving && !IsJoining)
+        {
+            _shares.Tick(IsSynced);
+        }
+
+        Finish();
+    }
+
+    private bool IsUnheard => _echo.IsUnheard(IsSynced);
+
+    /// <summary>Lets every part of the brain follow changed records of any log.</summary>
+    private void Apply(IReadOnlyList<RecordChange> changes)
+    {
+        foreach (RecordChange change in changes)
+        {
+            _epochs.Apply(change);
+            _keys.Apply(change);
+            if (!_epochs.Hides(change))
+            {
+                _context.Table.Apply(change);
+                _context.Owners.Apply(change);
+                _context.Releases.Apply(change, _context.Now, _context.Settings.HoldTime);
+            }
+        }
+
+        foreach (RecordChange change in changes.Where(change => change.Owner != Self && (change.New is not null || IsDeparture(change))))
+        {
+            if (change.New is null)
+            {
+                _leaving.TakeBack(change.Owner);
+            }
+            else if (change.Key.Kind == RecordKind.Grant && change.Key.NodeId == Self)
+            {
+                _epochs.TakeGrants(change.Owner);
+            }
+            else if (change.Key.Kind == RecordKind.GrantTaken && change.Key.NodeId == Self)
+            {
+                _epochs.SettleGrants(change.Owner);
+            }
+            else if (change.Key.Kind is RecordKind.Leaving or RecordKind.Network or RecordKind.Epoch or RecordKind.OrphansAdopted)
+            {
+                _leaving.Inherit(change.Owner);
+            }
+        }
+    }
+
+    private bool IsDeparture(RecordChange change) => change.Key == RecordKey.Node && !Replicas.Log(change.Owner)!.Unreadable.ContainsKey(change.Key);
+
+    /// <summary>Ends an input: makes its writes visible, takes the steps that follow, and pushes all of it as one delta.</summary>
+    private void Finish()
+    {
+        if (IsSynced || _context.Now - _startedAt >= s_contactTimeout)
+        {
+            _context.Table.Dead = _dead;
+        }
+
+        Apply(_context.Journal.TakeChanges());
+        Advance();
+        _requests.RetryDeferred();
+        while (_context.Journal.TakeChanges() is { Count: > 0 } more)
+        {
+            Apply(more);
+            Advance();
+        }
+
+        if (_context.Journal.TakeDelta() is { } delta)
+        {
+            _replicator.PushOwn(delta);
+            _follower.Follow();
+        }
+    }
+
+    private void Advance()
+    {
+        _join.Advance(IsSynced);
+        _epochs.Advance();
+        if (_epochs.Removed is { } removed)
+        {
+            _echo.Retire(removed);
+        }
+
+        _keys.Advance();
+        if (!_context.Replicas.HasLeft(Self))
+        {
+            _ipamOnly.Advance();
+            _closing.Advance();
+            _leaving.Advance();
+        }
+
+        _context.Acknowledgements.Advance(_context.Now);
+    }
+
+    private void Load(DamagedRows rows, MeshServices services)
+    {
+        ReadBucket read = rows.Read;
+        foreach (NodeLog log in MeshLoader.LoadReplicas(Self, read))
+        {
+            _context.Replicas.Load(log);
+        }
+
+        _context.Ledger.Load();
+        _epochs.Load(read);
+        _echo.Load(read);
+        foreach (NodeLog log in _context.Replicas.Logs)
+        {
+            Apply([.. log.Entries.Where(log.IsLive).Select(entry => new RecordChange(log.Owner, entry.Key, null, entry.Value))]);
+        }
+
+        MeshLoader.LoadLocal(_context, read, services.Networks, services.Pools, services.Mirrors, services.Endpoints);
+        if (rows.AreIn(Buckets.Address))
+        {
+            MeshLoader.RebindAddresses(_context);
+        }
+
+        if (UnreadableRecords.ReasonToRetire(Replicas.Own, rows) is { } reason)
+        {
+            _echo.Retire(reason);
+        }
+
+        services.Addresses.Load();
+        Finish();
+    }
+}

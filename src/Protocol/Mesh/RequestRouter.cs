@@ -1,0 +1,139 @@
+namespace MeshNet.Protocol.Mesh;
+
+/// <summary>Takes each request to the service that answers it, at once or when what it waits for is there.</summary>
+internal sealed class RequestRouter(MeshContext context, MeshServices services, EchoGuard echo, ViewBuilder views, Func<bool> isUnheard)
+{
+    /// <summary>An earlier version never says how it takes part in encrypted networks.</summary>
+    private static readonly TimeSpan EncryptionTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly List<(long Request, IMeshRequest Asked, TimeSpan Deadline)> _deferred = [];
+
+    public void Take(long request, IMeshRequest asked)
+    {
+        bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret;
+        if (echo.Quarantine is { } reason && !isQuestion)
+        {
+            context.Outbox.Refuse(request, reason);
+        }
+        else if (context.Replicas.HasLeft(context.Self) && !isQuestion && asked is not LeaveMesh)
+        {
+            context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'");
+        }
+        else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or RotateKey)
+        {
+            context.Outbox.Refuse(request, "this host is leaving the mesh: use another host");
+        }
+        else if (services.Join.IsPending && asked is LeaveMesh)
+        {
+            services.Join.Abandon();
+            context.Outbox.Reply(request, Acknowledged.Instance);
+        }
+        else if (TextLimits.Check(asked) is { } excess)
+        {
+            context.Outbox.Refuse(request, excess);
+        }
+        else if (!isQuestion && MustWait(asked))
+        {
+            _deferred.Add((request, asked, context.Now + (WaitsForEncryption(asked) ? EncryptionTimeout : context.Settings.RequestTimeout)));
+        }
+        else
+        {
+            Dispatch(request, asked);
+        }
+    }
+
+    public void RetryDeferred()
+    {
+        foreach ((long Request, IMeshRequest Asked, TimeSpan Deadline) waiting in _deferred.ToArray())
+        {
+            if (echo.Quarantine is { } reason)
+            {
+                _deferred.Remove(waiting);
+                context.Outbox.Refuse(waiting.Request, reason);
+            }
+            else if (!MustWait(waiting.Asked) || (context.Now >= waiting.Deadline && WaitsForEncryption(waiting.Asked)))
+            {
+                _deferred.Remove(waiting);
+                Dispatch(waiting.Request, waiting.Asked);
+            }
+            else if (context.Now >= waiting.Deadline)
+            {
+                _deferred.Remove(waiting);
+                context.Outbox.Refuse(waiting.Request, services.Join.IsPending ? "this host is still joining the mesh: try again when 'meshnet join' has ended"
+                    : waiting.Asked is RequestAddress address && services.Pools.IsProvisional(address.PoolId) ? "meshnet could not take up this network: see 'meshnet status'"
+                    : "Docker has not told meshnet the name of this network: see 'meshnet status' whether Docker can be reached, then try again");
+            }
+        }
+    }
+
+    /// <summary>A container may start before the engine's event has named its network: the start waits for the name.</summary>
+    private bool MustWait(IMeshRequest asked) => services.Join.IsPending || asked switch
+    {
+        BindAddress endpoint => services.Networks.Find(endpoint.EngineNetworkId) is { Draft: not null },
+        RequestAddress { ForGateway: false } address => isUnheard() || services.Networks.IsDraft(address.PoolId)
+            || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
+        RequestPool or CreateNetwork or AttachContainer when isUnheard() => true,
+        _ => WaitsForEncryption(asked),
+    };
+
+    /// <summary>For nothing else: whether it can be made is then said all the same, with the reason.</summary>
+    private bool WaitsForEncryption(IMeshRequest asked) => !isUnheard() && !services.Join.IsPending && asked switch
+    {
+        CreateNetwork network => services.Encryption.IsAwaited(network.Options),
+        BindNetwork network => services.Encryption.IsAwaited(network.Options),
+        _ => false,
+    };
+
+    private void Dispatch(long request, IMeshRequest asked)
+    {
+        switch (asked)
+        {
+            case RequestPool pool: services.Pools.Request(request, pool); break;
+            case ReleasePool pool: services.Pools.Release(request, pool); break;
+            case RequestAddress address: services.Addresses.Request(request, address); break;
+            case RequestIpv6Address address: services.Ipv6Addresses.Request(request, address); break;
+            case GetIpv6Places places: services.Ipv6Addresses.ConcurrencyLimit(request, places); break;
+            case GetFormerContainers former: services.Addresses.Former(request, former); break;
+            case ForgetContainer container: services.Addresses.Forget(request, container); break;
+            case ReleaseAddress address: services.Addresses.Release(request, address); break;
+            case BindNetwork network: services.Networks.Bind(request, network); break;
+            case NameNetwork network: services.Networks.Name(request, network); break;
+            case ExpectMirror mirror: services.Mirrors.Expect(request, mirror); break;
+            case AdoptNetwork network: services.Networks.Adopt(request, network); break;
+            case AdoptIpamOnlyNetwork ipamOnlyNetwork: services.IpamOnlyNetworks.Host(request, ipamOnlyNetwork); break;
+            case UnbindNetwork network: services.Networks.Unbind(request, network); break;
+            case CreateNetwork network: services.Networks.Create(request, network); break;
+            case CloseNetwork network: services.Networks.Close(request, network); break;
+            case DescribeHostSubnets host: services.Subnets.Describe(request, host); break;
+            case DescribeTunnel host: services.Encryption.Describe(request, host); break;
+            case ExportBridge bridge: services.Bridges.Export(request, bridge); break;
+            case WithdrawBridge bridge: services.Bridges.Withdraw(request, bridge); break;
+            case BindAddress endpoint: services.Endpoints.Create(request, endpoint); break;
+            case JoinEndpoint endpoint: services.Endpoints.Join(request, endpoint); break;
+            case DescribeEndpoint endpoint: services.Endpoints.Describe(request, endpoint); break;
+            case DescribeListening groups: services.Endpoints.Describe(request, groups); break;
+            case DescribeIngress ports: services.Endpoints.Describe(request, ports); break;
+            case DeleteEndpoint endpoint: services.Endpoints.Delete(request, endpoint); break;
+            case AttachContainer container: services.Endpoints.Attach(request, container); break;
+            case ReconcileEngine listing: Reconcile(request, listing); break;
+            case ReportNetworkUses report: services.Networks.Report(request, report); break;
+            case LeaveMesh: services.Leaving.Request(request); break;
+            case RemoveNodes removal: services.Epochs.Request(request, removal); break;
+            case RotateKey rotation: services.Keys.Request(request, rotation); break;
+            case GetJoinSecret secret: services.Keys.Request(request, secret); break;
+            case GetKeyReport: context.Outbox.Reply(request, services.Keys.Report()); break;
+            case GetEpoch: context.Outbox.Reply(request, services.Epochs.Report()); break;
+            case GetAddressSpace space: context.Outbox.Reply(request, AddressSpaceReporter.Report(context, space)); break;
+            case GetMeshView: context.Outbox.Reply(request, views.Current); break;
+            default: throw new ArgumentException($"no part of the brain takes a {asked.GetType().Name}", nameof(asked));
+        }
+    }
+
+    private void Reconcile(long request, ReconcileEngine listing)
+    {
+        services.Endpoints.Reconcile(listing);
+        services.Networks.Reconcile(listing.Networks, listing.ListedAt);
+        services.Pools.DropStale();
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+}

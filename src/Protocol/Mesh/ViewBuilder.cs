@@ -1,0 +1,68 @@
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Protocol.Mesh;
+
+/// <summary>Makes the view that the edges work from, when something in it has changed and somebody asks.</summary>
+internal sealed class ViewBuilder
+{
+    private readonly MeshContext _context;
+    private readonly NetworkService _networks;
+    private readonly Func<bool> _isSynced;
+    private readonly Func<ClusterSecret> _secret;
+    private readonly ulong _revisionsBefore;
+    private (ulong Table, ulong Bindings, bool IsSynced, ClusterSecret? Secret) _made;
+    private ulong? _disputes;
+    private ImmutableArray<string> _conflicts = [];
+    private MeshView? _view;
+
+    public ViewBuilder(MeshContext context, NetworkService networks, Func<bool> isSynced, Func<ClusterSecret> secret)
+    {
+        _isSynced = isSynced;
+        _secret = secret;
+        _context = context;
+        _networks = networks;
+        // A brain that replaces a failed one numbers its views above that one's, which made fewer than one per 100 ns.
+        _revisionsBefore = (ulong)context.Now.Ticks;
+    }
+
+    public MeshView Current
+    {
+        get
+        {
+            (ulong, ulong, bool IsSynced, ClusterSecret Secret) revision = (_context.Table.Revision, _networks.Revision, _isSynced(), _secret());
+            if (_view is null || _made != revision)
+            {
+                _made = revision;
+                _view = new MeshView(
+                    (_view?.Revision ?? _revisionsBefore) + 1,
+                    _context.Self,
+                    _context.Table.Located,
+                    _context.Table.Snapshot(),
+                    _networks.Bindings,
+                    FindConflicts())
+                {
+                    IsSynced = revision.IsSynced,
+                    Taken = _context.Table.Taken,
+                    Ingress = _context.Table.Ingress,
+                    Bridges = _context.Table.Bridges,
+                    Tunnels = _context.Table.Tunnels,
+                    Secret = revision.Secret,
+                };
+            }
+
+            return _view;
+        }
+    }
+
+    /// <summary>Hardly any change has to do with them.</summary>
+    private ImmutableArray<string> FindConflicts()
+    {
+        if (_disputes != _context.Table.Disputes)
+        {
+            _disputes = _context.Table.Disputes;
+            _conflicts = Conflicts.Of(_context.Table, _context.Self);
+        }
+
+        return _conflicts;
+    }
+}

@@ -1,0 +1,146 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Node.Dns;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Node.Tests.Dns;
+
+/// <summary>Connections to an address that nobody has, in a namespace that is client and containers at once.</summary>
+public sealed class VirtualIpRulesTests : IDisposable
+{
+    private const int Port = 8080;
+
+    private static readonly IPAddress Service = IPAddress.Parse("10.50.0.200");
+    private static readonly IPAddress First = IPAddress.Parse("10.50.0.5");
+    private static readonly IPAddress Second = IPAddress.Parse("10.50.0.6");
+
+    private readonly TestSandbox _sandbox = new();
+
+    public void Dispose() => _sandbox.Dispose();
+
+    [PrivilegedFact]
+    public async Task New_connections_are_spread_over_those_that_are_there_and_old_ones_stay()
+    {
+        VirtualIpRules rules = Rules(First, Second);
+        using Socket first = Listen(First);
+        using Socket second = Listen(Second);
+        for (int i = 0; i < 60; i++)
+        {
+            using Socket client = Connect(SocketType.Stream);
+        }
+
+        int ofFirst = Accepted(first);
+        Assert.InRange(ofFirst, 10, 50);
+        Assert.Equal(60 - ofFirst, Accepted(second));
+
+        using Socket kept = Connect(SocketType.Stream);
+        bool isFirst = first.Poll(0, SelectMode.SelectRead);
+        using Socket served = await (isFirst ? first : second).AcceptAsync();
+        rules.Follow([Address(isFirst ? Second : First)]);
+        rules.Wait();
+        Assert.Equal(1, await kept.SendAsync(new byte[1]));
+        Assert.Equal(1, await served.ReceiveAsync(new byte[1]));
+        using Socket another = Connect(SocketType.Stream);
+        Assert.Equal(1, Accepted(isFirst ? second : first));
+    }
+
+    [PrivilegedFact]
+    public void A_sender_of_udp_who_goes_on_reaches_another_when_his_container_has_left()
+    {
+        VirtualIpRules rules = Rules(First);
+        using Socket first = Bind(First, SocketType.Dgram);
+        using Socket second = Bind(Second, SocketType.Dgram);
+        using Socket client = Connect(SocketType.Dgram);
+        client.Send(new byte[1]);
+        Assert.Equal(1, first.Receive(new byte[9]));
+
+        rules.Follow([Address(Second)]);
+        rules.Wait();
+        client.Send(new byte[2]);
+        Assert.Equal(2, second.Receive(new byte[9]));
+    }
+
+    [PrivilegedFact]
+    public void Rules_that_are_gone_with_their_last_service_leave_nothing()
+    {
+        VirtualIpRules rules = Rules(First);
+        Assert.Contains(VirtualIpRules.Table, _sandbox.Tables(), StringComparison.Ordinal);
+        rules.Follow([]);
+        rules.Wait();
+        Assert.Equal("", _sandbox.Tables());
+        Assert.Null(rules.Error);
+    }
+
+    /// <summary>Without them, connections that are open would end whenever the daemon is restarted.</summary>
+    [PrivilegedFact]
+    public async Task They_stay_when_the_daemon_stops_and_go_when_the_container_leaves_the_network()
+    {
+        await using NameServers servers = new(new NameServerSettings());
+        NameSandbox place = new(_sandbox.Path, EngineResolver: false, ResolverFile: null);
+        INameServer former = await servers.StartAsync(place, TestTables.Demo(virtualIp: $"{Service}"), default);
+        await former.DisposeAsync();
+        Assert.Equal($"table ip {VirtualIpRules.Table}", _sandbox.Tables().Trim());
+
+        INameServer next = await servers.StartAsync(place, TestTables.Demo(virtualIp: $"{Service}"), default);
+        next.Publish(NameTable.Empty);
+        await next.DisposeAsync();
+        Assert.Equal("", _sandbox.Tables());
+    }
+
+    private VirtualIpRules Rules(params IPAddress[] containers)
+    {
+        foreach (string address in new[] { $"{First}/16", $"{Second}/16" })
+        {
+            Assert.Equal("", _sandbox.Execute("ip", "address", "add", address, "dev", "lo").Error);
+        }
+
+        Assert.Equal("", _sandbox.Execute("ip", "link", "set", "lo", "up").Error);
+        VirtualIpRules rules = new(_sandbox.Namespace);
+        rules.Follow([Address(containers)]);
+        rules.Wait();
+        Assert.Null(rules.Error);
+        return rules;
+    }
+
+    private static VirtualIp Address(params IPAddress[] containers) => new(Unit(Service), [.. containers.Select(Unit)]);
+
+    private static uint Unit(IPAddress address)
+    {
+        Assert.True(Ipv4.TryParse(address.ToString(), out uint unit));
+        return unit;
+    }
+
+    private Socket Listen(IPAddress address)
+    {
+        Socket socket = Bind(address, SocketType.Stream);
+        socket.Listen(100);
+        return socket;
+    }
+
+    private Socket Bind(IPAddress address, SocketType type)
+    {
+        Socket socket = _sandbox.Namespace.CreateSocket(AddressFamily.InterNetwork, type);
+        socket.ReceiveTimeout = 5000;
+        socket.Bind(new IPEndPoint(address, Port));
+        return socket;
+    }
+
+    private Socket Connect(SocketType type)
+    {
+        Socket socket = _sandbox.Namespace.CreateSocket(AddressFamily.InterNetwork, type);
+        socket.Connect(new IPEndPoint(Service, Port));
+        return socket;
+    }
+
+    /// <summary>How many connections wait, which are taken and closed.</summary>
+    private static int Accepted(Socket listener)
+    {
+        int count = 0;
+        while (listener.Poll(0, SelectMode.SelectRead))
+        {
+            listener.Accept().Dispose();
+            count++;
+        }
+
+        return count;
+    }
+}

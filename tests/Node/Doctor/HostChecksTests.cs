@@ -1,0 +1,116 @@
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Doctor;
+
+namespace MeshNet.Node.Tests.Doctor;
+
+/// <summary>Each verdict of the doctor: what is well is left in peace, what is wrong is named with what mends it.</summary>
+public sealed class HostChecksTests
+{
+    private static readonly Ports Ports = new(7947, 7948, 7949);
+    private static readonly PathRow AllOpen = new("", true, true, true, true, true, 0, 0);
+    private static readonly PeerPath Good = new("node2", IPEndPoint.Parse("192.0.2.2:7947"), "alive", null, 1500, 1500, AllOpen);
+
+    [Fact]
+    public void A_kernel_that_refuses_something_is_told_by_the_module()
+    {
+        Assert.True(HostChecks.Kernel([new("bridge", "bridge", null)]).IsHealthy);
+        Finding finding = Only(HostChecks.Kernel([new("bridge", "bridge", null), new("VXLAN", "vxlan", "Operation not supported")]));
+        Assert.Contains("Operation not supported", finding.What, StringComparison.Ordinal);
+        Assert.Equal("modprobe vxlan", finding.Repair);
+    }
+
+    [Fact]
+    public void A_path_that_carries_everything_is_well() => Assert.Empty(HostChecks.Paths([Good], Ports).Findings);
+
+    [Fact]
+    public void A_path_that_loses_large_packets_is_told_with_the_mtu_to_set()
+    {
+        Finding finding = Only(HostChecks.Paths([Good with { PacketBytesMax = 1400 }], Ports));
+        Assert.Contains("packets of 1500 bytes do not reach node2, but packets of 1400 do", finding.What, StringComparison.Ordinal);
+        Assert.Contains("underlay-mtu = 1400", finding.Repair, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("dead")]
+    [InlineData("suspect")]
+    public void A_host_that_does_not_answer_is_told_with_the_ports(string status)
+    {
+        Finding finding = Only(HostChecks.Paths([Good with { Status = status }], Ports));
+        Assert.Contains(status, finding.What, StringComparison.Ordinal);
+        Assert.Contains("UDP 7948", finding.Repair, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_refused_connection_is_told_in_its_own_words() =>
+        Assert.Contains("refused", Only(HostChecks.Paths([Good with { StreamRefusal = "Connection refused" }], Ports)).What, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_closed_tunnel_is_told_with_its_port() =>
+        Assert.Contains("UDP 7949", Only(HostChecks.Paths([Good with { AnswersInTunnel = false }], Ports)).Repair, StringComparison.Ordinal);
+
+    [Fact]
+    public void Each_way_that_is_closed_is_told_by_its_direction()
+    {
+        Assert.Contains("UDP 7947 from node2 does not arrive here", What(AllOpen with { DatagramIn = false }), StringComparison.Ordinal);
+        Assert.Contains("UDP 7947 from this host does not arrive at node2", What(AllOpen with { DatagramOut = false }), StringComparison.Ordinal);
+        Assert.Contains("UDP 7948 from node2, which carries the containers' packets, does not arrive here", What(AllOpen with { VxlanIn = false }), StringComparison.Ordinal);
+        Assert.Contains("UDP 7948 from this host, which carries the containers' packets, does not arrive at node2", What(AllOpen with { VxlanOut = false }), StringComparison.Ordinal);
+        Assert.Empty(HostChecks.Paths([Good with { Paths = AllOpen with { Stream = false, VxlanIn = false } }], Ports).Findings);
+
+        static string What(PathRow paths) => Only(HostChecks.Paths([Good with { Paths = paths }], Ports)).What;
+    }
+
+    [Fact]
+    public void A_host_that_answers_no_ping_but_all_else_is_no_fault()
+    {
+        Diagnosis diagnosis = HostChecks.Paths([Good with { PacketBytesMax = 0 }], Ports);
+        Assert.Single(diagnosis.Findings);
+        Assert.True(diagnosis.IsHealthy);
+    }
+
+    [Fact]
+    public void Overlapping_subnets_are_told_by_both_names()
+    {
+        Finding finding = Only(HostChecks.Subnets(new(
+            [("demo", Parse("10.1.0.0/16")), ("other", Parse("10.2.0.0/16"))],
+            [("a route of this host", Parse("10.1.2.0/24")), ("Docker's network bridge", Parse("172.17.0.0/16"))])));
+        Assert.Contains("demo (10.1.0.0/16) overlaps a route of this host (10.1.2.0/24)", finding.What, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_network_with_several_subnets_is_one_network()
+    {
+        Diagnosis diagnosis = HostChecks.Subnets(new([("demo", Parse("10.1.0.0/16")), ("demo", Parse("10.2.0.0/16")), ("other", Parse("10.3.0.0/16"))], []));
+        Assert.StartsWith("2 networks, ", diagnosis.Seen, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_the_mesh_does_not_know_is_left_over()
+    {
+        StaleFacts facts = new(true, ["aa"], ["mn1", "mn_gwbridge"], ["aa"], ["mn1", "mn_gwbridge"]);
+        Assert.Empty(HostChecks.Stale(facts).Findings);
+        Assert.Contains("link mn1", Only(HostChecks.Stale(facts with { UsedLinks = ["mn_gwbridge"] })).What, StringComparison.Ordinal);
+        Finding outside = Only(HostChecks.Stale(facts with { IsInMesh = false }));
+        Assert.Contains("namespace aa, link mn1, link mn_gwbridge", outside.What, StringComparison.Ordinal);
+        Assert.Equal("meshnet reset", outside.Repair);
+    }
+
+    [Fact]
+    public void What_the_daemon_calls_a_problem_is_one()
+    {
+        Assert.True(HostChecks.Status("ready", []).IsHealthy);
+        Assert.False(HostChecks.Status("ready", ["the disk is full"]).IsHealthy);
+    }
+
+    private static Finding Only(Diagnosis diagnosis)
+    {
+        Assert.False(diagnosis.IsHealthy);
+        return Assert.Single(diagnosis.Findings);
+    }
+
+    private static Block Parse(string subnet)
+    {
+        Assert.True(Block.TryParse(subnet, out Block block));
+        return block;
+    }
+}

@@ -1,0 +1,84 @@
+using MeshNet.Protocol.AdminCluster;
+using Xunit.Abstractions;
+
+namespace MeshNet.Protocol.Tests.AdminCluster;
+
+public sealed class AdminSupervisorTests(ITestOutputHelper output)
+{
+    private const int Seeds = 500;
+
+    [Fact]
+    public void Every_history_ends_in_one_clean_cluster_of_all_live_hosts()
+    {
+        (TimeSpan? Took, string Log)[] histories = new (TimeSpan?, string)[Seeds];
+        Parallel.For(0, Seeds, index => histories[index] = AdminSupervisorHistory.Play((ulong)index));
+
+        string[] failed = [.. histories.Select((history, seed) => (history, seed))
+            .Where(one => one.history.Took is null)
+            .Select(one => $"seed {one.seed}:\n{one.history.Log}")];
+        Assert.True(failed.Length == 0, $"{failed.Length} of {Seeds} do not, such as {failed.MinBy(one => one.Length)}");
+
+        double[] seconds = [.. histories.Select(history => history.Took!.Value.TotalSeconds).Order()];
+        output.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"after membership agreed: half within {seconds[Seeds / 2]:0.0} s, 99 % within {seconds[Seeds * 99 / 100]:0.0} s, all within {seconds[^1]:0.0} s"));
+    }
+
+    [Theory]
+    [InlineData(AdminSupervisorSabotage.EverybodyFounds)]
+    [InlineData(AdminSupervisorSabotage.NobodyDowns)]
+    [InlineData(AdminSupervisorSabotage.IslandsStay)]
+    [InlineData(AdminSupervisorSabotage.DivisionIsIgnored)]
+    [InlineData(AdminSupervisorSabotage.EndsInSilence)]
+    public void Without_one_of_the_rules_some_history_does_not(AdminSupervisorSabotage broken) =>
+        Assert.Contains(Enumerable.Range(0, Seeds), seed => AdminSupervisorHistory.Play((ulong)seed, broken).Took is null);
+
+    [Theory]
+    [InlineData(AdminSupervisorSabotage.None, true)]
+    [InlineData(AdminSupervisorSabotage.QuarantineIsIgnored, false)]
+    public void A_frozen_host_that_goes_on_is_back_soon_because_it_hears_that_it_was_shut_out(AdminSupervisorSabotage broken, bool isAlwaysBack) =>
+        Assert.Equal(isAlwaysBack, Enumerable.Range(0, 20).All(seed => IsBackAfterFreeze((ulong)seed, broken)));
+
+    [Fact]
+    public void A_host_without_an_admin_system_is_not_waited_for()
+    {
+        NodeId self = new(2);
+        Member earlierVersion = new(new NodeId(1), "docker-node1", new IPEndPoint(0, 0), default, 0, MemberStatus.Alive);
+        AdminSupervisor supervisor = new(new AdminSupervisorOptions(), self);
+
+        supervisor.Started(TimeSpan.Zero, start: 7);
+        supervisor.See(TimeSpan.Zero, new MembershipView(self, ImmutableSortedDictionary<NodeId, Member>.Empty.Add(earlierVersion.Id, earlierVersion)));
+
+        Assert.Contains(new AdminSupervisorEffect.Found(), supervisor.Advance(supervisor.NextWakeUp!.Value));
+    }
+
+    [Fact]
+    public void A_host_that_leaves_ends_its_admin_system_once_and_for_all()
+    {
+        AdminSupervisor supervisor = new(new AdminSupervisorOptions(), new NodeId(1));
+        supervisor.Started(TimeSpan.Zero, start: 7);
+
+        Assert.Equal([new AdminSupervisorEffect.Announce(AdminPlace.None), new AdminSupervisorEffect.End()], supervisor.Retire(TimeSpan.Zero));
+        Assert.Empty(supervisor.ShutOut(TimeSpan.Zero));
+        Assert.Empty(supervisor.Started(TimeSpan.Zero, start: 8));
+        Assert.Null(supervisor.NextWakeUp);
+    }
+
+    private static bool IsBackAfterFreeze(ulong seed, AdminSupervisorSabotage broken)
+    {
+        AdminSupervisorMesh mesh = new(seed, broken);
+        for (int i = 0; i < 5; i++)
+        {
+            mesh.Add().Boot();
+        }
+
+        mesh.RunFor(TimeSpan.FromSeconds(20));
+        mesh.Hosts[2].Freeze();
+        mesh.RunFor(TimeSpan.FromSeconds(20));
+        Assert.True(mesh.IsClean(), mesh.Log);
+
+        mesh.Hosts[2].Resume();
+        mesh.RunFor(TimeSpan.FromSeconds(8));
+        return mesh.IsClean();
+    }
+}
