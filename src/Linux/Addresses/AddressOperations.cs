@@ -20,7 +20,7 @@ public sealed class AddressOperations(NetlinkSocket socket)
         return socket.Dump<InterfaceAddress>(request, "list addresses", TryRead);
     }
 
-    /// <summary>Adds an address, usable at once: IPv6 duplicate detection is skipped, since the cluster has decided who owns it.</summary>
+    /// <summary>Adds an address that is usable at once: IPv6 duplicate address detection is skipped, since the mesh has allocated it.</summary>
     public void Add(InterfaceAddress address) =>
         Execute(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, address, $"add address {address} to link {address?.LinkIndex}");
 
@@ -63,7 +63,7 @@ public sealed class AddressOperations(NetlinkSocket socket)
         IPAddress? own = null, other = null;
         foreach (NetlinkAttribute attribute in message.AttributesAfter<AddressHeader>())
         {
-            // On a point-to-point link IFA_ADDRESS is the other side's; IPv6 has no IFA_LOCAL otherwise.
+            // On a point-to-point link IFA_ADDRESS is the peer's address; on other links IPv6 has no IFA_LOCAL.
             if (attribute.Type == IFA_LOCAL)
             {
                 own = attribute.AsIPAddress();

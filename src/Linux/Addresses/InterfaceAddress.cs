@@ -3,7 +3,7 @@ namespace MeshNet.Linux.Addresses;
 /// <summary>An IP address on a link, with the length of its subnet's prefix.</summary>
 public sealed record InterfaceAddress(int LinkIndex, IPAddress Address, int PrefixLength)
 {
-    /// <summary>It has a lifetime, as those from DHCP and router advertisements have. Only read, never set.</summary>
+    /// <summary>The address has a lifetime, like those from DHCP and router advertisements. Only read, never set.</summary>
     public bool IsDynamic { get; init; }
 
     /// <summary>In the notation of ip-address: "10.0.0.2/24".</summary>

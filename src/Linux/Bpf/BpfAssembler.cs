@@ -1,14 +1,12 @@
 namespace MeshNet.Linux.Bpf;
 
-/// <summary>
-/// Writes a program for the kernel's virtual machine (RFC 9669), one instruction a call. Jumps lead forward, to places that are marked later.
-/// </summary>
+/// <summary>Assembles an eBPF program (RFC 9669), one instruction per call. Jumps go forward only, to labels that are marked later.</summary>
 internal sealed class BpfAssembler
 {
     private readonly List<ulong> _instructions = [];
     private readonly List<(int From, string To)> _jumps = [];
 
-    /// <summary>A structure's or the stack's bytes into a register.</summary>
+    /// <summary>Loads a field of a structure or of the stack into a register.</summary>
     public void Load(BpfSize size, BpfRegister to, BpfRegister from, short offset) => Add(0x61 | (byte)size, to, from, offset, 0);
 
     public void Store(BpfSize size, BpfRegister to, short offset, BpfRegister from) => Add(0x63 | (byte)size, to, from, offset, 0);
@@ -23,7 +21,7 @@ internal sealed class BpfAssembler
 
     public void Compute(BpfRegister register, BpfOperation operation, BpfRegister other) => Add(0x0f | (byte)operation, register, other, 0, 0);
 
-    /// <summary>Clears the upper half.</summary>
+    /// <summary>Clears the register's upper 32 bits.</summary>
     public void Keep32(BpfRegister register) => Add(0xbc, register, register, 0, 0);
 
     public void ToBigEndian16(BpfRegister register) => Add(0xdc, register, default, 0, 16);
@@ -34,14 +32,14 @@ internal sealed class BpfAssembler
         Compute(register, BpfOperation.Add, offset);
     }
 
-    /// <summary>A map takes two instructions.</summary>
+    /// <summary>Loads a map reference, which takes two instructions.</summary>
     public void SetMap(BpfRegister to, int descriptor)
     {
         Add(0x18, to, (BpfRegister)1, 0, descriptor);
         _instructions.Add(0);
     }
 
-    /// <summary>Arguments are in R1 to R5, which are lost; the answer is in R0.</summary>
+    /// <summary>Calls a helper. Arguments are in R1 to R5, which are clobbered; the result is in R0.</summary>
     public void Call(BpfFunction function) => Add(0x85, default, default, 0, (int)function);
 
     public void Exit() => Add(0x95, default, default, 0, 0);
@@ -52,10 +50,10 @@ internal sealed class BpfAssembler
 
     public void JumpIf(BpfRegister register, BpfTest test, BpfRegister other, string place) => Jump((byte)(0x0d | (byte)test), register, other, 0, place);
 
-    /// <summary>Looks at the lower half only.</summary>
+    /// <summary>Compares the lower 32 bits only.</summary>
     public void JumpIf32(BpfRegister register, BpfTest test, int value, string place) => Jump((byte)(0x06 | (byte)test), register, default, value, place);
 
-    /// <summary>Names the place of the next instruction.</summary>
+    /// <summary>Puts a label on the next instruction.</summary>
     public void Mark(string place)
     {
         foreach ((int from, _) in _jumps.Where(jump => jump.To == place))
@@ -66,9 +64,9 @@ internal sealed class BpfAssembler
         _jumps.RemoveAll(jump => jump.To == place);
     }
 
-    /// <exception cref="InvalidOperationException">A jump leads to no place.</exception>
+    /// <exception cref="InvalidOperationException">A jump's label was never marked.</exception>
     public ulong[] Finish() => _jumps is [var (_, place), ..]
-        ? throw new InvalidOperationException($"No place {place} follows a jump to it.")
+        ? throw new InvalidOperationException($"The label {place} is not marked after a jump to it.")
         : [.. _instructions];
 
     private void Jump(byte code, BpfRegister register, BpfRegister other, int value, string place)
@@ -81,7 +79,7 @@ internal sealed class BpfAssembler
         _instructions.Add((byte)code | ((ulong)to << 8) | ((ulong)from << 12) | ((ulong)(ushort)offset << 16) | ((ulong)(uint)value << 32));
 }
 
-/// <summary>R0 to R5 are lost with each call; R10 is the end of the stack, which is above its 512 bytes.</summary>
+/// <summary>Every call clobbers R0 to R5. R10 is the frame pointer, with the 512-byte stack below it.</summary>
 internal enum BpfRegister : byte
 {
     R0,
@@ -97,7 +95,7 @@ internal enum BpfRegister : byte
     R10,
 }
 
-/// <summary>How much is loaded or stored.</summary>
+/// <summary>The width of a load or store.</summary>
 internal enum BpfSize : byte
 {
     Bits32 = 0x00,
@@ -106,7 +104,7 @@ internal enum BpfSize : byte
     Bits64 = 0x18,
 }
 
-/// <summary>On all 64 bits.</summary>
+/// <summary>64-bit ALU operations.</summary>
 internal enum BpfOperation : byte
 {
     Add = 0x00,
@@ -118,7 +116,7 @@ internal enum BpfOperation : byte
     Xor = 0xa0,
 }
 
-/// <summary>Of numbers without sign.</summary>
+/// <summary>Unsigned comparisons.</summary>
 internal enum BpfTest : byte
 {
     IsEqual = 0x10,
@@ -127,7 +125,7 @@ internal enum BpfTest : byte
     IsBelow = 0xa0,
 }
 
-/// <summary>Functions of the kernel, by their numbers in linux/bpf.h.</summary>
+/// <summary>eBPF helper functions, by their numbers in linux/bpf.h.</summary>
 internal enum BpfFunction
 {
     LookUp = 1,
@@ -143,7 +141,7 @@ internal enum BpfFunction
     AdjustRoom = 50,
     ChecksumLevel = 135,
 
-    /// <summary>To the other end of a veth, in its namespace, without a wait in a queue.</summary>
+    /// <summary>Redirects to a veth's peer in another namespace, bypassing the backlog queue.</summary>
     RedirectPeer = 155,
     CoarseTime = 160,
 }

@@ -2,26 +2,26 @@ using System.Runtime.CompilerServices;
 
 namespace MeshNet.Linux.Bpf;
 
-/// <summary>The system call bpf(2), whose arguments are a structure for each command.</summary>
+/// <summary>The bpf(2) system call. Each command has its own attribute structure.</summary>
 internal static unsafe class BpfCall
 {
-    /// <summary>The C library has neither a function nor a number for it.</summary>
+    /// <summary>The syscall number: the C library has neither a wrapper nor a constant.</summary>
     private static readonly long s_number = RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => 321,
         _ => 280,
     };
 
-    /// <returns>What the kernel answered: a descriptor or 0.</returns>
+    /// <returns>The call's result: a descriptor or 0.</returns>
     /// <exception cref="SystemCallException">The kernel refused.</exception>
     public static int Run<T>(int command, ref T attributes, string operation)
         where T : unmanaged => SystemCallException.ThrowIfNegative(Try(command, ref attributes), operation);
 
-    /// <returns>Negative when the kernel refused: errno says why.</returns>
+    /// <returns>Negative on failure, with the cause in errno.</returns>
     public static int Try<T>(int command, ref T attributes)
         where T : unmanaged => (int)LibcAdditions.syscall(s_number, command, Unsafe.AsPointer(ref attributes), sizeof(T));
 
-    /// <summary>Of a map or program: letters, digits, underscores and dots, and a zero at the end.</summary>
+    /// <summary>Writes a map's or program's name: letters, digits, underscores and dots, zero-terminated.</summary>
     public static void WriteName(byte* to, string name)
     {
         for (int index = 0; index < name.Length; index++)
@@ -30,8 +30,8 @@ internal static unsafe class BpfCall
         }
     }
 
-    /// <summary>Asks what the kernel knows of a map or program.</summary>
-    /// <param name="information">The beginning of the structure for its kind, and where the kernel is to write what does not fit in.</param>
+    /// <summary>Reads the kernel's info about a map or program.</summary>
+    /// <param name="information">A prefix of bpf_map_info or bpf_prog_info, with pointers to buffers for its variable-length parts.</param>
     public static void Describe<T>(SafeDescriptor descriptor, ref T information, string operation)
         where T : unmanaged
     {
@@ -43,7 +43,7 @@ internal static unsafe class BpfCall
         }
     }
 
-    /// <summary>The descriptor of a map or program that somebody keeps in the kernel.</summary>
+    /// <summary>Opens a loaded map or program by its id.</summary>
     /// <param name="command">BPF_MAP_GET_FD_BY_ID or BPF_PROG_GET_FD_BY_ID.</param>
     public static SafeDescriptor Open(int command, uint id, string operation)
     {

@@ -4,9 +4,9 @@ using static MeshNet.Linux.Interop.BpfConstants;
 
 namespace MeshNet.Linux.Bpf;
 
-/// <summary>A table in the kernel that programs there and we read and write. It lives as long as somebody uses it.</summary>
-/// <typeparam name="TKey">As its bytes are in the kernel.</typeparam>
-/// <typeparam name="TValue">Likewise.</typeparam>
+/// <summary>An eBPF hash map, shared between programs and the daemon. It lives as long as it is referenced.</summary>
+/// <typeparam name="TKey">Laid out as in the kernel.</typeparam>
+/// <typeparam name="TValue">Laid out as in the kernel.</typeparam>
 internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
     where TKey : unmanaged
     where TValue : unmanaged
@@ -15,7 +15,7 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
 
     private BpfMap(SafeDescriptor descriptor) => _descriptor = descriptor;
 
-    /// <summary>For the program that uses it. Keep this object alive until the kernel has loaded that.</summary>
+    /// <summary>For assembling a program that uses the map. Keep this object alive until that program is loaded.</summary>
     public int DescriptorNumber => _descriptor.Number;
 
     /// <exception cref="SystemCallException">The kernel refused.</exception>
@@ -28,8 +28,8 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
         }
     }
 
-    /// <param name="capacity">How many entries it takes at most.</param>
-    /// <param name="evicts">When it is full, a new entry takes the place of the least recently used one.</param>
+    /// <param name="capacity">The maximum number of entries.</param>
+    /// <param name="evicts">When the map is full, a new entry evicts the least recently used one.</param>
     /// <exception cref="SystemCallException">The kernel refused.</exception>
     public static BpfMap<TKey, TValue> Create(string name, int capacity, bool evicts = false)
     {
@@ -42,13 +42,13 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
             Flags = evicts ? 0 : BPF_F_NO_PREALLOC,
         };
         BpfCall.WriteName(attributes.Name, name);
-        return new(new(BpfCall.Run(BPF_MAP_CREATE, ref attributes, $"make the BPF map {name}")));
+        return new(new(BpfCall.Run(BPF_MAP_CREATE, ref attributes, $"create the BPF map {name}")));
     }
 
     /// <exception cref="SystemCallException">There is none, or the kernel refused.</exception>
     public static BpfMap<TKey, TValue> Open(uint id) => new(BpfCall.Open(BPF_MAP_GET_FD_BY_ID, id, $"open the BPF map {id}"));
 
-    /// <summary>Null where its keys or values have another size: the kernel would write past ours.</summary>
+    /// <summary>Null if the map's key or value size differs: the kernel would overrun our buffers.</summary>
     /// <exception cref="SystemCallException">There is none, or the kernel refused.</exception>
     public static BpfMap<TKey, TValue>? OpenIfFitting(uint id)
     {
@@ -73,7 +73,7 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
     /// <returns>False when there is no such entry.</returns>
     public bool Remove(TKey key) => Try(BPF_MAP_DELETE_ELEM, &key, null);
 
-    /// <summary>All entries. One that comes or goes meanwhile may be missing.</summary>
+    /// <summary>All entries. One that is added or removed concurrently may be missing.</summary>
     public Dictionary<TKey, TValue> Read()
     {
         Dictionary<TKey, TValue> entries = [];
@@ -91,10 +91,10 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
         return entries;
     }
 
-    /// <summary>Makes the entries as wanted. What is right is not touched.</summary>
-    /// <param name="isKept">Those that stay although they are not wanted, or not so.</param>
-    /// <param name="isCounted">Those whose removal is worth a word; null: all.</param>
-    /// <returns>How many were changed; null when there is no room for all.</returns>
+    /// <summary>Reconciles the entries with the wanted ones. Correct entries are not touched.</summary>
+    /// <param name="isKept">Selects entries that stay although they are unwanted or differ.</param>
+    /// <param name="isCounted">Selects the removals that count as changes; null: all.</param>
+    /// <returns>The number of changes; null when the map is too small.</returns>
     public int? Fill(IReadOnlyDictionary<TKey, TValue> wanted, Func<TKey, TValue, bool> isKept, Func<TKey, TValue, bool>? isCounted = null)
     {
         Dictionary<TKey, TValue> present = Read();
@@ -112,7 +112,7 @@ internal sealed unsafe class BpfMap<TKey, TValue> : IDisposable
     private MapInformation Describe()
     {
         MapInformation map = default;
-        BpfCall.Describe(_descriptor, ref map, "ask what a BPF map is");
+        BpfCall.Describe(_descriptor, ref map, "get information about a BPF map");
         return map;
     }
 

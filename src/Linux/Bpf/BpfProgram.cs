@@ -3,7 +3,7 @@ using static MeshNet.Linux.Interop.BpfConstants;
 
 namespace MeshNet.Linux.Bpf;
 
-/// <summary>A program that the kernel can run for each packet that arrives at a link.</summary>
+/// <summary>A loaded eBPF classifier, which the kernel can run on each packet of a link.</summary>
 internal sealed unsafe class BpfProgram : IDisposable
 {
     private const int MapsMax = 8;
@@ -15,7 +15,7 @@ internal sealed unsafe class BpfProgram : IDisposable
         _descriptor = descriptor;
         uint* maps = stackalloc uint[MapsMax];
         ProgramInformation information = new() { MapCount = MapsMax, Maps = (ulong)maps };
-        BpfCall.Describe(descriptor, ref information, "ask what a BPF program is");
+        BpfCall.Describe(descriptor, ref information, "get information about a BPF program");
         Id = information.Id;
         Name = Encoding.ASCII.GetString(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(information.Name));
         MapIds = [.. new ReadOnlySpan<uint>(maps, (int)Math.Min(information.MapCount, MapsMax))];
@@ -25,18 +25,18 @@ internal sealed unsafe class BpfProgram : IDisposable
 
     public string Name { get; }
 
-    /// <summary>The maps that it uses, in the order in which it names them first.</summary>
+    /// <summary>The maps that the program uses, in order of first reference.</summary>
     public ImmutableArray<uint> MapIds { get; }
 
-    /// <summary>For who attaches it. Keep this object alive meanwhile.</summary>
+    /// <summary>For attaching the program. Keep this object alive meanwhile.</summary>
     public int DescriptorNumber => _descriptor.Number;
 
     /// <param name="name">At most 15 letters, digits or underscores.</param>
     /// <param name="instructions">From <see cref="BpfAssembler"/>.</param>
-    /// <exception cref="SystemCallException">The kernel refused: the program is not safe, or this process may not load any.</exception>
+    /// <exception cref="SystemCallException">The verifier rejected the program, or this process may not load any.</exception>
     public static BpfProgram Load(string name, ReadOnlySpan<ulong> instructions)
     {
-        // Some functions are there for free software only. The kernel asks for the licence's name.
+        // Some helpers are available to GPL-compatible programs only.
         fixed (byte* license = "GPL\0"u8)
         fixed (ulong* first = instructions)
         {

@@ -6,12 +6,12 @@ using static MeshNet.Linux.Interop.NetlinkConstants;
 namespace MeshNet.Linux.Bpf;
 
 /// <summary>
-/// The hook of every Linux: a filter of a queueing discipline that does nothing else. To give that to a link in use stops the link for about a
-/// millisecond, and packets are lost; so a link should get its program before somebody uses it.
+/// The hook that every kernel has: a tc filter on a clsact qdisc. Adding the qdisc stalls a link for about a millisecond and loses packets, so attach the
+/// program before the link is in use.
 /// </summary>
 internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
 {
-    /// <summary>Filters run in the order of this number. Ours has its own ("me" in ASCII), by which it is replaced.</summary>
+    /// <summary>Filters run in priority order. Ours has its own priority ("me" in ASCII), by which it is replaced.</summary>
     private const uint Priority = 0x6d65;
 
     private const uint Handle = 1;
@@ -55,10 +55,10 @@ internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
             request.Attribute(TCA_KIND, "bpf");
         }
 
-        socket.Execute(request, $"take a BPF program from link {linkIndex}");
+        socket.Execute(request, $"detach a BPF program from link {linkIndex}");
     }
 
-    /// <summary>Whether anybody looks at what arrives at a link, with a BPF program or another filter.</summary>
+    /// <summary>Whether a link has any tc ingress filter, eBPF or other.</summary>
     public bool HasFilters(int linkIndex)
     {
         NetlinkWriter request = new();
@@ -108,11 +108,11 @@ internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
 
         try
         {
-            socket.Execute(request, $"make a clsact for link {linkIndex}");
+            socket.Execute(request, $"add a clsact qdisc to link {linkIndex}");
         }
         catch (NetlinkException refusal) when (refusal.Errno == LibC.EEXIST)
         {
-            // It is there, perhaps with filters of somebody else.
+            // The qdisc exists, perhaps with other software's filters.
         }
     }
 }

@@ -1,27 +1,27 @@
 namespace MeshNet.Linux.Bpf;
 
 /// <summary>
-/// Where a link's programs see its packets. The link keeps them: they need no file, outlive whoever attached them, and end with the link. One
-/// replaces another in one step, so that no packet passes in between.
+/// An eBPF attach point on a link. The link holds its programs: they need no pinning, outlive the daemon and are removed with the link. Replacement is atomic,
+/// so no packet is missed.
 /// </summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 internal interface ILinkHook
 {
-    /// <summary>What this kernel has for what arrives at the links of the calling thread's network namespace.</summary>
-    /// <param name="netlink">Of that namespace.</param>
-    /// <param name="linkIndex">Any link there.</param>
+    /// <summary>The ingress hook that this kernel supports, for links in the calling thread's network namespace.</summary>
+    /// <param name="netlink">A socket in that namespace.</param>
+    /// <param name="linkIndex">Any link in that namespace.</param>
     static ILinkHook Of(RoutingNetlink netlink, int linkIndex) => TcxHook.IsUsable(linkIndex) ? TcxHook.Ingress : netlink.Clsact;
 
-    /// <summary>Those that are attached to a link, whoever did it, in the order in which they run.</summary>
+    /// <summary>All programs attached to a link, ours or not, in execution order.</summary>
     ImmutableArray<BpfProgram> List(int linkIndex);
 
-    /// <summary>Behind the programs that are there, or in the place of one of them.</summary>
+    /// <summary>Appends a program after the existing ones, or replaces one of them.</summary>
     void Attach(int linkIndex, BpfProgram program, BpfProgram? replaced = null);
 
     void Detach(int linkIndex, BpfProgram program);
 
-    /// <summary>Has a link run a program in the place of the one of ours that it has, or else behind those of others.</summary>
-    /// <returns>False when it did already.</returns>
+    /// <summary>Replaces our program on a link, or appends it after foreign ones if we have none there.</summary>
+    /// <returns>False when it was already attached.</returns>
     bool Put(int linkIndex, BpfProgram program, Func<BpfProgram, bool> isOurs)
     {
         using BpfProgram? former = Find(linkIndex, isOurs);
@@ -34,7 +34,7 @@ internal interface ILinkHook
         return true;
     }
 
-    /// <summary>The first of a link's programs that is wanted; null for none.</summary>
+    /// <summary>The first program on a link that matches; null for none.</summary>
     BpfProgram? Find(int linkIndex, Func<BpfProgram, bool> isWanted)
     {
         ImmutableArray<BpfProgram> present = List(linkIndex);
@@ -47,7 +47,7 @@ internal interface ILinkHook
         return found;
     }
 
-    /// <summary>Takes those of ours off a link.</summary>
+    /// <summary>Detaches our programs from a link.</summary>
     /// <returns>False when there were none.</returns>
     bool Clear(int linkIndex, Func<BpfProgram, bool> isOurs)
     {

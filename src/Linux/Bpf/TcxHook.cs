@@ -3,10 +3,10 @@ using static MeshNet.Linux.Interop.BpfConstants;
 
 namespace MeshNet.Linux.Bpf;
 
-/// <summary>The hook that Linux has since 6.6. Links are those of the calling thread's network namespace.</summary>
+/// <summary>The tcx hook (Linux 6.6 and later), for links in the calling thread's network namespace.</summary>
 internal sealed unsafe class TcxHook : ILinkHook
 {
-    /// <summary>More than anybody attaches to one link: the kernel takes 64.</summary>
+    /// <summary>The kernel's limit on programs per link.</summary>
     private const int ProgramsMax = 64;
 
     private readonly uint _type;
@@ -17,7 +17,7 @@ internal sealed unsafe class TcxHook : ILinkHook
 
     public static ILinkHook Egress { get; } = new TcxHook(BPF_TCX_EGRESS);
 
-    /// <summary>False for a kernel that does not have it, and for a process that may not ask.</summary>
+    /// <summary>False if the kernel lacks tcx or this process may not query it.</summary>
     public static bool IsUsable(int linkIndex)
     {
         QueryAttributes attributes = new() { LinkIndex = linkIndex, Type = BPF_TCX_INGRESS };
@@ -30,7 +30,7 @@ internal sealed unsafe class TcxHook : ILinkHook
         QueryAttributes attributes = new() { LinkIndex = linkIndex, Type = _type, Programs = (ulong)ids, Count = ProgramsMax };
         if (BpfCall.Try(BPF_PROG_QUERY, ref attributes) < 0)
         {
-            // A link that has ended meanwhile has none.
+            // A link that was deleted meanwhile has no programs.
             return LibC.errno == LibC.ENOENT || LibC.errno == LibC.ENODEV ? [] : throw new SystemCallException($"list the BPF programs of link {linkIndex}", LibC.errno);
         }
 
@@ -59,7 +59,7 @@ internal sealed unsafe class TcxHook : ILinkHook
     public void Detach(int linkIndex, BpfProgram program)
     {
         AttachAttributes attributes = new() { LinkIndex = linkIndex, Program = program.DescriptorNumber, Type = _type };
-        BpfCall.Run(BPF_PROG_DETACH, ref attributes, $"take a BPF program from link {linkIndex}");
+        BpfCall.Run(BPF_PROG_DETACH, ref attributes, $"detach a BPF program from link {linkIndex}");
     }
 }
 
@@ -76,7 +76,7 @@ internal struct AttachAttributes
     public ulong Revision;
 }
 
-/// <summary>For BPF_PROG_QUERY. The kernel writes to its end, however long it is said to be.</summary>
+/// <summary>For BPF_PROG_QUERY. The kernel writes the whole structure, whatever size it is given.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct QueryAttributes
 {

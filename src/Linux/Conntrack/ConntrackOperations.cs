@@ -6,8 +6,8 @@ using static MeshNet.Linux.Interop.ConntrackConstants;
 namespace MeshNet.Linux.Conntrack;
 
 /// <summary>
-/// Reads the kernel's table of connections and removes entries from it, so that their next packet is judged by the current rules. This
-/// matters for UDP: to the kernel a sender that goes on is one connection, whatever has become of the port.
+/// Lists and deletes conntrack entries, so that a flow's next packet is matched against the current rules. This matters for UDP: a sender that never pauses
+/// keeps its entry, whatever happens to the port.
 /// </summary>
 public sealed class ConntrackOperations : IDisposable
 {
@@ -15,7 +15,7 @@ public sealed class ConntrackOperations : IDisposable
 
     private ConntrackOperations(NetlinkSocket socket) => _socket = socket;
 
-    /// <summary>The table of a network namespace.</summary>
+    /// <summary>Opens the conntrack table of a network namespace.</summary>
     public static ConntrackOperations Open(NetworkNamespace networkNamespace)
     {
         ArgumentNullException.ThrowIfNull(networkNamespace);
@@ -24,8 +24,8 @@ public sealed class ConntrackOperations : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>The IPv4 connections to some protocol and port. There may be hundreds of thousands; the others cost no memory.</summary>
-    /// <param name="isWanted">Given the protocol's number, and the port or 0 where the protocol has none.</param>
+    /// <summary>The IPv4 connections that match a protocol and port. The table may hold hundreds of thousands; the rest cost no memory.</summary>
+    /// <param name="isWanted">Receives the protocol number, and the port or 0 if the protocol has none.</param>
     /// <exception cref="NetlinkException">The kernel refused, or does not track connections.</exception>
     public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted)
     {
@@ -49,7 +49,7 @@ public sealed class ConntrackOperations : IDisposable
     {
         ArgumentNullException.ThrowIfNull(entries);
         ConntrackEntry[] wanted = [.. entries];
-        List<BatchFailure<ConntrackEntry>> failures = _socket.ExecuteBatch(wanted, Write, entry => $"forget the connection {entry}");
+        List<BatchFailure<ConntrackEntry>> failures = _socket.ExecuteBatch(wanted, Write, entry => $"delete the conntrack entry {entry}");
         return failures.FirstOrDefault(failure => failure.Error.Errno != LibC.ENOENT) is { } failure
             ? throw failure.Error
             : wanted.Length - failures.Count;
@@ -61,7 +61,7 @@ public sealed class ConntrackOperations : IDisposable
         {
             request.Structure(new NetfilterHeader { Family = RoutingFamily.IPv4 });
             request.Attribute((ushort)(CTA_TUPLE_ORIG | NetlinkConstants.NLA_F_NESTED), entry.Tuple.AsSpan());
-            // Only the entry that was listed, not one that has taken its place.
+            // The id restricts the deletion to the listed entry, sparing a newer one with the same tuple.
             request.Attribute(CTA_ID, entry.Id.AsSpan());
             if (!entry.Zone.IsEmpty)
             {
@@ -151,14 +151,14 @@ public sealed class ConntrackOperations : IDisposable
     }
 }
 
-/// <summary>A connection as its first packet had it.</summary>
+/// <summary>A conntrack entry, described by its original direction.</summary>
 /// <param name="Protocol">Its IP protocol number: 6 is TCP, 17 UDP.</param>
-/// <param name="Destination">Where the first packet was sent, before any translation.</param>
+/// <param name="Destination">The first packet's destination, before NAT.</param>
 /// <param name="Port">0 where the protocol has none.</param>
 public sealed record ConntrackEntry(
     byte Protocol, IPAddress Destination, ushort Port, ImmutableArray<byte> Tuple, ImmutableArray<byte> Id, ImmutableArray<byte> Zone)
 {
-    /// <summary>Who is to answer: after a translation another than who was asked.</summary>
+    /// <summary>The source of replies, which differs from the destination after DNAT.</summary>
     public IPAddress Responder { get; init; } = Destination;
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"to {Destination}:{Port}, protocol {Protocol}");

@@ -10,18 +10,18 @@ internal static class DirectEntries
     public static Dictionary<MappedAddress, FrameMac> Own(OverlayPlan plan)
     {
         Dictionary<MappedAddress, FrameMac> entries = [];
-        foreach (EndpointVeth station in plan.Stations)
+        foreach (EndpointVeth endpoint in plan.Stations)
         {
-            foreach (SubnetAddress own in station.Addresses)
+            foreach (SubnetAddress own in endpoint.Addresses)
             {
-                entries[MappedAddress.Of(own.Address)] = FrameMac.Of(station.Mac);
+                entries[MappedAddress.Of(own.Address)] = FrameMac.Of(endpoint.Mac);
             }
         }
 
         return entries;
     }
 
-    /// <summary>The containers of those hosts whose MACs are known.</summary>
+    /// <summary>The containers of remote hosts whose MAC is known.</summary>
     public static Dictionary<MappedAddress, DirectMacs> Peers(OverlayPlan plan)
     {
         Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.Hosts.ToDictionary(host => host.Vtep, host => host.Mac);
@@ -38,14 +38,14 @@ internal static class DirectEntries
     }
 }
 
-/// <summary>An IP address as <see cref="DirectProgram"/> looks for it: IPv4's are in ::ffff:0:0/96.</summary>
+/// <summary>An IP address as a map key of <see cref="DirectProgram"/>: IPv4 is mapped into ::ffff:0:0/96.</summary>
 internal readonly record struct MappedAddress(ulong High, ulong Low)
 {
     public static MappedAddress Of(IPAddress address) => MemoryMarshal.Read<MappedAddress>(address.MapToIPv6().GetAddressBytes());
 }
 
-/// <summary>A container of another host. The first two are what its packets have on the cable.</summary>
+/// <summary>The MACs for a remote container. The first two are used on the wire.</summary>
 /// <param name="Host">The MAC of its host.</param>
-/// <param name="Self">That of this host.</param>
-/// <param name="Container">Its own.</param>
+/// <param name="Self">The MAC of this host.</param>
+/// <param name="Container">The container's own MAC.</param>
 internal readonly record struct DirectMacs(FrameMac Host, FrameMac Self, FrameMac Container);

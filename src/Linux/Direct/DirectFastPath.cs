@@ -7,21 +7,21 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Direct;
 
 /// <summary>
-/// The part of an overlay's fast path that is in the host's namespace: a <see cref="DirectProgram"/> at the link to the overlay and at the
-/// interface on the segment. The links hold it. For what it does not take, <see cref="DirectRules"/> are always there.
+/// The host-namespace part of an overlay's eBPF fast path: a <see cref="DirectProgram"/> attached to the overlay's veth and to the interface on the L2 segment.
+/// Packets that it does not handle fall back to <see cref="DirectRules"/>.
 /// </summary>
-/// <param name="name">Of the link to the overlay, and so of the program.</param>
+/// <param name="name">The name of the overlay's veth, and also of the program.</param>
 internal sealed class DirectFastPath(OverlayHost host, string name)
 {
     private readonly ILinkHook _hook = TcxHook.Ingress;
 
-    /// <summary>Has the program where the plan wants it, and nowhere else.</summary>
+    /// <summary>Attaches the program where the plan wants it, and detaches it elsewhere.</summary>
     /// <param name="isOn">The overlay has a fast path.</param>
     /// <exception cref="IOException">The kernel refused.</exception>
     public OverlayOutcome Ensure(OverlayPlan plan, bool isOn) => host.Namespace.Run(() =>
     {
         IReadOnlyList<Link> links = host.Netlink.Links.List();
-        // Older kernels have another hook, which stops an interface for a moment when it gets its first program.
+        // Older kernels have only clsact, which briefly stalls an interface when the first program is attached.
         if (!TcxHook.IsUsable(links[0].Index))
         {
             return OverlayOutcome.Nothing;
@@ -40,7 +40,7 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
             .Then(Clear(links.Where(link => link != overlay && link != segment)));
     });
 
-    /// <summary>Takes the program off all links. It would stay on those that do not end with the overlay.</summary>
+    /// <summary>Detaches the program from all links, including those that outlive the overlay.</summary>
     public void Delete()
     {
         try
@@ -49,11 +49,11 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
         }
         catch (SystemCallException)
         {
-            // A kernel that refuses to say whether there is one has none.
+            // A kernel that refuses the query has no program attached.
         }
     }
 
-    /// <summary>Whether somebody else may drop what arrives at an interface. It comes to our rules after that, but to our program before.</summary>
+    /// <summary>Whether an interface has foreign ingress filters. They run before our nftables rules, but our program would bypass them.</summary>
     private bool IsFiltered(Link segment) =>
         host.Netlink.Clsact.HasFilters(segment.Index) || BaseChain.List(host.Namespace).Any(chain => !chain.IsOwn && chain.Hook == "ingress");
 

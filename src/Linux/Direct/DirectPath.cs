@@ -6,8 +6,8 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Direct;
 
 /// <summary>
-/// An overlay's way to the segment that its host is on: a veth between its bridge and the host's namespace, and the rules there. What the
-/// bridge knows of each MAC decides for that container between this way and VXLAN, which is always ready too.
+/// An overlay's direct path to its host's L2 segment: a veth between its bridge and the host's namespace, and the rules there. The bridge's FDB selects this
+/// path or VXLAN, which is always available, for each remote container.
 /// </summary>
 internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, string network)
 {
@@ -15,11 +15,11 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
     private readonly string _table = $"netdev {OverlayNames.DirectTable}_{OverlayNames.DigitsOf(network)}";
     private readonly string _guard = $"inet {OverlayNames.DirectTable}_{OverlayNames.DigitsOf(network)}";
 
-    /// <summary>Takes most packets past the rules in the host's namespace.</summary>
+    /// <summary>The eBPF fast path, which lets most packets skip the rules in the host's namespace.</summary>
     public DirectFastPath Fast => new(host, _hostLink);
 
-    /// <summary>Makes all as planned. What cannot be sent directly goes through VXLAN.</summary>
-    /// <exception cref="NetlinkException">The kernel refused to say what it has.</exception>
+    /// <summary>Reconciles the direct path with the plan. What cannot be sent directly goes through VXLAN.</summary>
+    /// <exception cref="NetlinkException">The kernel's state cannot be read.</exception>
     public OverlayOutcome Ensure(OverlayPlan plan)
     {
         int vxlan = hidden.Netlink.Links.Get(OverlayNames.Vxlan).Index;
@@ -34,12 +34,12 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
             return Steer(plan, vxlan, vxlan).Then(new OverlayOutcome
             {
                 Repairs = repairs.ToImmutable(),
-                Errors = [$"packets cannot be sent without VXLAN, so all go through it: {refusal.Message}"],
+                Errors = [$"the direct path cannot be set up, so all traffic uses VXLAN: {refusal.Message}"],
             });
         }
     }
 
-    /// <summary>Removes the rules; the link goes with the overlay's others.</summary>
+    /// <summary>Removes the rules; the veth is deleted with the overlay's other links.</summary>
     public void Delete()
     {
         if (hidden.Netlink.Links.Find(OverlayNames.DirectPort) is not null)
@@ -72,22 +72,22 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
     private int EnsureLink(OverlayPlan plan, ImmutableArray<string>.Builder repairs)
     {
         (Link port, _) = new HostLink(host, hidden.Netlink.Links, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, repairs);
-        // The host itself has nothing to say here.
+        // The host itself must not send on this link.
         host.Namespace.Run(() => InterfaceIpv6.Disable(_hostLink));
         return port.Index;
     }
 
-    /// <summary>Has the bridge send each container's frames the way that leads to its host.</summary>
+    /// <summary>Pins each remote container's MAC to the bridge port, direct or VXLAN, that reaches its host.</summary>
     private OverlayOutcome Steer(OverlayPlan plan, int direct, int vxlan)
     {
         FdbOperations fdb = hidden.Netlink.Fdb;
         HashSet<IPAddress> reached = [.. plan.Direct!.Hosts.Where(other => other.IsReached).Select(other => other.Vtep)];
         Dictionary<MacAddress, int> wanted = plan.Remotes.DistinctBy(remote => remote.Mac)
             .ToDictionary(remote => remote.Mac, remote => reached.Contains(remote.Vtep) ? direct : vxlan);
-        // What somebody else has on another port is pinned there, not here: a container that has just come to this host.
+        // Only the two uplinks are listed: a container that has just moved to this host is pinned to its own port.
         HashSet<PortMac> present = [.. new[] { direct, vxlan }.Distinct().SelectMany(fdb.ListPinned)];
-        PortMac[] missing = [.. wanted.Select(pair => new PortMac(pair.Value, pair.Key)).Where(station => !present.Contains(station))];
-        PortMac[] unknown = plan.KeepUnknownEntries ? [] : [.. present.Where(station => !wanted.ContainsKey(station.Mac))];
+        PortMac[] missing = [.. wanted.Select(pair => new PortMac(pair.Value, pair.Key)).Where(pinned => !present.Contains(pinned))];
+        PortMac[] unknown = plan.KeepUnknownEntries ? [] : [.. present.Where(pinned => !wanted.ContainsKey(pinned.Mac))];
         IReadOnlyList<BatchFailure<PortMac>> failures = [.. fdb.Pin(missing), .. fdb.Unpin(unknown)];
         return new OverlayOutcome
         {

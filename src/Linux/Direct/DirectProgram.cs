@@ -8,23 +8,23 @@ using static MeshNet.Linux.FastPath.FrameCode;
 namespace MeshNet.Linux.Direct;
 
 /// <summary>
-/// What <see cref="DirectRules"/> do with most packets between an overlay and the segment of its host, in less time: a packet that arrives does
-/// not wait for another turn. What is not known here is left to those rules, which come after it.
+/// A faster eBPF version of <see cref="DirectRules"/> for most packets between an overlay and its host's segment: arriving packets skip the backlog queue.
+/// Packets without a map entry fall through to those rules.
 /// </summary>
 internal static class DirectProgram
 {
-    /// <summary>Where IPv6 has the addresses. Those of IPv4 are put there as ::ffff:0:0/96.</summary>
+    /// <summary>Stack offsets of the IPv6 header's addresses. IPv4 addresses are stored there mapped into ::ffff:0:0/96.</summary>
     private const short Source = Header + 8;
     private const short Destination = Source + AddressBytes;
 
     private const int AddressBytes = 16;
     private const int MacsBytes = 12;
 
-    /// <summary>For the name of a map: another program, or one for other links, has another.</summary>
+    /// <summary>A hash of the program, used as a map's name: it changes with the code and with the links.</summary>
     public static string NameOf(int overlayIndex, int segmentIndex) =>
         FrameCode.NameOf(Write(overlayIndex, segmentIndex, 0, 0));
 
-    /// <param name="overlayIndex">The end of the link to the overlay's bridge.</param>
+    /// <param name="overlayIndex">The host's end of the veth to the overlay's bridge.</param>
     /// <param name="segmentIndex">The host's interface on the segment.</param>
     /// <param name="own">The descriptor of the map from the addresses of this host's containers to their MACs.</param>
     /// <param name="peers">The descriptor of the map from other containers' addresses to a <see cref="DirectMacs"/> each.</param>
@@ -57,7 +57,7 @@ internal static class DirectProgram
         code.Store(Bits32, R10, (short)(to + 12), address);
     }
 
-    /// <summary>A peer's entry begins with the two MACs that the frame has on the cable.</summary>
+    /// <summary>Egress. A peer's entry begins with the two MACs that the frame has on the wire.</summary>
     private static void Leave(BpfAssembler code, int segmentIndex, int peers)
     {
         LookUp(code, peers, Destination, "rules");
@@ -67,7 +67,7 @@ internal static class DirectProgram
         Redirect(code, BpfFunction.Redirect);
     }
 
-    /// <summary>A container's address is believed only of the host that has the container.</summary>
+    /// <summary>Ingress. A container's source address is accepted only from the MAC of its host.</summary>
     private static void Arrive(BpfAssembler code, int overlayIndex, int own, int peers)
     {
         code.Load(Bits32, R0, R6, PacketType);

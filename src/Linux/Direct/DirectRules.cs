@@ -3,9 +3,8 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Direct;
 
 /// <summary>
-/// The rules that send packets between an overlay's bridge and the segment as they are: on the cable they bear the MACs of the two hosts,
-/// behind it those of the containers again. They pass neither the host's routes nor its firewall, as VXLAN's packets do not, so that nothing
-/// there masquerades or drops them.
+/// The nftables rules that forward unencapsulated packets between an overlay's bridge and the segment, swapping container MACs for host MACs on the wire and
+/// back. Like VXLAN's inner packets, they bypass the host's routes and firewall, so nothing there masquerades or drops them.
 /// </summary>
 internal static class DirectRules
 {
@@ -18,12 +17,12 @@ internal static class DirectRules
     private const string Senders = "senders";
     private const string Subnets = "subnets";
 
-    /// <summary>IP's versions, which the names of sets and maps end with.</summary>
+    /// <summary>IP versions, the suffixes of set and map names.</summary>
     private static readonly int[] s_families = [4, 6];
 
     /// <summary>
-    /// Containers ask those whose MAC they remember whether they still have it, and the VXLAN device answers for them. So the question has to
-    /// reach that device, and not the way to the segment.
+    /// Containers revalidate cached neighbours by unicast, and the VXLAN device's proxy replies. Broadcast these requests so that they reach that device
+    /// instead of the direct port.
     /// </summary>
     public const string HiddenBody = """
         chain prerouting {
@@ -35,9 +34,9 @@ internal static class DirectRules
         """;
 
     /// <summary>In the host's namespace.</summary>
-    /// <param name="overlay">The end there of the link to the overlay's bridge.</param>
+    /// <param name="overlay">The host's end of the veth to the overlay's bridge.</param>
     /// <param name="segment">The host's interface on the segment.</param>
-    /// <param name="mac">Of that interface.</param>
+    /// <param name="mac">That interface's MAC.</param>
     public static string Body(string overlay, string segment, MacAddress mac) => $$"""
         map {{Hosts}}4 {
             type ipv4_addr : ether_addr
@@ -79,8 +78,8 @@ internal static class DirectRules
         """;
 
     /// <summary>
-    /// In the host's namespace too. The others believe this host what it says in the name of its own containers, so it forwards nothing that
-    /// somebody else says in their name to another container. What they say to others themselves, by their way out, passes.
+    /// Anti-spoofing in the host's namespace. Other hosts trust this host with its containers' source addresses, so it must not route packets that forge one to
+    /// another container. The containers' own egress traffic passes.
     /// </summary>
     public const string GuardBody = $$"""
         set {{Own}}4 {
@@ -108,7 +107,7 @@ internal static class DirectRules
     /// <summary>The elements of the guard's sets: the addresses of this host's containers, and their subnets.</summary>
     public static Dictionary<string, ImmutableSortedSet<string>> GuardElements(OverlayPlan plan)
     {
-        ILookup<int, SubnetAddress> own = plan.Stations.SelectMany(station => station.Addresses).ToLookup(own => Family(own.Address));
+        ILookup<int, SubnetAddress> own = plan.Stations.SelectMany(endpoint => endpoint.Addresses).ToLookup(own => Family(own.Address));
         return s_families
             .SelectMany(family => new[]
             {
@@ -127,7 +126,7 @@ internal static class DirectRules
             .SelectMany(remote => remote.Addresses, (remote, address) => (address, remote.Mac, hosts[remote.Vtep]))
             .ToLookup(peer => Family(peer.address));
         ILookup<int, (IPAddress Address, MacAddress Mac)> own = plan.Stations
-            .SelectMany(station => station.Addresses, (station, address) => (address.Address, station.Mac))
+            .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (address.Address, endpoint.Mac))
             .ToLookup(one => Family(one.Address));
         Dictionary<string, ImmutableSortedSet<string>> elements = [];
         foreach (int family in s_families)
@@ -141,7 +140,7 @@ internal static class DirectRules
         return elements;
     }
 
-    /// <summary>What a map leads from, of which it has one; all of an element of a set.</summary>
+    /// <summary>The key of a map element; the whole of a set element.</summary>
     public static string KeyOf(string element) => element.Split(" : ", 2)[0];
 
     private static int Family(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? 6 : 4;

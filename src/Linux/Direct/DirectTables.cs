@@ -3,7 +3,7 @@ using MeshNet.Linux.FastPath;
 
 namespace MeshNet.Linux.Direct;
 
-/// <summary>One <see cref="DirectProgram"/> in the kernel with its maps. The program bears a network's name, so that each finds its own.</summary>
+/// <summary>A loaded <see cref="DirectProgram"/> and its maps. The program is named after its network, so that each overlay finds its own.</summary>
 internal sealed class DirectTables : IDisposable
 {
     private const int CapacityMin = 256;
@@ -19,7 +19,7 @@ internal sealed class DirectTables : IDisposable
     /// <summary>The other hosts' containers.</summary>
     public BpfMap<MappedAddress, DirectMacs> Peers { get; }
 
-    /// <summary>What is attached to a link under this name; null where there is nothing, or not just what we would attach.</summary>
+    /// <summary>Adopts the program of this name on a link; null if there is none, or it differs from what we would attach.</summary>
     public static DirectTables? Adopt(ILinkHook hook, string name, int overlayIndex, int segmentIndex)
     {
         DirectTables? found = null;

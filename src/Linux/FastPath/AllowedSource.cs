@@ -2,9 +2,9 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>Who may speak behind a port: a key of a map that <see cref="FastPathProgram"/> reads.</summary>
+/// <summary>A source MAC and IP address that a port may use: the key of <see cref="FastPathProgram"/>'s anti-spoofing map.</summary>
 /// <param name="LinkIndex">The port.</param>
-/// <param name="MacAndType">The first bytes of each frame after its destination: the sender's MAC, and which IP it is.</param>
+/// <param name="MacAndType">The eight bytes after a frame's destination: source MAC and EtherType.</param>
 /// <param name="High">The first half of the IP address; all of it for IPv4.</param>
 /// <param name="Low">The other half.</param>
 [StructLayout(LayoutKind.Sequential, Pack = sizeof(uint))]
@@ -14,17 +14,17 @@ internal readonly record struct AllowedSource(int LinkIndex, ulong MacAndType, u
 
     public FrameMac Mac => MemoryMarshal.Read<FrameMac>(BitConverter.GetBytes(MacAndType));
 
-    public static IEnumerable<AllowedSource> Of(EndpointVeth station, int linkIndex) => station.Addresses.Select(own =>
+    public static IEnumerable<AllowedSource> Of(EndpointVeth endpoint, int linkIndex) => endpoint.Addresses.Select(own =>
     {
         bool isIPv6 = own.Address.AddressFamily == AddressFamily.InterNetworkV6;
         byte[] address = own.Address.GetAddressBytes();
         ReadOnlySpan<byte> whole = [.. address, .. new byte[AddressBytes - address.Length]];
-        ReadOnlySpan<byte> head = [.. station.Mac.ToArray(), .. isIPv6 ? [0x86, 0xdd] : new byte[] { 0x08, 0x00 }];
+        ReadOnlySpan<byte> head = [.. endpoint.Mac.ToArray(), .. isIPv6 ? [0x86, 0xdd] : new byte[] { 0x08, 0x00 }];
         return new AllowedSource(linkIndex, MemoryMarshal.Read<ulong>(head), MemoryMarshal.Read<ulong>(whole), MemoryMarshal.Read<ulong>(whole[sizeof(ulong)..]));
     });
 }
 
-/// <summary>A MAC as it is in a frame, the key of the other map.</summary>
+/// <summary>A MAC in wire order, the key of the target map.</summary>
 internal readonly record struct FrameMac(ushort First, ushort Second, ushort Third)
 {
     public static FrameMac Of(MacAddress mac) => MemoryMarshal.Read<FrameMac>(mac.ToArray());

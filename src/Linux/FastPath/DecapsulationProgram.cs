@@ -10,23 +10,23 @@ using static MeshNet.Linux.FastPath.FlowCacheCode;
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// At the host's interface, it unpacks VXLAN packets that a <see cref="FlowCacheEntry"/> speaks for and hands them to their overlay. At the links
-/// from the overlays, it hands to that interface what <see cref="Encapsulation"/> has packed, and drops the rest.
+/// On the underlay interface, decapsulates VXLAN packets that match a <see cref="FlowCacheEntry"/> and redirects them to their overlay. On the overlays' veths,
+/// redirects the output of <see cref="Encapsulation"/> to that interface and drops the rest.
 /// </summary>
 internal static class DecapsulationProgram
 {
     private const int Flags = BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_NO_CSUM_RESET;
 
-    /// <param name="port">VXLAN's.</param>
+    /// <param name="port">The VXLAN UDP port.</param>
     /// <param name="underlay">The index of the host's interface.</param>
-    /// <param name="leases">The descriptor of the map.</param>
-    public static ulong[] Write(ushort port, int underlay, int leases)
+    /// <param name="cache">The descriptor of the flow cache map.</param>
+    public static ulong[] Write(ushort port, int underlay, int cache)
     {
         BpfAssembler code = new();
         Expect(code, Bits32, R1, LinkIndex, underlay, "leave");
         LoadVxlan(code, port, "kernel");
         Expect(code, Bits32, R6, PacketType, 0, "kernel");
-        FindCacheEntry(code, leases, Inner + 6, "kernel");
+        FindCacheEntry(code, cache, Inner + 6, "kernel");
         CheckCacheEntry(code, "kernel", FlowCacheEntry.SendsUntil, FlowCacheEntry.ReceivesUntil);
         CheckSender(code);
         CheckHeaders(code);
@@ -37,7 +37,7 @@ internal static class DecapsulationProgram
         code.Store(Bits32, R1, PacketMark, R0);
         code.Set(R1, underlay);
         Redirect(code, BpfFunction.Redirect);
-        // The packets after this one must not overtake it.
+        // Expire the entry, so that later packets do not overtake this one.
         code.Mark("device");
         code.Store(Bits64, R8, FlowCacheEntry.ReceivesUntil, 0);
         End(code, "kernel", Continue);
@@ -45,7 +45,7 @@ internal static class DecapsulationProgram
         return code.Finish();
     }
 
-    /// <summary>It comes from just where the kernel sends that container's packets.</summary>
+    /// <summary>Checks that the outer source MAC and IP addresses mirror those that the kernel sends that container's packets with.</summary>
     private static void CheckSender(BpfAssembler code)
     {
         ReadOnlySpan<(BpfSize, short, short)> fields =
@@ -64,7 +64,7 @@ internal static class DecapsulationProgram
         }
     }
 
-    /// <summary>The kernel drops what is damaged, and tells the inner packet of congestion that the outer one has met (RFC 6040).</summary>
+    /// <summary>Leaves malformed packets to the kernel, and those whose outer ECN bits must be propagated to the inner header (RFC 6040).</summary>
     private static void CheckHeaders(BpfAssembler code)
     {
         SumOuterIP(code);
@@ -95,8 +95,8 @@ internal static class DecapsulationProgram
         code.Load(Bits32, R0, R6, SegmentBytes);
         code.JumpIf(R0, IsEqual, 0, "shrink");
         code.JumpIf(R1, IsOther, Tcp, "device");
-        // Segments that travel as one packet would stay marked as a tunnel's, and mislead the card that a container forwards them to.
-        // A kernel that does not know this flag refuses it, and so leaves them to the device.
+        // A GSO packet would keep its tunnel flag and mislead the NIC that a container forwards it to.
+        // A kernel without this flag rejects the call, which leaves the packet to the VXLAN device.
         code.Compute(R7, Or, BPF_F_ADJ_ROOM_DECAP_L4_UDP);
         code.Mark("shrink");
         code.Copy(R4, R7);
@@ -104,7 +104,7 @@ internal static class DecapsulationProgram
         code.JumpIf(R0, IsOther, 0, "device");
         StoreBytes(code, Inner, EthernetBytes, "drop");
 
-        // One of the checksums that the network card vouches for was the outer packet's.
+        // One of the checksums that the NIC verified was the outer packet's.
         code.Copy(R1, R6);
         code.Set(R2, BPF_CSUM_LEVEL_DEC);
         code.Call(BpfFunction.ChecksumLevel);

@@ -9,18 +9,18 @@ using static MeshNet.Linux.FastPath.FlowCacheCode;
 
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>The parts of <see cref="FastPathProgram"/> for an overlay with a <see cref="FlowCache"/>. Each keeps R6 and R7, and may go to "drop".</summary>
-/// <param name="leases">The descriptor of the map.</param>
-internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int leases)
+/// <summary>The parts of <see cref="FastPathProgram"/> for an overlay with a <see cref="FlowCache"/>. Each preserves R6 and R7, and may jump to "drop".</summary>
+/// <param name="cache">The descriptor of the flow cache map.</param>
+internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int cache)
 {
     /// <summary>A flow gets one of 2^14 source ports, the entropy that RFC 8086 asks of a UDP tunnel.</summary>
     public const int FlowBits = 14;
 
-    /// <summary>The hashes that lead to one source port: 2^32 divided by the size of the port range, rounded up.</summary>
+    /// <summary>The number of hashes per source port: 2^32 divided by the size of the port range, rounded up.</summary>
     public const int HashesPerPort = (int)((1L << 32) / (SourcePortMax - SourcePortMin)) + 1;
 
-    private const short NewLease = Peer - FlowCacheEntry.Bytes;
-    private const short TcpLength = NewLease - 1;
+    private const short NewEntry = Peer - FlowCacheEntry.Bytes;
+    private const short TcpLength = NewEntry - 1;
 
     /// <summary>net.ipv4.ip_local_port_range of a new namespace, from which the VXLAN device takes its source ports.</summary>
     private const int SourcePortMin = 32768;
@@ -28,7 +28,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
 
     private int Vni => FlowCacheKey.VniOf(link.Vni);
 
-    /// <summary>Lets in by the link only what <see cref="DecapsulationProgram"/> has marked: a veth takes the mark off all that is sent into it.</summary>
+    /// <summary>Accepts from the flow cache's veth only packets marked by <see cref="DecapsulationProgram"/>: a normal send clears the mark.</summary>
     public void Admit()
     {
         Expect(code, Bits32, R1, LinkIndex, link.Port, "admitted");
@@ -39,7 +39,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         code.Mark("admitted");
     }
 
-    /// <summary>The link is no port of the bridge. What the bridge has to see reaches it as if the VXLAN device had unpacked it.</summary>
+    /// <summary>The veth is not a bridge port, so packets that need the bridge are redirected to the VXLAN device's ingress.</summary>
     public void HandToBridge(int vxlan)
     {
         Expect(code, Bits32, R6, LinkIndex, link.Port, "at the bridge");
@@ -48,12 +48,12 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         code.Mark("at the bridge");
     }
 
-    /// <summary>What comes out of the VXLAN device has passed the host's firewall.</summary>
+    /// <summary>Renews the cache entry for receiving: a packet from the VXLAN device has passed the host's firewall.</summary>
     public void NoteArrival(int vxlan)
     {
         Expect(code, Bits32, R6, LinkIndex, vxlan, "noted");
         code.Store(Bits32, R10, Vxlan + 4, Vni);
-        FindCacheEntry(code, leases, SourceMac, "noted");
+        FindCacheEntry(code, cache, SourceMac, "noted");
         RenewCacheEntry(code, FlowCacheEntry.ReceivesUntil);
         code.Mark("noted");
     }
@@ -71,7 +71,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         code.Keep32(R0);
         code.Compute(R0, ShiftRight, 32 - FlowBits);
         code.Compute(R0, Multiply, HashesPerPort);
-        // The kernel takes a hash of 0 for none.
+        // To the kernel, a hash of 0 means none.
         code.Compute(R0, Add, 1);
         MixHash();
         code.Copy(R1, R6);
@@ -80,27 +80,27 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         code.Mark("rounded");
     }
 
-    /// <summary>Sends a frame to another host where a lease allows it, and otherwise goes on. R9: its IP protocol.</summary>
+    /// <summary>Encapsulates and sends a frame if a valid cache entry allows it, and otherwise falls through. R9: its IP protocol.</summary>
     public void Send()
     {
         LoadBytes(code, 0, Inner, InnerBytes, "device");
         code.Store(Bits32, R10, Vxlan, VxlanFlags);
         code.Store(Bits32, R10, Vxlan + 4, Vni);
         Measure();
-        FindCacheEntry(code, leases, Inner, "unknown");
-        CheckCacheEntry(code, "scout", FlowCacheEntry.SendsUntil);
+        FindCacheEntry(code, cache, Inner, "unknown");
+        CheckCacheEntry(code, "probe", FlowCacheEntry.SendsUntil);
         code.Load(Bits32, R0, R8, FlowCacheEntry.FrameBytesMax);
-        code.JumpIf(R9, IsAbove, R0, "scout");
+        code.JumpIf(R9, IsAbove, R0, "probe");
         Wrap();
         code.Mark("unknown");
-        AddLease();
-        code.Mark("scout");
+        AddCacheEntry();
+        code.Mark("probe");
         TryLink();
         ProbePacket();
         code.Mark("device");
     }
 
-    /// <summary>Leaves in R9 the frame's size, or that of its segments where it is still to be cut up.</summary>
+    /// <summary>Leaves in R9 the frame's size, or the size of one segment for a GSO packet.</summary>
     private void Measure()
     {
         code.Copy(R0, R9);
@@ -148,7 +148,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         LoadLengthFrom(code, OuterUdp);
         code.Store(Bits16, R10, OuterUdp + 4, R0);
         code.Store(Bits16, R10, OuterUdp + 6, 0);
-        // A router may cut the packet up, and its pieces are known by this number.
+        // A random IP ID, since a router may fragment the packet.
         code.Call(BpfFunction.Random);
         code.Store(Bits16, R10, OuterIP + 4, R0);
         code.Store(Bits16, R10, OuterIP + 10, 0);
@@ -161,7 +161,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         Redirect(code, BpfFunction.RedirectPeer);
     }
 
-    /// <summary>What the kernel does to a hash in R0 before it scales it to a port. Doing it twice gives the hash back.</summary>
+    /// <summary>Mixes the hash in R0 as the kernel does before scaling it to a port. The operation is its own inverse.</summary>
     private void MixHash()
     {
         code.Copy(R1, R0);
@@ -182,22 +182,22 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         code.Store(Bits16, R10, OuterUdp, R0);
     }
 
-    private void AddLease()
+    private void AddCacheEntry()
     {
-        for (short word = NewLease; word < Peer; word += sizeof(ulong))
+        for (short word = NewEntry; word < Peer; word += sizeof(ulong))
         {
             code.Store(Bits64, R10, word, 0);
         }
 
-        code.SetMap(R1, leases);
+        code.SetMap(R1, cache);
         code.PointAtStack(R2, Peer);
-        code.PointAtStack(R3, NewLease);
+        code.PointAtStack(R3, NewEntry);
         code.Set(R4, BPF_NOEXIST);
         code.Call(BpfFunction.Update);
-        FindCacheEntry(code, leases, Inner, "device");
+        FindCacheEntry(code, cache, Inner, "device");
     }
 
-    /// <summary>A redirection to a link that is down or gone fails in silence, but a copy does not. Without the link there are no more leases.</summary>
+    /// <summary>Tests the veth with a clone: a redirect to a down or deleted link fails silently, a clone does not. On failure no entry is renewed.</summary>
     private void TryLink()
     {
         CheckCacheEntry(code, "try", FlowCacheEntry.LinkWorksUntil);
@@ -213,7 +213,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int l
         code.Mark("tried");
     }
 
-    /// <summary>Tells <see cref="LearningProgram"/> which packet to look for. The device keeps the hash that <see cref="RoundHash"/> has set.</summary>
+    /// <summary>Records which packet <see cref="LearningProgram"/> is to match. The VXLAN device keeps the hash that <see cref="RoundHash"/> set.</summary>
     private void ProbePacket()
     {
         code.Store(Bits32, R8, FlowCacheEntry.HostEnd, link.HostEnd);

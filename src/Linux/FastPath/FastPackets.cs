@@ -1,11 +1,11 @@
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>Which of the packets from one container to another go past the bridge.</summary>
+/// <summary>Which packets from one container to another take the eBPF fast path.</summary>
 public enum FastPackets
 {
     None,
 
-    /// <summary>One of the two does not let in everything, so its rules have to see all others.</summary>
+    /// <summary>One of the two has a network policy, whose rules must see all other packets.</summary>
     EstablishedTcp,
 
     All,

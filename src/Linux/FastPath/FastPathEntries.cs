@@ -12,10 +12,10 @@ internal sealed class FastPathEntries
     private readonly FastPathUplinks _uplinks;
     private readonly bool _keepsUnknown;
 
-    /// <param name="plan">What the overlay should be.</param>
-    /// <param name="ports">The links of containers that are there.</param>
-    /// <param name="uplinks">The ways to other hosts.</param>
-    /// <param name="direct">Whom the bridge knows past VXLAN.</param>
+    /// <param name="plan">The overlay's desired state.</param>
+    /// <param name="ports">The existing veths of containers.</param>
+    /// <param name="uplinks">The links to other hosts.</param>
+    /// <param name="direct">The MACs that the bridge has pinned to the direct port.</param>
     public FastPathEntries(OverlayPlan plan, IReadOnlyCollection<Link> ports, FastPathUplinks uplinks, IReadOnlySet<MacAddress> direct)
     {
         _uplinks = uplinks;
@@ -23,12 +23,12 @@ internal sealed class FastPathEntries
         Dictionary<string, int> present = ports.ToDictionary(port => port.Name, port => port.Index);
         _links = [uplinks.Vxlan, uplinks.Direct, .. present.Values];
         _unknownPorts = [.. present.Values];
-        foreach (EndpointVeth station in plan.Stations)
+        foreach (EndpointVeth endpoint in plan.Stations)
         {
-            if (present.TryGetValue(station.LinkName, out int port))
+            if (present.TryGetValue(endpoint.LinkName, out int port))
             {
                 _unknownPorts.Remove(port);
-                Add(station, port);
+                Add(endpoint, port);
             }
         }
 
@@ -42,32 +42,29 @@ internal sealed class FastPathEntries
         }
     }
 
-    /// <summary>The link that leads to a MAC.</summary>
+    /// <summary>The egress link for each MAC.</summary>
     public Dictionary<FrameMac, FastTarget> Targets { get; } = [];
 
-    /// <summary>Who may speak, and whether it is closed.</summary>
+    /// <summary>The allowed sources, and whether each has a network policy.</summary>
     public Dictionary<AllowedSource, bool> Stations { get; } = [];
 
-    /// <summary>
-    /// An entry that is there and stays although the plan has another one, or none. A container that has just come has its link before the
-    /// plan knows of it.
-    /// </summary>
+    /// <summary>Whether an existing entry stays although the plan differs or lacks it. A new container has its link before it is in the plan.</summary>
     public bool Keeps(FrameMac mac, int port) =>
         !_local.Contains(mac) && (_uplinks.Has(port) ? _keepsUnknown && !Targets.ContainsKey(mac) : _unknownPorts.Contains(port));
 
-    public bool Keeps(AllowedSource station) => _unknownPorts.Contains(station.LinkIndex);
+    public bool Keeps(AllowedSource source) => _unknownPorts.Contains(source.LinkIndex);
 
-    /// <summary>False for a link that has ended with its container. Its entries are left over, and nobody has touched them.</summary>
+    /// <summary>False for a link that was deleted with its container. Its entries are leftovers, not drift.</summary>
     public bool HasLink(int port) => _links.Contains(port);
 
-    private void Add(EndpointVeth station, int port)
+    private void Add(EndpointVeth endpoint, int port)
     {
-        FrameMac mac = FrameMac.Of(station.Mac);
-        bool isClosed = station.AllowEntries is not null;
+        FrameMac mac = FrameMac.Of(endpoint.Mac);
+        bool isClosed = endpoint.AllowEntries is not null;
         if (_local.Add(mac))
         {
             Targets[mac] = new(port, isClosed);
-            foreach (AllowedSource one in AllowedSource.Of(station, port))
+            foreach (AllowedSource one in AllowedSource.Of(endpoint, port))
             {
                 Stations[one] = isClosed;
             }

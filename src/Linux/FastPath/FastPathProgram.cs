@@ -9,46 +9,45 @@ using static MeshNet.Linux.FastPath.FrameCode;
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// What the kernel does with a frame that arrives at a port of an overlay's bridge. Where the bridge, <see cref="SpoofingRules"/> and
-/// <see cref="PolicyRules"/> would surely pass it on, it goes straight to the container, or to the VXLAN device, that it is for. All else is left
-/// to them: to be flooded, answered, counted or dropped.
+/// The eBPF program on the ingress of an overlay's bridge ports. A frame that the bridge, <see cref="SpoofingRules"/> and <see cref="PolicyRules"/> would
+/// certainly pass is redirected straight to its container or the VXLAN device. The rest is left to them to flood, answer, count or drop.
 /// </summary>
 internal static class FastPathProgram
 {
     private const short Transport = -8;
     private const short IsTargetClosed = -1;
 
-    /// <summary>Where a <see cref="AllowedSource"/> is put together: the link, then MAC and EtherType as they are in the frame, then the address.</summary>
+    /// <summary>Stack offset of the <see cref="AllowedSource"/> key: the link, then MAC and EtherType in wire order, then the address.</summary>
     private const short Source = -92;
     private const short EndpointMac = Source + 4;
     private const short EndpointAddress = EndpointMac + 8;
 
     private const int Icmp6 = 58;
 
-    /// <summary>Where in its header TCP has its flags, and the one that opens a connection (RFC 9293).</summary>
+    /// <summary>The offset of the flags in a TCP header, and the SYN flag (RFC 9293).</summary>
     private const int TcpFlags = 13;
     private const int Syn = 0x02;
 
-    /// <summary>Two numbers of ports, as a processor of our kind reads them from a packet: what DHCP servers send.</summary>
+    /// <summary>The source and destination ports of DHCP server replies, as a little-endian load reads them.</summary>
     private const int DhcpOffer = 0x4400_4300;
     private const int DhcpOffer6 = 0x2202_2302;
 
-    /// <summary>Types of ICMPv6 by which neighbours and routers are found. The VXLAN answers for its neighbours, and some of them are refused.</summary>
+    /// <summary>The range of ICMPv6 neighbour discovery types. They take the bridge: the VXLAN proxy answers some, and anti-spoofing drops others.</summary>
     private const int RouterSolicitation = 133;
     private const int RouterRedirect = 137;
 
-    /// <summary>For its name: another program, or one for another device, has another.</summary>
+    /// <summary>The program's name, a hash that changes with the code and with the links.</summary>
     public static string NameOf(FastPathUplinks uplinks) =>
         FrameCode.NameOf(Write(uplinks, 0, 0, 0));
 
-    /// <param name="uplinks">The ways to other hosts.</param>
+    /// <param name="uplinks">The links to other hosts.</param>
     /// <param name="targets">The descriptor of the map with a <see cref="FastTarget"/> for each MAC.</param>
-    /// <param name="stations">The descriptor of the map with a <see cref="AllowedSource"/> for each that may speak.</param>
-    /// <param name="leases">The descriptor of the shortcut's map, if there is one.</param>
-    public static ulong[] Write(FastPathUplinks uplinks, int targets, int stations, int leases)
+    /// <param name="sources">The descriptor of the map of <see cref="AllowedSource"/> keys.</param>
+    /// <param name="cache">The descriptor of the flow cache map, if there is one.</param>
+    public static ulong[] Write(FastPathUplinks uplinks, int targets, int sources, int cache)
     {
         BpfAssembler code = new();
-        Encapsulation? flowCache = uplinks.FlowCache is { } link ? new(code, link, leases) : null;
+        Encapsulation? flowCache = uplinks.FlowCache is { } link ? new(code, link, cache) : null;
         flowCache?.Admit();
         LoadHeaders(code, "bridge");
         LookUp(code, targets, Frame, "bridge");
@@ -68,7 +67,7 @@ internal static class FastPathProgram
         code.Mark("source");
         code.Load(Bits8, R0, R10, IsTargetClosed);
         CheckPolicy(code, "target");
-        CheckSource(code, uplinks, stations);
+        CheckSource(code, uplinks, sources);
         Send(code, uplinks, flowCache);
         code.Mark("bridge");
         flowCache?.HandToBridge(uplinks.Vxlan);
@@ -117,7 +116,7 @@ internal static class FastPathProgram
         code.Compute(R8, Add, EthernetBytes);
     }
 
-    /// <summary>Leaves in R8 where the datagram begins.</summary>
+    /// <summary>Leaves DHCP server replies to the bridge. R8: the offset of the UDP header.</summary>
     private static void RefuseDhcp(BpfAssembler code)
     {
         code.Copy(R2, R8);
@@ -127,7 +126,7 @@ internal static class FastPathProgram
         code.JumpIf(R0, IsEqual, DhcpOffer6, "bridge");
     }
 
-    private static void CheckSource(BpfAssembler code, FastPathUplinks uplinks, int stations)
+    private static void CheckSource(BpfAssembler code, FastPathUplinks uplinks, int sources)
     {
         code.Load(Bits32, R8, R10, Source);
         code.JumpIf(R8, IsEqual, uplinks.Vxlan, "arrived");
@@ -135,14 +134,14 @@ internal static class FastPathProgram
         code.JumpIf(R8, IsEqual, uplinks.FlowCache?.Port ?? 0, "arrived");
         code.Load(Bits64, R0, R10, SourceMac);
         code.Store(Bits64, R10, EndpointMac, R0);
-        LookUp(code, stations, Source, "bridge");
+        LookUp(code, sources, Source, "bridge");
         code.Load(Bits8, R0, R0, 0);
         CheckPolicy(code, "sender");
     }
 
     /// <summary>
-    /// Leaves in R0 whether a container is closed. Its rules judge a TCP connection by the first packet and pass the rest. They have to see everything else,
-    /// also what the container sends: that tells them which answers to let in.
+    /// R0: whether the container has a network policy. Its rules check only a TCP connection's SYN and pass the rest. They must see all other packets,
+    /// including those that the container sends, to know which replies to allow.
     /// </summary>
     private static void CheckPolicy(BpfAssembler code, string whose)
     {
@@ -164,10 +163,7 @@ internal static class FastPathProgram
         code.Mark($"{whose} agrees");
     }
 
-    /// <summary>
-    /// R7 says where to. To the other end of a veth it goes without a wait in a queue, and as if it had been for the port itself, or a container
-    /// would not take it.
-    /// </summary>
+    /// <summary>Redirects to the link in R7. For a veth this skips the backlog queue, and sets the packet type to PACKET_HOST, or the container would drop it.</summary>
     private static void Send(BpfAssembler code, FastPathUplinks uplinks, Encapsulation? flowCache)
     {
         code.JumpIf(R7, IsEqual, uplinks.Vxlan, "VXLAN");

@@ -1,9 +1,9 @@
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>The links of an overlay that lead to other hosts. What arrives there has been checked, and it is for this host's containers alone.</summary>
+/// <summary>An overlay's links to other hosts. Packets that arrive on them are already checked, and are for local containers only.</summary>
 /// <param name="Vxlan">The index of the VXLAN device.</param>
-/// <param name="Direct">That of the port past VXLAN; 0, which no link has, where there is none.</param>
-/// <param name="FlowCache">Null where the VXLAN device writes and reads all headers.</param>
+/// <param name="Direct">The index of the direct port; 0, which no link has, if there is none.</param>
+/// <param name="FlowCache">Null if the VXLAN device does all encapsulation and decapsulation.</param>
 internal readonly record struct FastPathUplinks(int Vxlan, int Direct, FlowCacheLink? FlowCache = null)
 {
     public bool Has(int linkIndex) => linkIndex == Vxlan || linkIndex == Direct || linkIndex == FlowCache?.Port;
@@ -11,6 +11,6 @@ internal readonly record struct FastPathUplinks(int Vxlan, int Direct, FlowCache
 
 /// <summary>The veth of a <see cref="FlowCache"/>.</summary>
 /// <param name="Port">The index of its end in the overlay's namespace.</param>
-/// <param name="HostEnd">That of the other one, in the host's.</param>
-/// <param name="Vni">The overlay's.</param>
+/// <param name="HostEnd">The index of its end in the host's namespace.</param>
+/// <param name="Vni">The overlay's VNI.</param>
 internal readonly record struct FlowCacheLink(int Port, int HostEnd, uint Vni);

@@ -5,12 +5,12 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// The part of an overlay's fast path that leads past its VXLAN device: a veth to the host's namespace, and the programs there. They write and
-/// read VXLAN's headers themselves, for as long as a <see cref="FlowCacheEntry"/> lasts. The daemon tells them nothing of other hosts.
+/// The part of an overlay's fast path that bypasses its VXLAN device: a veth to the host's namespace, and the eBPF programs there. They encapsulate and
+/// decapsulate while a <see cref="FlowCacheEntry"/> is valid. Entries are learned from traffic, not from the daemon.
 /// </summary>
 internal sealed class FlowCache(OverlayHost host, string network)
 {
-    /// <summary>Overlays share what is at the host's interface.</summary>
+    /// <summary>All overlays share the programs on the underlay interface.</summary>
     private static readonly Lock s_gate = new();
 
     private readonly string _hostLink = OverlayNames.FlowCacheLinkPrefix + OverlayNames.DigitsOf(network);
@@ -19,7 +19,7 @@ internal sealed class FlowCache(OverlayHost host, string network)
 
     public OverlayOutcome Report => new() { Repairs = _repairs.ToImmutable(), Errors = _errors };
 
-    /// <summary>Takes the programs off the host's links, unless an overlay still has a shortcut.</summary>
+    /// <summary>Detaches the programs from the host's links, unless an overlay still has a flow cache.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public static void Release(OverlayHost host)
     {
@@ -33,12 +33,12 @@ internal sealed class FlowCache(OverlayHost host, string network)
         }
     }
 
-    /// <summary>Makes the link and puts the host's programs in place. Nothing comes this way before the overlay's own program has the map.</summary>
+    /// <summary>Creates the veth and attaches the host's programs. No traffic uses them until the overlay's own program has the map.</summary>
     /// <param name="inside">The links of the overlay's namespace.</param>
-    /// <returns>Null where there can be no shortcut.</returns>
+    /// <returns>Null if a flow cache is not possible.</returns>
     public FlowCacheTables? Open(OverlayPlan plan, LinkOperations inside)
     {
-        // Over IPv6, UDP needs its checksum.
+        // Over IPv6 the UDP checksum is mandatory.
         if (plan is not { IsEncrypted: false, Direct: null, LocalVtep.AddressFamily: AddressFamily.InterNetwork })
         {
             return null;
@@ -61,12 +61,12 @@ internal sealed class FlowCache(OverlayHost host, string network)
         catch (IOException refusal)
         {
             tables?.Dispose();
-            _errors = [$"packets cannot go past the VXLAN device, so all go through it (meshnet.driver.fast-path = off ends the tries): {refusal.Message}"];
+            _errors = [$"the flow cache cannot be set up, so all traffic uses the VXLAN device (meshnet.driver.fast-path = off stops the retries): {refusal.Message}"];
             return null;
         }
     }
 
-    /// <summary>Called when no program of the overlay sends this way any more.</summary>
+    /// <summary>Call this once no program of the overlay uses the flow cache.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public void Close(OverlayPlan plan)
     {
@@ -75,21 +75,21 @@ internal sealed class FlowCache(OverlayHost host, string network)
             return;
         }
 
-        using BpfMap<FlowCacheKey, FlowCacheEntry>? leases = OpenLeases(end);
-        leases?.Fill(ImmutableDictionary<FlowCacheKey, FlowCacheEntry>.Empty, isKept: (peer, _) => peer.Vni != FlowCacheKey.VniOf(plan.Vni));
-        // It returns when the packets that are under way have arrived.
+        using BpfMap<FlowCacheKey, FlowCacheEntry>? cache = OpenCache(end);
+        cache?.Fill(ImmutableDictionary<FlowCacheKey, FlowCacheEntry>.Empty, isKept: (peer, _) => peer.Vni != FlowCacheKey.VniOf(plan.Vni));
+        // Detaching returns once the packets in flight are delivered.
         host.Namespace.Run(() => TcxHook.Ingress.Clear(end.Index, IsOurs));
         host.Netlink.Links.Delete(end.Index);
-        _repairs.Add($"removed {_hostLink}: the settings, or the host's interface and its filters, allow no shortcut any more");
+        _repairs.Add($"removed {_hostLink}: the settings, or the host's interface and its filters, no longer allow a flow cache");
         Release(host);
     }
 
-    /// <summary>False where there is none, and where the last packets to a MAC have shown that the host does more than send them.</summary>
+    /// <summary>False if there is no flow cache, or the last probe packets to the MAC did not leave the host as plain VXLAN.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public bool Leads(uint vni, MacAddress to)
     {
-        using BpfMap<FlowCacheKey, FlowCacheEntry>? leases = host.Netlink.Links.Find(_hostLink) is { HasCarrier: true } end ? OpenLeases(end) : null;
-        return leases is not null && !(leases.TryGet(new(FlowCacheKey.VniOf(vni), FrameMac.Of(to)), out FlowCacheEntry lease) && lease.IsRefused);
+        using BpfMap<FlowCacheKey, FlowCacheEntry>? cache = host.Netlink.Links.Find(_hostLink) is { HasCarrier: true } end ? OpenCache(end) : null;
+        return cache is not null && !(cache.TryGet(new(FlowCacheKey.VniOf(vni), FrameMac.Of(to)), out FlowCacheEntry entry) && entry.IsRefused);
     }
 
     private static bool IsHostEnd(Link link) => OverlayNames.IsOurs(link, OverlayNames.FlowCacheLinkPrefix);
@@ -106,8 +106,8 @@ internal sealed class FlowCache(OverlayHost host, string network)
     }
 
     /// <summary>
-    /// The Ethernet interface with the host's address. Not one where somebody polices or mirrors what arrives: our program would come first.
-    /// Nor with clsact, which would stop it for a moment.
+    /// The Ethernet interface with the host's address. Null if it has tc ingress filters (policing, mirroring), which our program would bypass, or if the
+    /// kernel has only clsact, which would briefly stall it.
     /// </summary>
     private Link? Underlay(OverlayPlan plan) =>
         host.Netlink.Addresses.List().FirstOrDefault(own => own.Address.Equals(plan.LocalVtep)) is { } address
@@ -118,7 +118,7 @@ internal sealed class FlowCache(OverlayHost host, string network)
 
     private void Attach(OverlayPlan plan, LinkOperations inside, Link underlay, FlowCacheTables tables)
     {
-        // The link first: where anything fails, it is the sign that there is something to remove.
+        // Create the link first: if a later step fails, it shows that there is something to clean up.
         (_, Link end) = new HostLink(host, inside, OverlayNames.FlowCachePort, _hostLink, isOnBridge: false).Ensure(plan, mac: null, _repairs);
         InterfaceIpv6.Disable(_hostLink);
         if (TcxHook.Ingress.Put(end.Index, tables.Decapsulation, IsOurs))
@@ -130,15 +130,15 @@ internal sealed class FlowCache(OverlayHost host, string network)
         {
             TcxHook.Egress.Put(underlay.Index, tables.Learning, IsOfThisMesh);
             _repairs.Add($"put {underlay.Name} on the fast path");
-            // The address may have been another interface's.
+            // The address may have moved here from another interface.
             Clear(host.Netlink.Links.List().Where(link => link.Index != underlay.Index && !IsHostEnd(link)), IsOfThisMesh);
         }
 
         bool IsOfThisMesh(BpfProgram program) => program.Name == FlowCacheTables.NameOf(plan.UdpPort);
     }
 
-    /// <summary>Null where the link has lost its program, or has that of a version with other leases.</summary>
-    private BpfMap<FlowCacheKey, FlowCacheEntry>? OpenLeases(Link end)
+    /// <summary>Null if the link has lost its program, or has one of a version with a different entry layout.</summary>
+    private BpfMap<FlowCacheKey, FlowCacheEntry>? OpenCache(Link end)
     {
         using BpfProgram? program = host.Namespace.Run(() => TcxHook.Ingress.Find(end.Index, IsOurs));
         return program?.MapIds is [var id] ? BpfMap<FlowCacheKey, FlowCacheEntry>.OpenIfFitting(id) : null;

@@ -7,10 +7,10 @@ using static MeshNet.Linux.FastPath.FrameCode;
 
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>What the programs of the <see cref="FlowCache"/> share. They keep the <see cref="FlowCacheEntry"/> in R8.</summary>
+/// <summary>Code shared by the programs of the <see cref="FlowCache"/>. They keep the <see cref="FlowCacheEntry"/> in R8.</summary>
 internal static class FlowCacheCode
 {
-    /// <summary>Where on the stack the headers of a VXLAN packet (RFC 7348) are, with the beginning of the frame in it.</summary>
+    /// <summary>Stack offsets of a VXLAN packet's headers (RFC 7348) and of the start of the inner frame.</summary>
     public const short Outer = -174;
     public const short OuterIP = Outer + EthernetBytes;
     public const short OuterUdp = OuterIP + IPv4Bytes;
@@ -20,22 +20,22 @@ internal static class FlowCacheCode
 
     public const int OuterBytes = Inner - Outer;
 
-    /// <summary>As far as IPv4's protocol.</summary>
+    /// <summary>Up to and including IPv4's protocol field.</summary>
     public const int InnerBytes = EthernetBytes + 10;
 
-    /// <summary>Where a <see cref="FlowCacheKey"/> is put together.</summary>
+    /// <summary>Stack offset of the <see cref="FlowCacheKey"/>.</summary>
     public const short Peer = -192;
 
-    /// <summary>The first half of VXLAN's header: there is a VNI, and nothing else.</summary>
+    /// <summary>The first half of the VXLAN header: only the I flag (valid VNI) is set.</summary>
     public const int VxlanFlags = 0x08;
 
-    /// <summary>On what has been packed, as far as the host's namespace. A veth takes the mark off all that is sent into it in the usual way.</summary>
+    /// <summary>Marks encapsulated packets as far as the host's namespace. A normal send through a veth clears the mark.</summary>
     public const int PackedMark = 1;
 
-    /// <summary>The two bits of ECN (RFC 3168). With both set, a router has met congestion.</summary>
+    /// <summary>The two ECN bits (RFC 3168). Both set means congestion experienced.</summary>
     public const int EcnBits = 3;
 
-    /// <summary>Copies the headers of a whole IPv4 packet for the VXLAN port, without options and without UDP's checksum, as our hosts send them.</summary>
+    /// <summary>Copies the headers of an unfragmented IPv4 packet to the VXLAN port that has no options or UDP checksum, as our hosts send them.</summary>
     public static void LoadVxlan(BpfAssembler code, ushort port, string otherwise)
     {
         code.Copy(R6, R1);
@@ -53,17 +53,17 @@ internal static class FlowCacheCode
         code.JumpIf(R0, IsOther, 0, otherwise);
     }
 
-    /// <summary>Finds the lease for the VNI at <see cref="Vxlan"/>.</summary>
-    /// <param name="mac">Where on the stack the other container's is.</param>
-    public static void FindCacheEntry(BpfAssembler code, int leases, short mac, string otherwise)
+    /// <summary>Looks up the cache entry for the VNI at <see cref="Vxlan"/>.</summary>
+    /// <param name="mac">Stack offset of the remote container's MAC.</param>
+    public static void FindCacheEntry(BpfAssembler code, int cache, short mac, string otherwise)
     {
         CopyBytes(code, Bits32, (R10, Peer), (R10, Vxlan + 4), 4);
         CopyBytes(code, Bits16, (R10, Peer + 4), (R10, mac), 6);
-        LookUp(code, leases, Peer, otherwise);
+        LookUp(code, cache, Peer, otherwise);
         code.Copy(R8, R0);
     }
 
-    /// <summary>Goes on while none of these times of the lease has come.</summary>
+    /// <summary>Falls through unless one of these deadlines of the cache entry has passed.</summary>
     public static void CheckCacheEntry(BpfAssembler code, string otherwise, params ReadOnlySpan<short> times)
     {
         code.Call(BpfFunction.CoarseTime);
@@ -92,7 +92,7 @@ internal static class FlowCacheCode
         code.Compute(R0, And, EcnBits);
     }
 
-    /// <summary>Leaves the outer IP header's checksum (RFC 1071) in R0. It is 0 for a header that has the right one.</summary>
+    /// <summary>Leaves the outer IP header's checksum (RFC 1071) in R0. The result is 0 for a valid header.</summary>
     public static void SumOuterIP(BpfAssembler code)
     {
         code.Set(R0, 0);
@@ -113,7 +113,7 @@ internal static class FlowCacheCode
         code.Compute(R0, Xor, 0xffff);
     }
 
-    /// <summary>Leaves in R0 how long the frame is from a header on, in the byte order of packets.</summary>
+    /// <summary>Leaves in R0 the frame's length from a header on, in network byte order.</summary>
     public static void LoadLengthFrom(BpfAssembler code, short header)
     {
         code.Load(Bits32, R0, R6, Length);
@@ -121,7 +121,7 @@ internal static class FlowCacheCode
         code.ToBigEndian16(R0);
     }
 
-    /// <summary>Makes room behind the Ethernet header, or takes it away. R4: the flags. R0 is 0 afterwards, or the frame is as it was.</summary>
+    /// <summary>Adds or removes room after the Ethernet header. R4: the flags. Afterwards R0 is 0, or the frame is unchanged.</summary>
     public static void AdjustRoom(BpfAssembler code, int bytes)
     {
         code.Copy(R1, R6);

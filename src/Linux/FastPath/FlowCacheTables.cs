@@ -3,14 +3,14 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>The two programs at a host's interface, with their map. The shortcuts of all overlays of a mesh share them.</summary>
+/// <summary>The two programs on the underlay interface, and their map. The flow caches of all overlays of a mesh share them.</summary>
 internal sealed class FlowCacheTables : IDisposable
 {
-    /// <summary>Containers of other hosts that are spoken to at a time. One more takes the place of the one that has been silent longest.</summary>
-    private const int LeasesMax = 4096;
+    /// <summary>The number of remote containers cached at a time. One more evicts the least recently used.</summary>
+    private const int EntriesMax = 4096;
 
-    private FlowCacheTables(BpfProgram decapsulation, BpfProgram learning, BpfMap<FlowCacheKey, FlowCacheEntry> leases) =>
-        (Decapsulation, Learning, Leases) = (decapsulation, learning, leases);
+    private FlowCacheTables(BpfProgram decapsulation, BpfProgram learning, BpfMap<FlowCacheKey, FlowCacheEntry> cache) =>
+        (Decapsulation, Learning, Leases) = (decapsulation, learning, cache);
 
     public BpfProgram Decapsulation { get; }
 
@@ -18,23 +18,23 @@ internal sealed class FlowCacheTables : IDisposable
 
     public BpfMap<FlowCacheKey, FlowCacheEntry> Leases { get; }
 
-    /// <summary>Of both programs. Two meshes on one host have two ports.</summary>
+    /// <summary>The name of both programs. Two meshes on one host use different ports.</summary>
     public static string NameOf(ushort port) => string.Create(CultureInfo.InvariantCulture, $"{OverlayNames.FlowCacheLinkPrefix}{port}");
 
-    /// <summary>What is attached to an interface of the calling thread's namespace; null where that is not just what we would attach.</summary>
+    /// <summary>Adopts the programs on an interface of the calling thread's namespace; null if they differ from what we would attach.</summary>
     public static FlowCacheTables? Adopt(ushort port, int underlay)
     {
         BpfProgram? decapsulation = TcxHook.Ingress.Find(underlay, program => program.Name == NameOf(port));
         BpfProgram? learning = TcxHook.Egress.Find(underlay, program => program.Name == NameOf(port));
         if (decapsulation?.MapIds is [var id] && learning?.MapIds.Contains(id) == true)
         {
-            BpfMap<FlowCacheKey, FlowCacheEntry> leases = BpfMap<FlowCacheKey, FlowCacheEntry>.Open(id);
-            if (leases.Name == MapName(port, underlay))
+            BpfMap<FlowCacheKey, FlowCacheEntry> cache = BpfMap<FlowCacheKey, FlowCacheEntry>.Open(id);
+            if (cache.Name == MapName(port, underlay))
             {
-                return new(decapsulation, learning, leases);
+                return new(decapsulation, learning, cache);
             }
 
-            leases.Dispose();
+            cache.Dispose();
         }
 
         decapsulation?.Dispose();
@@ -44,11 +44,11 @@ internal sealed class FlowCacheTables : IDisposable
 
     public static FlowCacheTables Make(ushort port, int underlay)
     {
-        BpfMap<FlowCacheKey, FlowCacheEntry> leases = BpfMap<FlowCacheKey, FlowCacheEntry>.Create(MapName(port, underlay), LeasesMax, evicts: true);
+        BpfMap<FlowCacheKey, FlowCacheEntry> cache = BpfMap<FlowCacheKey, FlowCacheEntry>.Create(MapName(port, underlay), EntriesMax, evicts: true);
         return new(
-            BpfProgram.Load(NameOf(port), DecapsulationProgram.Write(port, underlay, leases.DescriptorNumber)),
-            BpfProgram.Load(NameOf(port), LearningProgram.Write(port, leases.DescriptorNumber)),
-            leases);
+            BpfProgram.Load(NameOf(port), DecapsulationProgram.Write(port, underlay, cache.DescriptorNumber)),
+            BpfProgram.Load(NameOf(port), LearningProgram.Write(port, cache.DescriptorNumber)),
+            cache);
     }
 
     public void Dispose()

@@ -5,27 +5,27 @@ using static MeshNet.Linux.Bpf.BpfTest;
 
 namespace MeshNet.Linux.FastPath;
 
-/// <summary>What all programs that look at frames need. They keep the frame, a struct __sk_buff, in R6.</summary>
+/// <summary>Code shared by all programs that inspect frames. They keep the frame, a struct __sk_buff, in R6.</summary>
 internal static class FrameCode
 {
     public const int EthernetBytes = 14;
     public const int IPv4Bytes = 20;
     public const int IPv6Bytes = 40;
 
-    /// <summary>Where on the stack the frame's headers are: so that the addresses of IPv6 are at multiples of eight.</summary>
+    /// <summary>Stack offsets of the frame's headers, chosen so that IPv6 addresses are 8-byte aligned.</summary>
     public const short Frame = -62;
     public const short SourceMac = Frame + 6;
     public const short EtherType = Frame + 12;
     public const short Header = Frame + EthernetBytes;
 
-    /// <summary>EtherTypes, as a processor of our kind reads them from a frame.</summary>
+    /// <summary>EtherTypes, as a little-endian load reads them from a frame.</summary>
     public const int IPv4 = 0x0008;
     public const int IPv6 = 0xdd86;
 
     public const int Tcp = 6;
     public const int Udp = 17;
 
-    /// <summary>Fields of the structure.</summary>
+    /// <summary>Field offsets in struct __sk_buff.</summary>
     public const short Length = 0;
     public const short PacketType = 4;
     public const short PacketMark = 8;
@@ -35,14 +35,14 @@ internal static class FrameCode
     public const short PacketHash = 68;
     public const short SegmentBytes = 176;
 
-    /// <summary>TC_ACT_UNSPEC of linux/pkt_cls.h: the next program decides, and after the last one whatever comes behind them.</summary>
+    /// <summary>TC_ACT_UNSPEC of linux/pkt_cls.h: continue with the next program, and after the last one with the network stack.</summary>
     public const int Continue = -1;
     public const int Drop = 2;
 
-    /// <summary>For the kernel, which keeps 15 letters: other instructions have another name.</summary>
+    /// <summary>A name derived from a hash of the instructions, within the kernel's limit of 15 characters.</summary>
     public static string NameOf(ulong[] program) => $"mn_{Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(program.AsSpan())))[..12]}";
 
-    /// <summary>Keeps the frame and copies its headers, as far as IPv4's go. What is in a VLAN, or too short for an IP packet, goes elsewhere.</summary>
+    /// <summary>Saves the frame in R6 and copies its headers, up to IPv4's length. Jumps if it has a VLAN tag or is too short for IP.</summary>
     public static void LoadHeaders(BpfAssembler code, string otherwise)
     {
         code.Copy(R6, R1);
@@ -50,7 +50,7 @@ internal static class FrameCode
         LoadBytes(code, 0, Frame, EthernetBytes + IPv4Bytes, otherwise);
     }
 
-    /// <summary>Goes on at the place "IPv4" with such a packet, and here with one of IPv6, whose header is whole then.</summary>
+    /// <summary>Jumps to the label "IPv4" for IPv4. For IPv6, loads the rest of the header and falls through.</summary>
     public static void TellIPv6(BpfAssembler code, string otherwise)
     {
         code.Load(BpfSize.Bits16, R0, R10, EtherType);
@@ -59,9 +59,9 @@ internal static class FrameCode
         LoadBytes(code, EthernetBytes + IPv4Bytes, Header + IPv4Bytes, IPv6Bytes - IPv4Bytes, otherwise);
     }
 
-    /// <param name="from">Where in the frame; null: in R2 already.</param>
-    /// <param name="to">Where on the stack.</param>
-    /// <param name="otherwise">Where to go when the frame is shorter.</param>
+    /// <param name="from">The offset in the frame; null: already in R2.</param>
+    /// <param name="to">The stack offset.</param>
+    /// <param name="otherwise">The label to jump to if the frame is too short.</param>
     public static void LoadBytes(BpfAssembler code, int? from, int to, int count, string otherwise)
     {
         if (from is { } offset)
@@ -76,8 +76,8 @@ internal static class FrameCode
         code.JumpIf(R0, IsOther, 0, otherwise);
     }
 
-    /// <summary>Writes the beginning of the frame.</summary>
-    /// <param name="from">Where on the stack; null: where R3 points.</param>
+    /// <summary>Overwrites the start of the frame.</summary>
+    /// <param name="from">The stack offset; null: R3 points to the data.</param>
     public static void StoreBytes(BpfAssembler code, int? from, int count, string otherwise)
     {
         if (from is { } offset)
@@ -93,7 +93,7 @@ internal static class FrameCode
         code.JumpIf(R0, IsOther, 0, otherwise);
     }
 
-    /// <summary>Through R1, in steps of a size that both places are aligned to.</summary>
+    /// <summary>Copies through R1, in steps of a size that source and destination are both aligned to.</summary>
     public static void CopyBytes(BpfAssembler code, BpfSize step, (BpfRegister Base, int Offset) to, (BpfRegister Base, int Offset) from, int count)
     {
         for (int done = 0; done < count; done += step switch { BpfSize.Bits64 => 8, BpfSize.Bits32 => 4, BpfSize.Bits16 => 2, _ => 1 })
@@ -103,14 +103,14 @@ internal static class FrameCode
         }
     }
 
-    /// <summary>Goes on where a field has this value. R0 is lost.</summary>
+    /// <summary>Falls through if a field has this value. Clobbers R0.</summary>
     public static void Expect(BpfAssembler code, BpfSize size, BpfRegister from, short offset, int value, string otherwise)
     {
         code.Load(size, R0, from, offset);
         code.JumpIf(R0, IsOther, value, otherwise);
     }
 
-    /// <summary>Ends the program: the frame goes to the link in R1.</summary>
+    /// <summary>Ends the program by redirecting the frame to the link in R1.</summary>
     public static void Redirect(BpfAssembler code, BpfFunction path, int flags = 0)
     {
         code.Set(R2, flags);
@@ -118,7 +118,7 @@ internal static class FrameCode
         code.Exit();
     }
 
-    /// <summary>A place where the program ends.</summary>
+    /// <summary>Marks a label at which the program exits with a verdict.</summary>
     public static void End(BpfAssembler code, string place, int verdict)
     {
         code.Mark(place);
@@ -126,10 +126,10 @@ internal static class FrameCode
         code.Exit();
     }
 
-    /// <summary>Leaves in R0 where the value is.</summary>
-    /// <param name="map">Its descriptor.</param>
-    /// <param name="key">Where on the stack.</param>
-    /// <param name="otherwise">Where to go when there is no such entry.</param>
+    /// <summary>Leaves a pointer to the value in R0.</summary>
+    /// <param name="map">The map's descriptor.</param>
+    /// <param name="key">The key's stack offset.</param>
+    /// <param name="otherwise">The label to jump to if there is no such entry.</param>
     public static void LookUp(BpfAssembler code, int map, int key, string otherwise)
     {
         code.SetMap(R1, map);

@@ -9,21 +9,21 @@ using static MeshNet.Linux.FastPath.FlowCacheCode;
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// Sees what leaves by the host's interface. A scout that gets here has passed the FDB, the routes and the firewall, and was neither cut up nor
-/// encrypted: its headers are good for the packets after it.
+/// Runs on the underlay interface's egress. A probe packet that gets here has passed the FDB, routing and the firewall, and was neither fragmented nor
+/// encrypted, so its headers are cached for later packets.
 /// </summary>
 internal static class LearningProgram
 {
-    /// <param name="port">VXLAN's.</param>
-    /// <param name="leases">The descriptor of the map.</param>
-    public static ulong[] Write(ushort port, int leases)
+    /// <param name="port">The VXLAN UDP port.</param>
+    /// <param name="cache">The descriptor of the flow cache map.</param>
+    public static ulong[] Write(ushort port, int cache)
     {
         BpfAssembler code = new();
-        // What came by a link is forwarded, or has taken the shortcut. What somebody has marked is meant for a treatment of its own.
+        // A packet with an ingress link was forwarded or came from the flow cache. A marked packet is meant for special treatment.
         Expect(code, Bits32, R1, ArrivalLinkIndex, 0, "done");
         Expect(code, Bits32, R1, PacketMark, 0, "done");
         LoadVxlan(code, port, "done");
-        FindCacheEntry(code, leases, Inner, "done");
+        FindCacheEntry(code, cache, Inner, "done");
         code.Load(Bits64, R9, R8, FlowCacheEntry.ProbePacket);
         code.Load(Bits32, R0, R6, PacketHash);
         code.Load(Bits32, R1, R6, Length);

@@ -8,20 +8,20 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>
-/// Programs at the ports of an overlay's bridge that take what they know past it. The links hold them, so they outlive the daemon and end with
-/// the overlay. Without them, or without an entry, a packet takes the bridge: nothing that goes wrong here stops one.
+/// The eBPF fast path: programs on an overlay's bridge ports that forward known traffic without the bridge. The links hold them, so they outlive the daemon and
+/// are removed with the overlay. Without a program or an entry a packet takes the bridge, so a failure here drops nothing.
 /// </summary>
 internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink netlink, ILinkHook? hook = null) : IDisposable
 {
     private ILinkHook? _hook = hook;
     private FastPathTables? _tables;
 
-    /// <summary>Why all packets take the bridge although the plan wants otherwise; null when they need not.</summary>
+    /// <summary>Why the fast path is off although the plan enables it; null if there is no error.</summary>
     public string? Error { get; private set; }
 
-    /// <summary>Compares all with the plan and mends what differs.</summary>
-    /// <param name="direct">Goes on in the host's namespace; null where all packets between hosts take VXLAN.</param>
-    /// <param name="flowCache">Null: the VXLAN device is the only way for those.</param>
+    /// <summary>Reconciles programs and maps with the plan.</summary>
+    /// <param name="direct">The part in the host's namespace; null if all packets between hosts use VXLAN.</param>
+    /// <param name="flowCache">Null: VXLAN traffic always uses the VXLAN device.</param>
     public OverlayOutcome Ensure(OverlayPlan plan, DirectFastPath? direct = null, FlowCache? flowCache = null)
     {
         Error = null;
@@ -44,46 +44,46 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         });
         if (!plan.HasFastPath)
         {
-            // A kernel that refuses to say whether there is one has none.
+            // A kernel that refuses the query has no program attached.
             Error = null;
         }
 
         return outcome;
     }
 
-    /// <summary>A container of this host that has its link. Until this is called, what it says takes the bridge.</summary>
-    public void Add(EndpointVeth station) => Edit(tables =>
+    /// <summary>Adds a local container whose link exists. Until then its packets take the bridge.</summary>
+    public void Add(EndpointVeth endpoint) => Edit(tables =>
     {
-        Link port = netlink.Links.Get(station.LinkName);
-        bool isClosed = station.AllowEntries is not null;
-        if (AllowedSource.Of(station, port.Index).All(one => tables.Stations.TrySet(one, isClosed)))
+        Link port = netlink.Links.Get(endpoint.LinkName);
+        bool isClosed = endpoint.AllowEntries is not null;
+        if (AllowedSource.Of(endpoint, port.Index).All(one => tables.Stations.TrySet(one, isClosed)))
         {
-            tables.Targets.TrySet(FrameMac.Of(station.Mac), new(port.Index, isClosed));
+            tables.Targets.TrySet(FrameMac.Of(endpoint.Mac), new(port.Index, isClosed));
         }
 
         hidden.Run(() => Hook(port).Put(port.Index, tables.Program, FastPathTables.IsOurs));
     });
 
-    /// <summary>Called before their links go, so that what is for them takes the bridge.</summary>
+    /// <summary>Called before the links are deleted, so that packets for them take the bridge.</summary>
     public void Remove(IReadOnlyCollection<Link> ports) => Edit(tables =>
     {
         HashSet<int> gone = [.. ports.Select(port => port.Index)];
-        foreach (AllowedSource station in tables.Stations.Read().Keys.Where(station => gone.Contains(station.LinkIndex)))
+        foreach (AllowedSource source in tables.Stations.Read().Keys.Where(source => gone.Contains(source.LinkIndex)))
         {
-            tables.Stations.Remove(station);
-            if (tables.Targets.TryGet(station.Mac, out FastTarget target) && target.LinkIndex == station.LinkIndex)
+            tables.Stations.Remove(source);
+            if (tables.Targets.TryGet(source.Mac, out FastTarget target) && target.LinkIndex == source.LinkIndex)
             {
-                tables.Targets.Remove(station.Mac);
+                tables.Targets.Remove(source.Mac);
             }
         }
     });
 
-    /// <summary>Follows edits of what the VXLAN knows of other hosts' containers.</summary>
+    /// <summary>Mirrors edits of the VXLAN device's FDB into the target map.</summary>
     public void Follow(OverlayEdits edits) => Edit(tables =>
     {
         foreach (FrameMac mac in edits.Fdb.Where(edit => !edit.Mac.IsMulticast).Select(edit => FrameMac.Of(edit.Mac)))
         {
-            // The bridge believes a container that is here, too.
+            // A local container takes precedence, as it does in the bridge.
             if (!tables.Targets.TryGet(mac, out FastTarget target) || netlink.Links.Find(target.LinkIndex) is null)
             {
                 tables.Targets.TrySet(mac, new(tables.Uplinks.Vxlan));
@@ -99,11 +99,11 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         }
     });
 
-    /// <summary>How much of what a container of this host sends to a MAC goes past the bridge, whoever had it do so.</summary>
-    public FastPackets Takes(EndpointVeth station, MacAddress to)
+    /// <summary>Which of a local container's packets to a MAC take the fast path, whichever process attached it.</summary>
+    public FastPackets Takes(EndpointVeth endpoint, MacAddress to)
     {
         Link[] ends = Ends(hasFlowCache: true);
-        if (ends.FirstOrDefault(link => link.Name == station.LinkName) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
+        if (ends.FirstOrDefault(link => link.Name == endpoint.LinkName) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
         {
             return FastPackets.None;
         }
@@ -114,7 +114,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(Hook(port), Uplinks(ends)));
             bool isClosed = false;
             if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
-                && AllowedSource.Of(station, port.Index).All(one => tables.Stations.TryGet(one, out isClosed)))
+                && AllowedSource.Of(endpoint, port.Index).All(one => tables.Stations.TryGet(one, out isClosed)))
             {
                 taken = isClosed || target.IsClosed ? FastPackets.EstablishedTcp : FastPackets.All;
             }
@@ -140,7 +140,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         }
         catch (IOException refusal)
         {
-            Error = $"it needs Linux 5.10 and the right to load BPF programs: {refusal.Message}";
+            Error = $"it needs Linux 5.10 and permission to load BPF programs: {refusal.Message}";
         }
     }
 
@@ -149,7 +149,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         Link[] ends = Ends(hasFlowCache: flowCache is not null);
         FastPathUplinks uplinks = Uplinks(ends);
         Link[] ports = [.. ends.Where(link => !uplinks.Has(link.Index))];
-        HashSet<MacAddress> direct = uplinks.Direct == 0 ? [] : [.. netlink.Fdb.ListPinned(uplinks.Direct).Select(station => station.Mac)];
+        HashSet<MacAddress> direct = uplinks.Direct == 0 ? [] : [.. netlink.Fdb.ListPinned(uplinks.Direct).Select(pinned => pinned.Mac)];
         FastPathEntries wanted = new(plan, ports, uplinks, direct);
         if (_tables?.Uplinks != uplinks)
         {
@@ -182,7 +182,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         return left == 0 ? OverlayOutcome.Nothing : new OverlayOutcome { Repairs = [$"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path"] };
     }
 
-    /// <summary>What this kernel has. Called on a thread in the overlay's namespace, as is what it gives.</summary>
+    /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the overlay's namespace.</summary>
     private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink, link.Index);
 
     private static FastPathUplinks Uplinks(Link[] ends)
@@ -194,8 +194,8 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             ends[0] is { Name: OverlayNames.FlowCachePort, PeerIndex: { } hostEnd } && vxlan.Vxlan is { } settings ? new(ends[0].Index, hostEnd, settings.Vni) : null);
     }
 
-    /// <summary>The ways to other hosts and the containers' links. What the host itself says, as a gateway, takes the bridge.</summary>
-    /// <param name="hasFlowCache">No bridge is behind the shortcut's link. So it is the first to get a program, and keeps it to its end.</param>
+    /// <summary>The uplinks and the containers' links. What the host sends as a gateway takes the bridge.</summary>
+    /// <param name="hasFlowCache">Includes the flow cache's veth. It has no bridge to fall back to, so it gets its program first and never loses it.</param>
     private Link[] Ends(bool hasFlowCache) =>
     [
         .. netlink.Links.List()

@@ -19,7 +19,7 @@ public sealed class DirectoryWatch : IDisposable
 
     private readonly SafeDescriptor _descriptor;
 
-    /// <summary>A read that waits does not notice that its descriptor is closed: whoever ends the watch writes to this one.</summary>
+    /// <summary>An eventfd that stops the thread: closing a descriptor does not wake a blocked read.</summary>
     private readonly SafeDescriptor _end;
 
     private readonly Action<string> _arrived;
@@ -42,11 +42,11 @@ public sealed class DirectoryWatch : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Opens a watch of nothing yet. What it is given is called in its own thread, and must not throw.</summary>
+    /// <summary>Opens an empty watch. The callbacks run on its thread and must not throw.</summary>
     /// <param name="arrived">Called with the path of each new entry.</param>
-    /// <param name="lost">Called when the kernel had to drop events: the caller has to look for itself.</param>
-    /// <param name="broken">Called when the kernel tells nothing any more. The watch has ended then.</param>
-    /// <exception cref="SystemCallException">The kernel has no more watches to give.</exception>
+    /// <param name="lost">Called when the kernel dropped events: the caller must rescan.</param>
+    /// <param name="broken">Called when events can no longer be read. The watch has then ended.</param>
+    /// <exception cref="SystemCallException">The inotify limit is reached.</exception>
     public static DirectoryWatch Open(Action<string> arrived, Action lost, Action<SystemCallException> broken)
     {
         SafeDescriptor descriptor = new(SystemCallException.ThrowIfNegative(inotify_init1(IN_CLOEXEC), "watch directories"));
@@ -62,9 +62,9 @@ public sealed class DirectoryWatch : IDisposable
         }
     }
 
-    /// <summary>Watches a directory. Adding it again changes nothing.</summary>
+    /// <summary>Watches a directory. Idempotent.</summary>
     /// <returns>False when there is no such directory.</returns>
-    /// <exception cref="SystemCallException">The kernel has no more watches to give.</exception>
+    /// <exception cref="SystemCallException">The inotify limit is reached.</exception>
     public bool Add(string directory)
     {
         using BorrowedDescriptor used = new(_descriptor);
@@ -81,13 +81,10 @@ public sealed class DirectoryWatch : IDisposable
         return true;
     }
 
-    /// <summary>
-    /// Ends the watch, and waits for its thread: nothing that the watch was given is called afterwards. Only when one of these ends it
-    /// itself does the thread go on until that returns.
-    /// </summary>
+    /// <summary>Ends the watch and joins its thread, so no callback runs afterwards. If a callback calls this, the thread runs until that callback returns.</summary>
     public void Dispose()
     {
-        // Under the lock: the thread closes nothing before it has been here.
+        // The thread takes this lock before it closes the descriptors.
         lock (_gate)
         {
             if (!_stopped)
@@ -134,7 +131,7 @@ public sealed class DirectoryWatch : IDisposable
         byte[] buffer = new byte[BufferBytes];
         while (WaitForEvents())
         {
-            Hand(buffer.AsSpan(0, ReadInto(buffer)));
+            Dispatch(buffer.AsSpan(0, ReadInto(buffer)));
         }
     }
 
@@ -184,7 +181,7 @@ public sealed class DirectoryWatch : IDisposable
         }
     }
 
-    private void Hand(ReadOnlySpan<byte> events)
+    private void Dispatch(ReadOnlySpan<byte> events)
     {
         while (events.Length >= HeaderBytes)
         {

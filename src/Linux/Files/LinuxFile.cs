@@ -4,7 +4,7 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Files;
 
-/// <summary>What Linux does with files and directories and .NET does not.</summary>
+/// <summary>Linux file operations that .NET lacks.</summary>
 public static class LinuxFile
 {
     /// <summary>Only the owner has access.</summary>
@@ -15,7 +15,7 @@ public static class LinuxFile
     public static SafeFileHandle Open(string path) => Open(path, O_RDWR | O_CREAT);
 
     /// <summary>Takes the file's lock, flock(2), which lasts as long as any copy of the descriptor, or until it is released.</summary>
-    /// <returns>False while another holds it.</returns>
+    /// <returns>False if the lock is already held.</returns>
     /// <exception cref="SystemCallException">The file system has no locks.</exception>
     public static bool TryLock(SafeFileHandle file)
     {
@@ -34,7 +34,7 @@ public static class LinuxFile
         SystemCallException.ThrowIfNegative(flock(used, LOCK_UN), "unlock a file");
     }
 
-    /// <summary>Makes the names in a directory survive a power cut.</summary>
+    /// <summary>Calls fsync on a directory, so that its entries survive a power cut.</summary>
     /// <exception cref="SystemCallException">The disk fails.</exception>
     public static void SyncDirectory(string path)
     {

@@ -3,13 +3,10 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
 
-/// <summary>
-/// Ports of an overlay's bridge whose container nobody knows any more: they keep what the packet filter has about them. Every element of
-/// our sets begins with a port's name.
-/// </summary>
+/// <summary>Bridge ports whose container is not in the plan: they keep their nftables elements. Every element of our sets begins with a port's name.</summary>
 internal sealed class ForgottenPorts(OverlayPlan plan, LinkOperations links)
 {
-    private readonly HashSet<string> _known = [.. plan.Stations.Select(station => station.LinkName)];
+    private readonly HashSet<string> _known = [.. plan.Stations.Select(endpoint => endpoint.LinkName)];
     private readonly Lazy<HashSet<string>> _present = new(() => [.. links.List().Select(link => link.Name)]);
 
     /// <summary>The port that an element is about.</summary>

@@ -3,8 +3,8 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Firewall;
 
 /// <summary>
-/// The packet filter in front of an overlay's VXLAN, on a network with multicast: each packet for many costs a copy for each host, so only
-/// groups that somebody elsewhere listens to go out, and not too fast. Who listens is told by the mesh, so IGMP and MLD stay here.
+/// The nftables rules before the VXLAN device on a multicast network. Each packet costs a copy per host, so only groups with remote listeners are sent, at a
+/// limited rate. The mesh distributes group membership, so IGMP and MLD stay local.
 /// </summary>
 internal static class MulticastRules
 {
@@ -12,7 +12,7 @@ internal static class MulticastRules
     public const string Limited = "limited";
     public const string Groups = "groups";
 
-    /// <summary>What is for a link alone, 224.0.0.x and ff02::…, is for all of it, without anybody's asking (RFC 4541).</summary>
+    /// <summary>Link-local groups, 224.0.0.x and ff02::…, are flooded without a join (RFC 4541).</summary>
     public const string Body = $$"""
         set {{Groups}} {
             type ether_addr

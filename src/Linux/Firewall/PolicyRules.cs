@@ -3,22 +3,22 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Firewall;
 
 /// <summary>
-/// The packet filter between an overlay's bridge and those containers that let in only some: what they have not allowed is counted and
-/// dropped. Bridges of many kernels track no connections, so for TCP the first packet of one counts, and for UDP and SCTP a set
-/// remembers what a container has asked. Senders are known by their MACs, which hold for IPv4 and IPv6.
+/// The nftables rules that enforce network policy between an overlay's bridge and its containers: what is not allowed is counted and dropped. Many kernels lack
+/// bridge conntrack, so TCP is filtered by its SYN, and a dynamic set tracks outgoing UDP and SCTP flows. Senders are matched by MAC, which covers IPv4 and
+/// IPv6.
 /// </summary>
 internal static class PolicyRules
 {
     public const string Table = $"bridge {OverlayNames.PolicyTable}";
 
-    /// <summary>The set of the ports of such containers.</summary>
+    /// <summary>The set of the bridge ports of containers with a policy.</summary>
     public const string Closed = "closed";
 
     private const string Peers = "peers";
     private const string Callers = "callers";
     private const string Listeners = "doors";
 
-    /// <param name="verdict">What becomes of a packet that was not allowed: "drop", or "accept" in a dry run.</param>
+    /// <param name="verdict">The verdict for a packet that is not allowed: "drop", or "accept" in a dry run.</param>
     public static string Body(string verdict) => $$"""
         set {{Closed}} {
             type ifname
@@ -84,14 +84,14 @@ internal static class PolicyRules
 
         """;
 
-    /// <summary>The elements, by set, that close the ports of those stations that do not let in everything.</summary>
-    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> stations)
+    /// <summary>The elements, by set, that enforce the policies of these endpoints.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> endpoints)
     {
         ImmutableArray<(string Port, AllowEntry AllowEntry)> admitted =
-            [.. stations.SelectMany(station => station.AllowEntries ?? [], (station, allowEntry) => (station.LinkName, allowEntry))];
+            [.. endpoints.SelectMany(endpoint => endpoint.AllowEntries ?? [], (endpoint, allowEntry) => (endpoint.LinkName, allowEntry))];
         return new()
         {
-            [Closed] = Texts(stations.Where(station => station.AllowEntries is not null).Select(station => station.LinkName)),
+            [Closed] = Texts(endpoints.Where(endpoint => endpoint.AllowEntries is not null).Select(endpoint => endpoint.LinkName)),
             [Peers] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length == 0).Select(one => $"{one.Port} . {one.AllowEntry.From}")),
             [Callers] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From != MacAddress.Zero)
                 .Select(one => $"{one.Port} . {one.AllowEntry.From} . {Service(one.AllowEntry)}")),

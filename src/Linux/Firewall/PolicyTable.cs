@@ -5,21 +5,21 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
 
-/// <summary>What the containers of one overlay let in, as a table of its namespace's packet filter. Without such containers there is none.</summary>
+/// <summary>The network policy of one overlay, as an nftables table in its namespace. It is created only once a container has a policy.</summary>
 internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
 {
     private readonly NftablesTable _enforcing = new(PolicyRules.Table, [], PolicyRules.Body("drop"), hidden);
     private readonly NftablesTable _counting = new(PolicyRules.Table, [], PolicyRules.Body("accept"), hidden);
 
     /// <summary>
-    /// A daemon that has not heard from other hosts yet may not know who is called what, or what its own containers have said. So it keeps these
-    /// elements, which it has found. One that a plan has had is not among them: the daemon knows its reason, and sees that end.
+    /// Elements found at startup, kept until the daemon has synced with other hosts: before that it may lack container names or its own containers' policies.
+    /// An element that has been in a plan leaves this set, so later plans can remove it.
     /// </summary>
     private Dictionary<string, ImmutableSortedSet<string>>? _inherited;
 
-    /// <summary>Closes the plan's stations that do not let in everything, and opens the others.</summary>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
-    /// <exception cref="NftablesException">The packet filter refused, and nothing was changed.</exception>
+    /// <summary>Enforces the policies of the plan's endpoints, and opens the ports of those without one.</summary>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
     public string? Ensure(OverlayPlan plan)
     {
         NftablesTable table = plan.CountsOnly ? _counting : _enforcing;
@@ -34,19 +34,19 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
             : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || forgotten.Keep(set, element));
     }
 
-    /// <summary>The plan, with those stations closed as well that <see cref="Ensure"/> has not opened yet: no way may lead past their rules.</summary>
+    /// <summary>The plan, with endpoints that <see cref="Ensure"/> has not opened yet marked as closed, so that the fast path cannot bypass their rules.</summary>
     public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
     {
-        Stations = [.. plan.Stations.Select(station => IsInherited(PolicyRules.Closed, station.LinkName) ? station with { AllowEntries = [] } : station)],
+        Stations = [.. plan.Stations.Select(endpoint => IsInherited(PolicyRules.Closed, endpoint.LinkName) ? endpoint with { AllowEntries = [] } : endpoint)],
     };
 
-    /// <summary>Called before its link is made, so that nothing comes in that it does not allow.</summary>
-    /// <exception cref="NftablesException">The packet filter refused.</exception>
-    public void Add(OverlayPlan plan, EndpointVeth station)
+    /// <summary>Called before the endpoint's link is created, so that its policy applies from the first packet.</summary>
+    /// <exception cref="NftablesException">nftables rejected the change.</exception>
+    public void Add(OverlayPlan plan, EndpointVeth endpoint)
     {
-        if (station.AllowEntries is not null)
+        if (endpoint.AllowEntries is not null)
         {
-            (plan.CountsOnly ? _counting : _enforcing).Ensure(PolicyRules.Elements([station]), (_, _) => true);
+            (plan.CountsOnly ? _counting : _enforcing).Ensure(PolicyRules.Elements([endpoint]), (_, _) => true);
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     public void Remove(IReadOnlyCollection<string> linkNames) =>
         _enforcing.RemoveWhere(element => linkNames.Contains(ForgottenPorts.PortOf(element)));
 
-    /// <summary>What was refused within the last hour, or would have been.</summary>
+    /// <summary>The packets denied within the last hour, or that would have been in a dry run.</summary>
     public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];
 
     private bool IsInherited(string set, string element) => _inherited?[set].Contains(element) == true;

@@ -1,9 +1,9 @@
 namespace MeshNet.Linux.Firewall;
 
-/// <summary>Packets that a container has not let in.</summary>
+/// <summary>Packets that a container's network policy denied.</summary>
 /// <param name="LinkName">The container's port.</param>
-/// <param name="From">Whose container sent them.</param>
-/// <param name="Protocol">Empty: they were pings.</param>
+/// <param name="From">The MAC of the sending container.</param>
+/// <param name="Protocol">Empty for pings.</param>
 public sealed record Refusal(string LinkName, MacAddress From, string Protocol, ushort Port, long Packets)
 {
     internal static Refusal Read((string Set, string Element, long Packets) counted) => counted.Element.Split(" . ") switch

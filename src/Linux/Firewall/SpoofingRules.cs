@@ -3,8 +3,8 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Linux.Firewall;
 
 /// <summary>
-/// The packet filter between the containers and an overlay's bridge: a port passes only its own MAC and addresses. The key is a port's
-/// name, not its number, so that the rules can be there before the port.
+/// The anti-spoofing rules between the containers and an overlay's bridge: a port passes only its own MAC and addresses. They match a port's name, not its
+/// index, so that they can exist before the port.
 /// </summary>
 internal static class SpoofingRules
 {
@@ -16,7 +16,7 @@ internal static class SpoofingRules
     private const string IPv4 = "stations";
     private const string IPv6 = "stations6";
 
-    /// <summary>Nobody here is a router or gives out addresses. A VLAN tag (0x8100, 0x88a8) would hide a frame's contents from these rules.</summary>
+    /// <summary>No container may act as a router or DHCP server. A VLAN tag (0x8100, 0x88a8) would hide a frame's contents from these rules.</summary>
     public const string Body = $$"""
         set {{Ports}} {
             type ifname
@@ -69,19 +69,19 @@ internal static class SpoofingRules
 
         """;
 
-    /// <summary>The elements, by set, that let stations speak.</summary>
-    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> stations)
+    /// <summary>The elements, by set, that allow these endpoints' source addresses.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> endpoints)
     {
-        ImmutableArray<EndpointVeth> all = [.. stations];
+        ImmutableArray<EndpointVeth> all = [.. endpoints];
         ILookup<bool, (EndpointVeth Endpoint, IPAddress Address)> byFamily = all
-            .SelectMany(station => station.Addresses, (station, address) => (station, address.Address))
+            .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (endpoint, address.Address))
             .ToLookup(pair => pair.Address.AddressFamily == AddressFamily.InterNetworkV6);
         return new()
         {
-            [Ports] = Texts(all.Select(station => station.LinkName)),
-            [Macs] = Texts(all.Select(station => $"{station.LinkName} . {station.Mac}")),
+            [Ports] = Texts(all.Select(endpoint => endpoint.LinkName)),
+            [Macs] = Texts(all.Select(endpoint => $"{endpoint.LinkName} . {endpoint.Mac}")),
             [IPv4] = Texts(byFamily[false].Select(pair => $"{pair.Endpoint.LinkName} . {pair.Endpoint.Mac} . {pair.Address}")),
-            [IPv6] = Texts(byFamily[true].Concat(all.Select(station => (Endpoint: station, Address: LinkLocal(station.Mac))))
+            [IPv6] = Texts(byFamily[true].Concat(all.Select(endpoint => (Endpoint: endpoint, Address: LinkLocal(endpoint.Mac))))
                 .Select(pair => $"{pair.Endpoint.LinkName} . {pair.Address}")),
         };
     }

@@ -5,31 +5,31 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
 
-/// <summary>Who may speak behind which port of an overlay's bridge, as a table of its namespace's packet filter.</summary>
+/// <summary>The source addresses allowed on each port of an overlay's bridge, as an nftables table in its namespace.</summary>
 internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations links)
 {
     private readonly NftablesTable _table = new(SpoofingRules.Table, [SpoofingRules.Spoofed], SpoofingRules.Body, hidden);
 
-    /// <summary>Frames refused so far, as of the last look.</summary>
+    /// <summary>Frames dropped so far, as of the last reconcile.</summary>
     public long Spoofed { get; private set; }
 
-    /// <summary>Lets each of the plan's stations speak for itself only, or everybody for anybody if the plan says so.</summary>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
-    /// <exception cref="NftablesException">The packet filter refused, and nothing was changed.</exception>
+    /// <summary>Restricts each of the plan's endpoints to its own addresses, or removes the table if the plan allows spoofing.</summary>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
     public string? Ensure(OverlayPlan plan) => Explained(() => Write(plan));
 
-    /// <summary>Called before its link is made, so that no packet of the container is lost and none passes unchecked.</summary>
-    /// <exception cref="NftablesException">The packet filter refused.</exception>
-    public void Add(EndpointVeth station) => Explained<string?>(() =>
+    /// <summary>Called before the endpoint's link is created, so that no packet is lost and none passes unchecked.</summary>
+    /// <exception cref="NftablesException">nftables rejected the change.</exception>
+    public void Add(EndpointVeth endpoint) => Explained<string?>(() =>
     {
-        _table.Add(SpoofingRules.Elements([station]));
+        _table.Add(SpoofingRules.Elements([endpoint]));
         return null;
     });
 
-    /// <summary>Whether a station may speak for itself. Without the table everybody may for anybody.</summary>
-    /// <exception cref="NftablesException">The packet filter cannot be asked.</exception>
-    public bool LetsSpeak(EndpointVeth station) =>
-        _table.Read() is not { } rules || SpoofingRules.Elements([station]).All(set => set.Value.IsSubsetOf(rules.ElementsOf(set.Key)));
+    /// <summary>Whether an endpoint may send from its own addresses. Without the table every source is allowed.</summary>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public bool LetsSpeak(EndpointVeth endpoint) =>
+        _table.Read() is not { } rules || SpoofingRules.Elements([endpoint]).All(set => set.Value.IsSubsetOf(rules.ElementsOf(set.Key)));
 
     private string? Write(OverlayPlan plan)
     {
@@ -47,7 +47,7 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     public void Remove(IReadOnlyCollection<string> linkNames) =>
         _table.RemoveWhere(element => linkNames.Contains(ForgottenPorts.PortOf(element)));
 
-    /// <summary>The reason stands in a status, and in the answer to whoever starts a container: it has to say what is refused.</summary>
+    /// <summary>Adds context to an nftables error, which is shown in the status and when a container fails to start.</summary>
     private static T Explained<T>(Func<T> edit)
     {
         try
@@ -56,7 +56,7 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
         }
         catch (NftablesException refusal)
         {
-            throw new NftablesException($"containers of this host cannot be kept to their own addresses: {refusal.Message}", refusal);
+            throw new NftablesException($"anti-spoofing rules for this host's containers cannot be applied: {refusal.Message}", refusal);
         }
     }
 }

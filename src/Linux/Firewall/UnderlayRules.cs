@@ -1,8 +1,8 @@
 namespace MeshNet.Linux.Firewall;
 
 /// <summary>
-/// The packet filter in front of the VXLAN port, which the kernel itself would leave open to anybody: only packets from members'
-/// underlay addresses are unpacked, and none that a container of this host sends, whatever their path.
+/// The nftables rules that guard the VXLAN port, which the kernel leaves open to all: only packets from members' underlay addresses are decapsulated, and none
+/// that a local container sends, whatever their path.
 /// </summary>
 internal static class UnderlayRules
 {

@@ -4,12 +4,10 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
 
-/// <summary>Who may send to the VXLAN port of a host, as a table of its packet filter. It stays when the daemon ends.</summary>
+/// <summary>The nftables table that restricts senders to a host's VXLAN port. It outlives the daemon.</summary>
 /// <param name="host">The host.</param>
 /// <param name="port">The VXLAN port.</param>
-/// <param name="noteFile">
-/// Remembers which table was made, so that another port's does not stay behind. On a file system that a reboot empties, as it does the tables.
-/// </param>
+/// <param name="noteFile">Records which table was created, so that it is removed when the port changes. Like the tables, the file must not survive a reboot.</param>
 public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile)
 {
     private readonly NftablesTable _table = new(
@@ -21,10 +19,10 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
     private bool _isNoted;
 
     /// <param name="own">This host's underlay address.</param>
-    /// <param name="members">Those of the other members.</param>
-    /// <param name="keepsUnknown">Whoever is let in already stays let in.</param>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
-    /// <exception cref="IOException">The packet filter refused, and nothing was changed, or it cannot be watched.</exception>
+    /// <param name="members">The other members' underlay addresses.</param>
+    /// <param name="keepsUnknown">Addresses that are already allowed stay allowed.</param>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="IOException">nftables rejected the change, and nothing was changed, or it cannot be monitored.</exception>
     public string? Ensure(IPAddress own, IEnumerable<IPAddress> members, bool keepsUnknown)
     {
         ArgumentNullException.ThrowIfNull(own);
@@ -43,8 +41,8 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
             wanted, (set, element) => keepsUnknown && set is UnderlayRules.MembersIPv4 or UnderlayRules.MembersIPv6 && element != own.ToString());
     }
 
-    /// <summary>Whether what comes from an address is unpacked. Without the table everybody's is.</summary>
-    /// <exception cref="IOException">The packet filter cannot be asked.</exception>
+    /// <summary>Whether VXLAN packets from an address are accepted. Without the table all are.</summary>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
     public bool LetsIn(IPAddress sender)
     {
         ArgumentNullException.ThrowIfNull(sender);
@@ -52,16 +50,16 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
             || rules.ElementsOf(IsIPv6(sender) ? UnderlayRules.MembersIPv6 : UnderlayRules.MembersIPv4).Contains(sender.ToString());
     }
 
-    /// <summary>Packets refused since the table was made: from strangers, and from containers of this host.</summary>
-    /// <exception cref="IOException">The packet filter cannot be asked.</exception>
+    /// <summary>Packets dropped since the table was created: from non-members, and from local containers.</summary>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
     public (long Strangers, long Containers) CountRefused()
     {
         TableContents? contents = _table.ReadCounters();
         return (contents?.PacketsOf(UnderlayRules.Strangers) ?? 0, contents?.PacketsOf(UnderlayRules.Containers) ?? 0);
     }
 
-    /// <summary>Calls back when something of the table was removed, perhaps by <see cref="Ensure"/> itself. One watch at a time.</summary>
-    /// <param name="removed">Is to call for <see cref="Ensure"/>, which also begins a watch anew that has broken.</param>
+    /// <summary>Calls back when part of the table is removed, perhaps by <see cref="Ensure"/> itself. One watch at a time.</summary>
+    /// <param name="removed">Should trigger <see cref="Ensure"/>, which also restarts a broken monitor.</param>
     public IDisposable Watch(Action removed)
     {
         lock (_gate)

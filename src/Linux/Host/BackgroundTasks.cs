@@ -1,6 +1,6 @@
 namespace MeshNet.Linux.Host;
 
-/// <summary>Reports the failures of tasks that nobody awaits. .NET drops their exceptions.</summary>
+/// <summary>Reports the failures of tasks that are never awaited. .NET drops their exceptions.</summary>
 public static class BackgroundTasks
 {
     /// <summary>Raised from any thread. Without a subscriber the failure goes to standard error.</summary>
@@ -23,5 +23,5 @@ public static class BackgroundTasks
     private static void Print(BackgroundFailure failure) => Console.Error.WriteLine($"meshnet: {failure.What} failed: {failure.Cause}");
 }
 
-/// <param name="IsLoop">Its work is no longer done.</param>
+/// <param name="IsLoop">The task was a long-running loop, which has now stopped.</param>
 public sealed record BackgroundFailure(string What, Exception Cause, bool IsLoop);

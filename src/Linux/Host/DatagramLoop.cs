@@ -4,10 +4,7 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Host;
 
-/// <summary>
-/// Answers what arrives at any number of UDP sockets, all on one thread. No datagram waits until another thread begins, which takes longer than an
-/// answer.
-/// </summary>
+/// <summary>Serves any number of UDP sockets on one epoll thread. Replies are sent inline, since waking another thread takes longer than replying.</summary>
 public sealed unsafe class DatagramLoop : IDisposable
 {
     private const int DatagramBytesMax = 4096;
@@ -17,13 +14,13 @@ public sealed unsafe class DatagramLoop : IDisposable
 
     private const int EventsMax = 64;
 
-    /// <summary>Datagrams of one socket before the others have their turn.</summary>
+    /// <summary>The most datagrams read from one socket before the others get a turn.</summary>
     private const int TurnMax = 32;
 
     private readonly ConcurrentDictionary<ulong, Served> _served = new();
     private readonly SafeDescriptor _poll;
 
-    /// <summary>Written to once, at the end.</summary>
+    /// <summary>An eventfd, written once to stop the loop.</summary>
     private readonly SafeDescriptor _end;
 
     private readonly Thread _thread;
@@ -39,7 +36,7 @@ public sealed unsafe class DatagramLoop : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Begins to answer at a socket, until the result is disposed of. After that the socket may be closed, and not before.</summary>
+    /// <summary>Serves a socket until the result is disposed of. Do not close the socket before that.</summary>
     /// <exception cref="SystemCallException">The kernel refused.</exception>
     public IDisposable Serve(Socket socket, IDatagramAnswerer answerer)
     {
@@ -75,7 +72,7 @@ public sealed unsafe class DatagramLoop : IDisposable
 
     private void Run()
     {
-        // Without it the slowest answers take a little longer, no more.
+        // Best effort: a failure only raises tail latency a little.
         _ = TimeSlice.TryShorten();
         epoll_event* events = stackalloc epoll_event[EventsMax];
         byte* datagram = stackalloc byte[DatagramBytesMax];
@@ -124,7 +121,7 @@ public sealed unsafe class DatagramLoop : IDisposable
             }
         }
 
-        /// <returns>False when nothing more is there.</returns>
+        /// <returns>False when there is nothing more to read.</returns>
         private bool TryAnswer(byte* datagram, byte* answer)
         {
             byte* sender = stackalloc byte[SenderBytesMax];
@@ -150,7 +147,7 @@ public sealed unsafe class DatagramLoop : IDisposable
             }
             catch (Exception exception)
             {
-                // A fault in one answer is no reason to leave all other sockets alone.
+                // An exception stops this socket only; the others are still served.
                 End();
                 answerer.Failed(exception);
                 return false;
@@ -181,18 +178,18 @@ public sealed unsafe class DatagramLoop : IDisposable
     }
 }
 
-/// <summary>Answers datagrams. It is called on the loop's thread, where every other socket waits for it.</summary>
+/// <summary>Answers datagrams. It runs on the loop's thread and blocks all other sockets meanwhile.</summary>
 public interface IDatagramAnswerer
 {
-    /// <param name="datagram">As it came, without what is beyond 4096 bytes.</param>
+    /// <param name="datagram">As received, truncated to 4096 bytes.</param>
     /// <param name="sender">A struct sockaddr.</param>
     /// <param name="answer">Has room for 4096 bytes.</param>
     /// <returns>The answer's length; 0 for none.</returns>
     int Answer(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> sender, Span<byte> answer);
 
-    /// <summary>The kernel did not take an answer, which is lost as any packet may be.</summary>
+    /// <summary>Sending a reply failed. It is lost, as any datagram may be.</summary>
     void Unsent();
 
-    /// <summary>The socket is broken, or an answer threw: nothing more is answered there.</summary>
+    /// <summary>The socket is broken or the handler threw: the socket is no longer served.</summary>
     void Failed(Exception reason);
 }

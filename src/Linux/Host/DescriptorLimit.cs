@@ -29,7 +29,7 @@ public static class DescriptorLimit
         }
     }
 
-    /// <summary>How many are open. Counting takes a descriptor, so where it fails, all are.</summary>
+    /// <summary>The number of open descriptors. Counting needs one, so a failure means that the limit is reached.</summary>
     public static int CountOpen()
     {
         try

@@ -2,7 +2,7 @@ using Tmds.Linux;
 
 namespace MeshNet.Linux.Host;
 
-/// <summary>Descriptors that pass from one process to another.</summary>
+/// <summary>Passes file descriptors between processes.</summary>
 public static class DescriptorPassing
 {
     /// <summary>struct cmsghdr: its length, level and type.</summary>
@@ -30,7 +30,7 @@ public static class DescriptorPassing
         }
     }
 
-    /// <summary>Takes over a socket that the parent process has left open. Our own child processes do not get it.</summary>
+    /// <summary>Takes over a socket inherited from the parent process, and sets close-on-exec on it.</summary>
     /// <exception cref="SystemCallException">There is no such descriptor.</exception>
     public static Socket Adopt(int descriptor)
     {

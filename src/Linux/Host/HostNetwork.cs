@@ -4,7 +4,7 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Host;
 
-/// <summary>What a host's own interfaces say about it: which address to advertise, and what fits through.</summary>
+/// <summary>Queries the host's interfaces for the address to advertise and its MTU.</summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 public sealed class HostNetwork(RoutingNetlink netlink)
 {
@@ -43,8 +43,8 @@ public sealed class HostNetwork(RoutingNetlink netlink)
     }
 
     /// <summary>
-    /// The address to advertise when the operator names none: the one that goes with the default route, IPv4 before IPv6; without
-    /// a default route the only one there is. Null when there is a choice, which the operator then has to make.
+    /// The address to advertise when none is configured: the default route's source, IPv4 before IPv6, or else the host's only address. Null if that is
+    /// ambiguous and the operator must choose.
     /// </summary>
     public HostAddress? SuggestAdvertised()
     {
@@ -77,14 +77,14 @@ public sealed class HostNetwork(RoutingNetlink netlink)
 
 /// <summary>An address of this host that others might reach it by.</summary>
 /// <param name="Address">The address.</param>
-/// <param name="PrefixLength">Of its subnet.</param>
+/// <param name="PrefixLength">The prefix length of its subnet.</param>
 /// <param name="LinkName">The interface that has it.</param>
-/// <param name="Mtu">The interface's, in bytes.</param>
+/// <param name="Mtu">The interface's MTU, in bytes.</param>
 public sealed record HostAddress(IPAddress Address, int PrefixLength, string LinkName, int Mtu)
 {
-    /// <summary>The interface's; null where it is not Ethernet.</summary>
+    /// <summary>The interface's MAC; null if it is not Ethernet.</summary>
     public MacAddress? Mac { get; init; }
 
-    /// <summary>It has a lifetime, as those from DHCP and router advertisements have.</summary>
+    /// <summary>The address has a lifetime, like those from DHCP and router advertisements.</summary>
     public bool IsDynamic { get; init; }
 }

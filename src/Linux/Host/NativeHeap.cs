@@ -1,8 +1,8 @@
 namespace MeshNet.Linux.Host;
 
-/// <summary>The C library's heap, where libnftables, SQLite and .NET's compiler keep what they need.</summary>
+/// <summary>The C library's heap, used by libnftables, SQLite and the JIT compiler.</summary>
 public static class NativeHeap
 {
-    /// <summary>Gives back to the kernel the pages that hold nothing any more. By itself glibc keeps most of them for ever.</summary>
+    /// <summary>Returns free pages to the kernel. By itself glibc keeps most of them for ever.</summary>
     public static void Trim() => _ = LibcAdditions.malloc_trim(0);
 }

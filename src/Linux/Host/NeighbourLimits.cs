@@ -11,7 +11,7 @@ public static class NeighbourLimits
 
     /// <summary>Raises every threshold that is lower. A higher one was set on purpose.</summary>
     /// <param name="sysctlDirectory">The directory with the settings as files.</param>
-    /// <returns>A sentence for each threshold that could not be raised, none when all is well.</returns>
+    /// <returns>A message for each threshold that could not be raised.</returns>
     public static IReadOnlyList<string> Raise(string sysctlDirectory = "/proc/sys/net")
     {
         List<string> complaints = [];
@@ -28,7 +28,7 @@ public static class NeighbourLimits
 
     private static void RaiseOne(string path, int wanted, List<string> complaints)
     {
-        // Absent without IPv6, and outside the initial network namespace, where others take care of them.
+        // Absent without IPv6, and outside the initial network namespace, where they are not ours to set.
         if (!File.Exists(path))
         {
             return;

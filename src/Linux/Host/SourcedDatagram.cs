@@ -3,8 +3,8 @@ using Tmds.Linux;
 namespace MeshNet.Linux.Host;
 
 /// <summary>
-/// Answers to datagrams from the address that they were sent to. A host has several, and the kernel takes one that fits the way back, which the
-/// asker does not expect.
+/// Sends a UDP reply from the address that the request was sent to. On a multihomed host the kernel would choose the source by the return route, which the
+/// client does not expect.
 /// </summary>
 public static class SourcedDatagram
 {
@@ -14,9 +14,9 @@ public static class SourcedDatagram
     /// <summary>struct in6_pktinfo: an address and a link, 0 for any.</summary>
     private const int PacketInformationBytes = 20;
 
-    /// <param name="socket">Of IPv6; it may carry both families.</param>
+    /// <param name="socket">An IPv6 socket, which may be dual-stack.</param>
     /// <param name="payload">What to send.</param>
-    /// <param name="to">An IPv6 endpoint; one of IPv4 is mapped.</param>
+    /// <param name="to">An IPv6 or IPv4-mapped endpoint.</param>
     /// <param name="from">One of this host's addresses, of the same family.</param>
     /// <exception cref="SystemCallException">The kernel refused.</exception>
     public static unsafe void Send(Socket socket, ReadOnlySpan<byte> payload, IPEndPoint to, IPAddress from)

@@ -1,6 +1,6 @@
 namespace MeshNet.Linux.Host;
 
-/// <summary>How long a thread may have a processor at a time (sched_setattr(2)). Linux before 6.12 has one length for all.</summary>
+/// <summary>A thread's scheduler time slice (sched_setattr(2)). Before Linux 6.12 it cannot be set per thread.</summary>
 internal static unsafe class TimeSlice
 {
     private const ulong ShortestNanoseconds = 100_000;
@@ -10,8 +10,8 @@ internal static unsafe class TimeSlice
 
     private static readonly long s_number = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 314 : 274;
 
-    /// <summary>When the calling thread wakes, it no longer waits until another has used up its slice. It gets no larger share for that.</summary>
-    /// <returns>False when the kernel refused, and the thread is as it was.</returns>
+    /// <summary>Lets the calling thread preempt others when it wakes, without waiting for their slice to end. Its CPU share stays the same.</summary>
+    /// <returns>False if the kernel refused; the thread is then unchanged.</returns>
     public static bool TryShorten()
     {
         Attributes attributes = new((uint)sizeof(Attributes), Flags: KeepPolicy, Nice: LibcAdditions.nice(0), Runtime: ShortestNanoseconds);

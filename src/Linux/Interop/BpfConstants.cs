@@ -20,17 +20,17 @@ internal static class BpfConstants
     public const uint BPF_MAP_TYPE_LRU_HASH = 9;
     public const uint BPF_PROG_TYPE_SCHED_CLS = 3;
 
-    /// <summary>What arrives at a link and what leaves by it, since Linux 6.6.</summary>
+    /// <summary>The tcx attach types, since Linux 6.6.</summary>
     public const uint BPF_TCX_INGRESS = 46;
     public const uint BPF_TCX_EGRESS = 47;
 
-    /// <summary>A map's memory is taken as it fills.</summary>
+    /// <summary>Allocate a map's memory as it fills.</summary>
     public const uint BPF_F_NO_PREALLOC = 1;
     public const uint BPF_F_REPLACE = 1 << 2;
 
     public const int BPF_OBJ_NAME_LEN = 16;
 
-    /// <summary>For functions that programs call.</summary>
+    /// <summary>Flags of eBPF helpers.</summary>
     public const int BPF_NOEXIST = 1;
     public const int BPF_F_INGRESS = 1;
     public const int BPF_CSUM_LEVEL_DEC = 2;

@@ -1,6 +1,6 @@
 namespace MeshNet.Linux.Interop;
 
-/// <summary>linux/rtnetlink.h, linux/pkt_sched.h and linux/pkt_cls.h: filters of what arrives at a link.</summary>
+/// <summary>linux/rtnetlink.h, linux/pkt_sched.h and linux/pkt_cls.h: tc ingress filters.</summary>
 internal static class FilterConstants
 {
     public const ushort RTM_NEWQDISC = 36;
@@ -19,7 +19,7 @@ internal static class FilterConstants
     public const ushort TCA_BPF_FLAGS = 8;
     public const ushort TCA_BPF_ID = 11;
 
-    /// <summary>The program itself decides about the packet.</summary>
+    /// <summary>Direct action: the program's return value is the verdict.</summary>
     public const uint TCA_BPF_FLAG_ACT_DIRECT = 1;
 
     /// <summary>ETH_P_ALL, in network byte order.</summary>

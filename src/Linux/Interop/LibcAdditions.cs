@@ -8,7 +8,7 @@ internal static partial class LibcAdditions
     /// <summary>linux/close_range.h: the calling thread first gets a descriptor table of its own. Since Linux 5.9.</summary>
     public const uint CLOSE_RANGE_UNSHARE = 1 << 1;
 
-    /// <summary>linux/nsfs.h: answers the CLONE_NEW* constant of the namespace that a descriptor refers to.</summary>
+    /// <summary>linux/nsfs.h: returns the CLONE_NEW* constant of the namespace that a descriptor refers to.</summary>
     public const int NS_GET_NSTYPE = 0xb703;
 
     /// <summary>sys/resource.h.</summary>
@@ -55,7 +55,7 @@ internal static partial class LibcAdditions
     /// <summary>sys/timex.h: nothing disciplines the clock.</summary>
     public const int TIME_ERROR = 5;
 
-    /// <summary>struct timex, with which adjtimex only reads while its first word is zero.</summary>
+    /// <summary>The size of struct timex. adjtimex only reads if its first field is zero.</summary>
     public const int TimexBytes = 256;
 
     /// <summary>malloc.h: 1 if any memory was given back.</summary>
@@ -90,11 +90,11 @@ internal static partial class LibcAdditions
     [LibraryImport(Library, SetLastError = true)]
     public static unsafe partial int waitid(int idtype, int id, byte* infop, int options);
 
-    /// <summary>Adds to the calling thread's nice value, and gives the sum.</summary>
+    /// <summary>Adds to the calling thread's nice value and returns the new value.</summary>
     [LibraryImport(Library)]
     public static partial int nice(int increment);
 
-    /// <summary>For system calls that the library has no function for, of which all that we make take three arguments.</summary>
+    /// <summary>For system calls without a libc wrapper. All that we use take three arguments.</summary>
     [LibraryImport(Library, SetLastError = true)]
     public static unsafe partial long syscall(long number, long first, void* second, long third);
 

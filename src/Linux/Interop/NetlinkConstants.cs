@@ -138,7 +138,7 @@ internal static class LinkConstants
     public const ushort IFLA_BRPORT_MULTICAST_ROUTER = 25;
     public const ushort IFLA_BRPORT_ISOLATED = 33;
 
-    /// <summary>A port gets all multicast, for as long as it is there.</summary>
+    /// <summary>A permanent multicast router port, which gets all multicast.</summary>
     public const byte MDB_RTR_TYPE_PERM = 2;
 
     public const ushort IFLA_VXLAN_ID = 1;
@@ -162,7 +162,7 @@ internal static class GroupConstants
     public const ushort MDBA_MDB = 1;
     public const ushort MDBA_MDB_ENTRY_INFO = 1;
 
-    /// <summary>ETH_P_IP as it stands in memory, in network byte order.</summary>
+    /// <summary>ETH_P_IP in network byte order.</summary>
     public static readonly ushort EtherTypeIPv4 = BitConverter.IsLittleEndian ? (ushort)0x0008 : (ushort)0x0800;
 
     /// <summary>ETH_P_IPV6, likewise.</summary>

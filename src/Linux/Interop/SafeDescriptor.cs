@@ -3,7 +3,7 @@ using Tmds.Linux;
 
 namespace MeshNet.Linux.Interop;
 
-/// <summary>A file descriptor of ours, closed once, when nobody uses it any more.</summary>
+/// <summary>An owned file descriptor, closed once, after its last use.</summary>
 internal sealed class SafeDescriptor : SafeHandleMinusOneIsInvalid
 {
     public SafeDescriptor(int descriptor)
@@ -23,7 +23,7 @@ internal sealed class SafeDescriptor : SafeHandleMinusOneIsInvalid
     protected override bool ReleaseHandle() => LibC.close((int)handle) == 0;
 }
 
-/// <summary>One use of a descriptor in system calls. It stays open meanwhile, so that its number cannot pass to another file.</summary>
+/// <summary>Holds a descriptor open during system calls, so that its number cannot be reused for another file.</summary>
 internal readonly ref struct BorrowedDescriptor
 {
     private readonly SafeHandle _handle;

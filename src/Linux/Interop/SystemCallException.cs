@@ -2,7 +2,7 @@ using Tmds.Linux;
 
 namespace MeshNet.Linux.Interop;
 
-/// <summary>A call into the kernel failed. The message says what was tried and what the kernel answered.</summary>
+/// <summary>A system call failed. The message names the operation and the error.</summary>
 public sealed class SystemCallException : IOException
 {
     public SystemCallException(string operation, int errno)
@@ -16,12 +16,12 @@ public sealed class SystemCallException : IOException
         result >= 0 ? result : throw new SystemCallException(operation, LibC.errno);
 }
 
-/// <summary>Linux's error numbers in words.</summary>
+/// <summary>Names and descriptions of Linux error numbers.</summary>
 public static class Errno
 {
     /// <summary>The symbol, such as "EEXIST"; "errno 4711" for a number without one.</summary>
     public static string Name(int errno) => Marshal.PtrToStringUTF8(LibcAdditions.strerrorname_np(errno)) ?? $"errno {errno}";
 
-    /// <summary>The C library's words and the symbol: "File exists (EEXIST)".</summary>
+    /// <summary>The C library's message and the symbol: "File exists (EEXIST)".</summary>
     public static string Describe(int errno) => $"{Marshal.GetPInvokeErrorMessage(errno)} ({Name(errno)})";
 }

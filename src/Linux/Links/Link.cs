@@ -22,27 +22,27 @@ public sealed record Link
     /// <summary>Null when the link has no Ethernet address.</summary>
     public MacAddress? Mac { get; init; }
 
-    /// <summary>The link below, or a veth's other end, as numbered in <see cref="PeerNamespaceId"/> if that is set.</summary>
+    /// <summary>The lower device or a veth's peer, as numbered in <see cref="PeerNamespaceId"/> if that is set.</summary>
     public int? PeerIndex { get; init; }
 
-    /// <summary>This namespace's number for the one that <see cref="PeerIndex"/> is in; null when that is the same one.</summary>
+    /// <summary>The nsid of the namespace that <see cref="PeerIndex"/> is in; null when that is this one.</summary>
     public int? PeerNamespaceId { get; init; }
 
     /// <summary>Free text (ip link set … alias …).</summary>
     public string? Alias { get; init; }
 
-    /// <summary>A free number (ip link set … group …), 0 unless somebody set it.</summary>
+    /// <summary>The link group (ip link set … group …), 0 by default.</summary>
     public uint Group { get; init; }
 
     /// <summary>Set for a VXLAN.</summary>
     public VxlanSettings? Vxlan { get; init; }
 
-    /// <summary>Set for a port of a bridge: whether it is kept from the other isolated ports.</summary>
+    /// <summary>Set for a bridge port: whether it is blocked from other isolated ports.</summary>
     public bool? IsIsolated { get; init; }
 
     public bool IsUp => (Flags & LinkConstants.IFF_UP) != 0;
 
-    /// <summary>Up, and so is whatever is below it or at its other end.</summary>
+    /// <summary>The link is up, and so is its lower device or peer.</summary>
     public bool HasCarrier => (Flags & LinkConstants.IFF_LOWER_UP) != 0;
 
     public bool IsLoopback => (Flags & LinkConstants.IFF_LOOPBACK) != 0;

@@ -14,7 +14,7 @@ public sealed record LinkChange
 
     public MacAddress? Mac { get; init; }
 
-    /// <summary>Whether a bridge's port is kept from the other isolated ports. The link must be enslaved already.</summary>
+    /// <summary>Whether a bridge port is blocked from other isolated ports. The link must be enslaved already.</summary>
     public bool? Isolated { get; init; }
 
     /// <summary>At most 255 bytes of UTF-8; empty removes it.</summary>
@@ -22,13 +22,13 @@ public sealed record LinkChange
 
     public uint? Group { get; init; }
 
-    /// <summary>Where it is moved to. It is down there, without addresses.</summary>
+    /// <summary>The namespace to move the link to. It arrives down, without addresses.</summary>
     public NetworkNamespace? Namespace { get; init; }
 
     /// <summary>A link that is up can be renamed since Linux 6.2, not before.</summary>
     public string? Name { get; init; }
 
-    /// <summary>In the words of ip-link: "up, mtu 1450".</summary>
+    /// <summary>In ip-link syntax: "up, mtu 1450".</summary>
     public override string ToString()
     {
         string?[] parts =

@@ -4,11 +4,11 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Links;
 
-/// <summary>Looks at, makes, changes and deletes links in the namespace of a socket.</summary>
+/// <summary>Lists, creates, changes and deletes links in a socket's namespace.</summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 public sealed class LinkOperations(NetlinkSocket socket)
 {
-    /// <summary>The group into which links to be deleted are put: the kernel deletes a group at the cost of one link.</summary>
+    /// <summary>The link group used for batch deletion: the kernel deletes a group at the cost of one link.</summary>
     private const uint DoomedGroup = 0x6d6e_dead;
 
     public IReadOnlyList<Link> List()
@@ -56,7 +56,7 @@ public sealed class LinkOperations(NetlinkSocket socket)
         Create(bridge, "bridge", masterIndex: null, request => request.Attribute(IFLA_BR_MCAST_SNOOPING, false));
     }
 
-    /// <summary>Has a bridge ask by IGMP and MLD who listens to which group, and pass a group's packets only to those, and all to one port.</summary>
+    /// <summary>Enables IGMP/MLD snooping and the querier on a bridge, and makes one port a multicast router port, which gets all groups.</summary>
     public void Snoop(int bridgeIndex, int portIndex)
     {
         NetlinkWriter bridge = new();
@@ -107,9 +107,7 @@ public sealed class LinkOperations(NetlinkSocket socket)
         Create(device, "wireguard", masterIndex: null, _ => { });
     }
 
-    /// <summary>
-    /// Gives a VXLAN another local address of the same family. Everything else about it stays, its FDB and its neighbours too.
-    /// </summary>
+    /// <summary>Changes a VXLAN's local address within the same family. Everything else is kept, including its FDB and neighbours.</summary>
     public void MoveVxlan(int index, uint vni, IPAddress local)
     {
         ArgumentNullException.ThrowIfNull(local);
@@ -167,10 +165,10 @@ public sealed class LinkOperations(NetlinkSocket socket)
                 request.Attribute(IFLA_ALT_IFNAME, name);
             }
         }
-        socket.Execute(request, $"name link {index} {name}, too");
+        socket.Execute(request, $"add the alternative name {name} to link {index}");
     }
 
-    /// <summary>Deletes a link; false if there was none. A veth takes 16 ms: the kernel waits until no processor uses it.</summary>
+    /// <summary>Deletes a link; false if there was none. A veth takes 16 ms: the kernel waits for an RCU grace period.</summary>
     public bool Delete(int index)
     {
         NetlinkWriter request = new();
@@ -355,13 +353,13 @@ public sealed class LinkOperations(NetlinkSocket socket)
         }
     }
 
-    /// <summary>The kernel would cut a longer name in some messages and answer ERANGE in others.</summary>
+    /// <summary>The kernel would truncate a longer name in some messages and return ERANGE in others.</summary>
     private static string CheckName(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (System.Text.Encoding.UTF8.GetByteCount(name) > LinkTemplate.NameLengthMax)
         {
-            throw new ArgumentException($"'{name}' is longer than a link's name can be, {LinkTemplate.NameLengthMax} bytes.", nameof(name));
+            throw new ArgumentException($"'{name}' is too long for a link name: the limit is {LinkTemplate.NameLengthMax} bytes.", nameof(name));
         }
 
         return name;

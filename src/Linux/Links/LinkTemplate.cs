@@ -17,7 +17,7 @@ public abstract record LinkTemplate
     /// <summary>Null lets the kernel choose a random one.</summary>
     public MacAddress? Mac { get; init; }
 
-    /// <summary>A free number that marks the link's owner.</summary>
+    /// <summary>The link group, which marks the link's owner.</summary>
     public uint Group { get; init; }
 
     /// <summary>Where the link is made; null: the socket's namespace. Making it in place takes 0.1 ms, moving it later 16 ms.</summary>
@@ -40,5 +40,5 @@ public sealed record NewVeth : NewLink
     public required VethPeer Peer { get; init; }
 }
 
-/// <summary>The far end of a new veth, down at first: the kernel cannot set it up (ENOTCONN) before the pair is whole.</summary>
+/// <summary>The peer of a new veth, initially down: the kernel cannot set it up (ENOTCONN) before both ends exist.</summary>
 public sealed record VethPeer : LinkTemplate;

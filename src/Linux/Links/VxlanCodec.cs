@@ -15,7 +15,7 @@ internal static class VxlanCodec
         writer.Attribute(IFLA_VXLAN_PROXY, settings.Proxy);
         writer.Attribute(IFLA_VXLAN_L2MISS, settings.L2Miss);
         writer.Attribute(IFLA_VXLAN_L3MISS, settings.L3Miss);
-        // Each family has its own switches, and the IPv6 ones say the opposite: "no checksum".
+        // Each family has its own attributes, and the IPv6 ones are inverted: "no checksum".
         if (isIPv6)
         {
             writer.Attribute(IFLA_VXLAN_UDP_ZERO_CSUM6_TX, !settings.UdpChecksum);

@@ -17,16 +17,16 @@ public sealed record VxlanSettings
     /// <summary>The VTEP's own underlay address; its family is the underlay's.</summary>
     public required IPAddress Local { get; init; }
 
-    /// <summary>Learn where a MAC is from packets that arrive. Off: the cluster's state is the only source.</summary>
+    /// <summary>Learn MACs from incoming packets. Off: the mesh's state is the only source.</summary>
     public bool Learning { get; init; }
 
     /// <summary>Answer ARP and neighbour solicitations from the neighbour table instead of flooding them.</summary>
     public bool Proxy { get; init; } = true;
 
-    /// <summary>Tell user space of packets to unknown MACs.</summary>
+    /// <summary>Notify user space of packets to unknown MACs.</summary>
     public bool L2Miss { get; init; }
 
-    /// <summary>Tell user space of unresolved IP addresses.</summary>
+    /// <summary>Notify user space of unresolved IP addresses.</summary>
     public bool L3Miss { get; init; }
 
     /// <summary>Whether the outer UDP header has a checksum: none over IPv4 (RFC 7348), needed over IPv6 unless both sides agree.</summary>

@@ -15,13 +15,13 @@ public abstract record NetworkEvent
     /// <summary>A link was deleted, or moved to another namespace.</summary>
     public sealed record LinkDeleted(Link Link) : NetworkEvent;
 
-    /// <summary>An entry of a VXLAN's own FDB was removed, perhaps by ourselves. Linux before 6.13 tells it twice.</summary>
+    /// <summary>An entry of a VXLAN's own FDB was removed, perhaps by us. Linux before 6.13 reports it twice.</summary>
     public sealed record FdbEntryRemoved(int LinkIndex, MacAddress Mac) : NetworkEvent;
 
     /// <summary>An entry of a link's neighbour table was removed, perhaps by ourselves.</summary>
     public sealed record NeighbourRemoved(int LinkIndex, IPAddress Address) : NetworkEvent;
 
-    /// <summary>Somebody began or ceased to listen to a multicast group that is not for the link alone.</summary>
+    /// <summary>A listener joined or left a multicast group that is not link-local.</summary>
     public sealed record GroupsChanged : NetworkEvent;
 
     /// <summary>A route was made or removed, other than those that every link has for IPv6.</summary>
@@ -30,6 +30,6 @@ public abstract record NetworkEvent
     /// <summary>A link was given an address or lost one.</summary>
     public sealed record AddressChanged : NetworkEvent;
 
-    /// <summary>Too much happened and some events were lost: look at everything again.</summary>
+    /// <summary>The socket overflowed and events were lost: resync everything.</summary>
     public sealed record EventsLost : NetworkEvent;
 }

@@ -12,8 +12,8 @@ using static Tmds.Linux.LibC;
 namespace MeshNet.Linux.Monitoring;
 
 /// <summary>
-/// Reports what happens in a network namespace, so that we notice when somebody deletes a link. Events wait in a bounded channel;
-/// while it is full they wait in the socket's buffer, and when that is full, too, <see cref="NetworkEvent.EventsLost"/> says so.
+/// Reports netlink events of a network namespace, such as a deleted link. Events queue in a bounded channel, then in the socket's buffer; when that overflows,
+/// <see cref="NetworkEvent.EventsLost"/> is reported.
 /// </summary>
 public sealed class NetworkMonitor : IDisposable
 {
@@ -33,8 +33,8 @@ public sealed class NetworkMonitor : IDisposable
     public ChannelReader<NetworkEvent> Events => _events.Reader;
 
     /// <param name="networkNamespace">The namespace to watch.</param>
-    /// <param name="watchTables">Also tell of entries that are removed from neighbour tables and FDBs, and of bridges' multicast groups.</param>
-    /// <param name="watchAddresses">Also tell of links' addresses, but for those that a kernel gives each link of its own accord.</param>
+    /// <param name="watchTables">Also report removed neighbour and FDB entries, and changes to bridges' multicast groups.</param>
+    /// <param name="watchAddresses">Also report address changes, except for IPv6 link-local addresses.</param>
     public static NetworkMonitor Open(NetworkNamespace networkNamespace, bool watchTables = false, bool watchAddresses = false)
     {
         ArgumentNullException.ThrowIfNull(networkNamespace);
@@ -58,7 +58,7 @@ public sealed class NetworkMonitor : IDisposable
 
     /// <summary>Reports routes, and links: the kernel does not report the routes that vanish with a link.</summary>
     /// <param name="networkNamespace">The namespace to watch.</param>
-    /// <param name="watchIPv6">Not only IPv4's.</param>
+    /// <param name="watchIPv6">Also report IPv6 routes.</param>
     public static NetworkMonitor OpenForRoutes(NetworkNamespace networkNamespace, bool watchIPv6 = false)
     {
         ArgumentNullException.ThrowIfNull(networkNamespace);
@@ -123,7 +123,7 @@ public sealed class NetworkMonitor : IDisposable
         }
     }
 
-    /// <summary>Empties the socket: after an overflow the kernel silently drops everything until then, which a look would miss.</summary>
+    /// <summary>Empties the socket: after an overflow the kernel silently drops events until then, and a resync would miss them.</summary>
     private void Drain()
     {
         while (_socket.Poll(TimeSpan.Zero, SelectMode.SelectRead))
@@ -162,10 +162,10 @@ public sealed class NetworkMonitor : IDisposable
         return events;
     }
 
-    /// <summary>Each container's link has one, fe80::…, for as long as it is there.</summary>
+    /// <summary>Every container's link has such an address, fe80::…, for its whole lifetime.</summary>
     private static bool IsLinkLocal(AddressHeader header) => header.Family == AF_INET6 && header.Scope == RouteConstants.RT_SCOPE_LINK;
 
-    /// <summary>Null for entries that a bridge learned by itself and forgets again.</summary>
+    /// <summary>Null for entries that a bridge learned and aged out.</summary>
     private static NetworkEvent? Removed(in NetlinkMessage message)
     {
         NeighbourHeader header = message.Structure<NeighbourHeader>();

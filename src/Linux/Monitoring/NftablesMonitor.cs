@@ -6,10 +6,7 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Monitoring;
 
-/// <summary>
-/// Tells when something is removed from tables of the packet filter, perhaps by ourselves: another firewall often flushes everything
-/// when it starts.
-/// </summary>
+/// <summary>Reports removals from nftables tables, including our own. Other firewalls often flush the whole ruleset when they start.</summary>
 public sealed class NftablesMonitor : IDisposable
 {
     private readonly Socket _socket;
@@ -26,8 +23,8 @@ public sealed class NftablesMonitor : IDisposable
         ListenAsync(_stop.Token).ObserveLoop("the nftables monitor");
     }
 
-    /// <param name="networkNamespace">Whose packet filter to watch.</param>
-    /// <param name="isWatched">True for the names of tables to tell of.</param>
+    /// <param name="networkNamespace">The namespace to watch.</param>
+    /// <param name="isWatched">Selects the tables to watch, by name.</param>
     /// <param name="removed">Called from any thread, also when events were lost, and when the monitor breaks.</param>
     public static NftablesMonitor Open(NetworkNamespace networkNamespace, Func<string, bool> isWatched, Action removed)
     {
@@ -37,7 +34,7 @@ public sealed class NftablesMonitor : IDisposable
         return new(new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true)), isWatched, removed);
     }
 
-    /// <summary>True when it tells nothing any more: whoever wants to hear more opens another one.</summary>
+    /// <summary>True once the monitor has failed. Open a new one to get further events.</summary>
     public bool IsBroken => _isBroken;
 
     public void Dispose()

@@ -4,19 +4,19 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Monitoring;
 
-/// <summary>Drops reports of new entries, of which we make hundreds of thousands ourselves, before they reach a socket.</summary>
+/// <summary>A socket filter that drops RTM_NEWNEIGH events, of which we cause hundreds of thousands ourselves.</summary>
 internal static unsafe class RemovalFilter
 {
     private const ushort BPF_LD_H_ABS = 0x28;
     private const ushort BPF_JMP_JEQ_K = 0x15;
     private const ushort BPF_RET_K = 0x06;
 
-    /// <summary>Of nlmsg_type in a message, in bytes.</summary>
+    /// <summary>The offset of nlmsg_type in a message, in bytes.</summary>
     private const uint TypeOffset = 4;
 
     public static void Attach(SafeDescriptor descriptor)
     {
-        // The filter reads in network byte order what the kernel wrote in the machine's.
+        // The filter loads in network byte order, but netlink uses host byte order.
         ushort made = BitConverter.IsLittleEndian ? BinaryPrimitives.ReverseEndianness(RTM_NEWNEIGH) : RTM_NEWNEIGH;
         Instruction* instructions = stackalloc Instruction[]
         {

@@ -2,10 +2,10 @@ using System.Runtime.ExceptionServices;
 
 namespace MeshNet.Linux.Namespaces;
 
-/// <summary>A thread for one function that changes its network namespace. It ends, so that no other work runs in the wrong one.</summary>
+/// <summary>Runs a function that changes its network namespace on a throwaway thread, so that no other work runs in the wrong one.</summary>
 internal static class DedicatedThread
 {
-    /// <summary>Enough for a parser in a library; only the part that is touched is really used.</summary>
+    /// <summary>Enough for a native library's parser; only touched pages use memory.</summary>
     private const int StackBytes = 1024 * 1024;
 
     public static T Run<T>(Func<T> function)

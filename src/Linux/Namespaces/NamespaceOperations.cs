@@ -3,10 +3,10 @@ using static MeshNet.Linux.Interop.NetlinkConstants;
 
 namespace MeshNet.Linux.Namespaces;
 
-/// <summary>Asks for the numbers that one namespace has for others (ip-netns(8), <c>list-id</c>).</summary>
+/// <summary>Queries the ids (nsids) that one namespace has for others (ip-netns(8), <c>list-id</c>).</summary>
 public sealed class NamespaceOperations(NetlinkSocket socket)
 {
-    /// <summary>The number by which links name another namespace (<see cref="Links.Link.PeerNamespaceId"/>); null while none of them has named it.</summary>
+    /// <summary>The nsid by which links refer to another namespace (<see cref="Links.Link.PeerNamespaceId"/>); null until one does.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public int? Find(NetworkNamespace other)
     {
@@ -18,7 +18,7 @@ public sealed class NamespaceOperations(NetlinkSocket socket)
             request.Attribute(NETNSA_FD, other.DescriptorNumber);
         }
 
-        int id = socket.Get<int>(request, $"ask for the number of {other.Description}", TryRead);
+        int id = socket.Get<int>(request, $"get the nsid of {other.Description}", TryRead);
         GC.KeepAlive(other);
         return id < 0 ? null : id;
     }

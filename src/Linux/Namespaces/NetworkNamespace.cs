@@ -22,7 +22,7 @@ public sealed class NetworkNamespace : IDisposable
     /// <summary>The number that identifies a namespace while it lives, the one in "net:[4026531840]".</summary>
     public ulong Inode { get; }
 
-    /// <summary>For messages that name the namespace. Keep this object alive until the kernel has read them.</summary>
+    /// <summary>For netlink messages that refer to the namespace. Keep this object alive until the kernel has read them.</summary>
     internal int DescriptorNumber => _descriptor.Number;
 
     /// <summary>Makes a namespace, with its loopback up, that only the handle keeps alive.</summary>
@@ -47,8 +47,8 @@ public sealed class NetworkNamespace : IDisposable
     public void Dispose() => _descriptor.Dispose();
 
     /// <summary>
-    /// Runs a function inside the namespace, on the calling thread. It must neither await nor start threads, tasks or asynchronous input and
-    /// output: a thread born there, of the pool for instance, would stay in the namespace for ever.
+    /// Runs a function inside the namespace, on the calling thread. It must not await or start threads, tasks or asynchronous I/O: a thread created there, by
+    /// the pool for instance, would stay in the namespace for ever.
     /// </summary>
     public T Run<T>(Func<T> function)
     {
@@ -75,7 +75,7 @@ public sealed class NetworkNamespace : IDisposable
     /// <summary>Makes a socket that belongs to this namespace and may be used from anywhere.</summary>
     /// <param name="family">IPv4 or IPv6.</param>
     /// <param name="type">Stream, Dgram or Raw.</param>
-    /// <param name="protocol">A raw socket's; the other types have one of their own.</param>
+    /// <param name="protocol">For raw sockets; the other types have a default.</param>
     public Socket CreateSocket(AddressFamily family, SocketType type, ProtocolType protocol = ProtocolType.Unspecified)
     {
         int domain = family switch
@@ -98,14 +98,14 @@ public sealed class NetworkNamespace : IDisposable
         return new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true));
     }
 
-    /// <summary>For a thread that ends in the namespace.</summary>
+    /// <summary>Enters without returning, for a thread that exits in the namespace.</summary>
     internal void Enter()
     {
         using BorrowedDescriptor used = new(_descriptor);
         SystemCallException.ThrowIfNegative(setns(used, CLONE_NEWNET), $"enter {Description}");
     }
 
-    /// <summary>A thread that cannot come back would do everybody's later work in the wrong place.</summary>
+    /// <summary>Fails fast on error: a thread that cannot return would run all later work in the wrong namespace.</summary>
     private void Return()
     {
         try

@@ -4,12 +4,12 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Linux.Neighbours;
 
 /// <summary>
-/// Asks a link who has an IPv4 address, as a machine does before it takes one: by ARP, and under no address of its own (RFC 5227, 2.1.1).
-/// Unlike the kernel's neighbour table the answer is never an old one.
+/// Finds the holder of an IPv4 address with an ARP probe, which has no sender address (RFC 5227, 2.1.1). Unlike the kernel's neighbour table, the result is
+/// never stale.
 /// </summary>
 public static class AddressProbe
 {
-    /// <summary>ETH_P_ARP in the order of the network.</summary>
+    /// <summary>ETH_P_ARP in network byte order.</summary>
     private const ProtocolType Arp = (ProtocolType)0x0608;
 
     private const ushort EtherTypeArp = 0x0806;
@@ -18,17 +18,17 @@ public static class AddressProbe
     private const int FrameBytes = 60;
     private const int Tries = 3;
 
-    /// <summary>After each question. A machine on the same link answers within a millisecond.</summary>
+    /// <summary>The timeout of each probe. A machine on the same link replies within a millisecond.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromMilliseconds(70);
 
-    /// <summary>The same on the host that the calling thread is on.</summary>
+    /// <summary>Probes from the calling thread's network namespace.</summary>
     public static async Task<MacAddress?> FindHereAsync(IPAddress address, CancellationToken cancellation)
     {
         using NetworkNamespace host = NetworkNamespace.OpenCurrent();
         return await FindAsync(host, address, cancellation).ConfigureAwait(false);
     }
 
-    /// <returns>The MAC of who has the address; null if nobody answers, or the address is on none of this host's links.</returns>
+    /// <returns>The holder's MAC; null if there is no reply, or the address is on none of this host's links.</returns>
     /// <exception cref="IOException">The kernel refuses.</exception>
     public static async Task<MacAddress?> FindAsync(NetworkNamespace host, IPAddress address, CancellationToken cancellation)
     {

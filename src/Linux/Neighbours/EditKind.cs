@@ -18,7 +18,7 @@ public enum EditKind
     Delete,
 }
 
-/// <summary>An edit in words and as the kernel's flags.</summary>
+/// <summary>Converts an edit to a verb for messages and to netlink flags.</summary>
 internal static class EditKindExtensions
 {
     public static string ToVerb(this EditKind kind) => kind switch

@@ -1,9 +1,9 @@
 namespace MeshNet.Linux.Neighbours;
 
-/// <summary>One line of a VXLAN's forwarding database: behind which VTEP a MAC is.</summary>
-/// <param name="Mac">The zero MAC stands for everything without an entry: broadcast, multicast, unknown.</param>
+/// <summary>An entry of a VXLAN's forwarding database (FDB): the VTEP for a MAC.</summary>
+/// <param name="Mac">The zero MAC is the default entry, for broadcast, multicast and unknown unicast.</param>
 /// <param name="Vtep">The underlay address of the host; null when the entry names a next-hop group instead.</param>
-/// <param name="IsPermanent">Set by somebody, never aged.</param>
+/// <param name="IsPermanent">Configured, and never aged out.</param>
 /// <param name="IsPlain">It has nothing else: no UDP port, VNI, link or next-hop group of its own.</param>
 public sealed record FdbEntry(MacAddress Mac, IPAddress? Vtep, bool IsPermanent, bool IsPlain);
 
@@ -19,9 +19,9 @@ public readonly record struct FdbEdit(EditKind Kind, MacAddress Mac, IPAddress? 
         : $"{Kind.ToVerb()} fdb {Mac} dst {Vtep}";
 }
 
-/// <summary>A station behind a port of a bridge.</summary>
+/// <summary>A MAC behind a bridge port.</summary>
 /// <param name="PortIndex">The port's link.</param>
-/// <param name="Mac">The station's.</param>
+/// <param name="Mac">The endpoint's MAC.</param>
 public readonly record struct PortMac(int PortIndex, MacAddress Mac)
 {
     /// <summary>In messages: "pin 02:42:0a:00:00:02 to port 4".</summary>

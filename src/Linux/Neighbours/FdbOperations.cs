@@ -22,7 +22,7 @@ public sealed class FdbOperations(NetlinkSocket socket)
             (in NetlinkMessage message, [MaybeNullWhen(false)] out FdbEntry entry) => TryRead(message, linkIndex, out entry));
     }
 
-    /// <summary>Carries out all edits, hundreds in one system call, and gives those that the kernel refused.</summary>
+    /// <summary>Applies all edits, hundreds per system call, and returns those that the kernel refused.</summary>
     public IReadOnlyList<BatchFailure<FdbEdit>> Apply(int linkIndex, IEnumerable<FdbEdit> edits)
     {
         ArgumentNullException.ThrowIfNull(edits);
@@ -30,24 +30,24 @@ public sealed class FdbOperations(NetlinkSocket socket)
     }
 
     /// <summary>
-    /// Tells the bridge that each MAC is behind its port, for as long as the port lives. Otherwise it learns that from what the station
-    /// sends, and one that came from another host may be silent for long. Repeating it changes nothing.
+    /// Adds a static bridge FDB entry for each MAC, which lasts as long as its port. Learning is not enough: a container that moved from another host may stay
+    /// silent for long. Idempotent.
     /// </summary>
-    public IReadOnlyList<BatchFailure<PortMac>> Pin(IEnumerable<PortMac> stations)
+    public IReadOnlyList<BatchFailure<PortMac>> Pin(IEnumerable<PortMac> portMacs)
     {
-        ArgumentNullException.ThrowIfNull(stations);
-        return socket.ExecuteBatch(stations, Write, station => station.ToString());
+        ArgumentNullException.ThrowIfNull(portMacs);
+        return socket.ExecuteBatch(portMacs, Write, portMac => portMac.ToString());
     }
 
-    /// <summary>Has the bridge forget what <see cref="Pin"/> told it, where the station is not behind another port by now.</summary>
-    public IReadOnlyList<BatchFailure<PortMac>> Unpin(IEnumerable<PortMac> stations)
+    /// <summary>Removes the entries of <see cref="Pin"/>, unless the MAC has moved to another port.</summary>
+    public IReadOnlyList<BatchFailure<PortMac>> Unpin(IEnumerable<PortMac> portMacs)
     {
-        ArgumentNullException.ThrowIfNull(stations);
-        return [.. socket.ExecuteBatch(stations, (request, station) => Write(request, EditKind.Delete, station), station => $"un{station}")
+        ArgumentNullException.ThrowIfNull(portMacs);
+        return [.. socket.ExecuteBatch(portMacs, (request, portMac) => Write(request, EditKind.Delete, portMac), portMac => $"un{portMac}")
             .Where(failure => failure.Error.Errno != Tmds.Linux.LibC.ENOENT)];
     }
 
-    /// <summary>What the bridge was told about a port, and did not learn.</summary>
+    /// <summary>The static bridge FDB entries of a port, without learned ones.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public IReadOnlyList<PortMac> ListPinned(int portIndex)
     {
@@ -59,13 +59,13 @@ public sealed class FdbOperations(NetlinkSocket socket)
 
         return socket.Dump(
             request,
-            $"list what is pinned to port {portIndex}",
-            (in NetlinkMessage message, out PortMac station) => TryReadPinned(message, portIndex, out station));
+            $"list static fdb entries of port {portIndex}",
+            (in NetlinkMessage message, out PortMac portMac) => TryReadPinned(message, portIndex, out portMac));
     }
 
-    private static bool TryReadPinned(in NetlinkMessage message, int portIndex, out PortMac station)
+    private static bool TryReadPinned(in NetlinkMessage message, int portIndex, out PortMac portMac)
     {
-        station = default;
+        portMac = default;
         NeighbourHeader header = message.Structure<NeighbourHeader>();
         if (message.Type != RTM_NEWNEIGH || header.LinkIndex != portIndex || (header.Flags & NTF_SELF) != 0 || (header.State & NUD_NOARP) == 0)
         {
@@ -76,7 +76,7 @@ public sealed class FdbOperations(NetlinkSocket socket)
         {
             if (attribute.Type == NDA_LLADDR)
             {
-                station = new(portIndex, attribute.AsMacAddress()!.Value);
+                portMac = new(portIndex, attribute.AsMacAddress()!.Value);
                 return true;
             }
         }
@@ -84,21 +84,21 @@ public sealed class FdbOperations(NetlinkSocket socket)
         return false;
     }
 
-    private static void Write(NetlinkWriter request, PortMac station) => Write(request, EditKind.Replace, station);
+    private static void Write(NetlinkWriter request, PortMac portMac) => Write(request, EditKind.Replace, portMac);
 
-    private static void Write(NetlinkWriter request, EditKind kind, PortMac station)
+    private static void Write(NetlinkWriter request, EditKind kind, PortMac portMac)
     {
         using (request.Message(kind.ToMessageType(), kind.ToFlags()))
         {
             request.Structure(new NeighbourHeader
             {
                 Family = RoutingFamily.Bridge,
-                LinkIndex = station.PortIndex,
+                LinkIndex = portMac.PortIndex,
                 State = NUD_NOARP,
-                // Frames from its former host that are still on their way do not move it.
+                // Sticky, so that frames still in flight from the MAC's former host do not move the entry.
                 Flags = NTF_MASTER | NTF_STICKY,
             });
-            request.Attribute(NDA_LLADDR, station.Mac);
+            request.Attribute(NDA_LLADDR, portMac.Mac);
         }
     }
 
@@ -130,7 +130,7 @@ public sealed class FdbOperations(NetlinkSocket socket)
         }
 
         NeighbourHeader header = message.Structure<NeighbourHeader>();
-        // The bridge that the device is a port of tells of its own entries for that port, too: those without NTF_SELF.
+        // The dump also has the bridge's own entries for this port: those without NTF_SELF.
         if (header.LinkIndex != linkIndex || header.Family != RoutingFamily.Bridge || (header.Flags & NTF_SELF) == 0)
         {
             return false;

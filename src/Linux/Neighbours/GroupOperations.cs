@@ -4,11 +4,11 @@ using static MeshNet.Linux.Interop.NetlinkConstants;
 
 namespace MeshNet.Linux.Neighbours;
 
-/// <summary>Reads which multicast groups a bridge has heard its ports ask for, by IGMP and MLD.</summary>
+/// <summary>Reads the multicast groups that a bridge has learned by IGMP and MLD snooping.</summary>
 public sealed class GroupOperations(NetlinkSocket socket)
 {
-    /// <summary>The groups that somebody behind a port listens to, by the MACs to which their packets go. Link-local ones are left out.</summary>
-    /// <param name="bridgeIndex">The bridge, which may listen itself: that does not count.</param>
+    /// <summary>The MACs of the groups that have a listener behind a port. Link-local groups are left out.</summary>
+    /// <param name="bridgeIndex">The bridge. Its own memberships do not count.</param>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public ImmutableSortedSet<MacAddress> List(int bridgeIndex)
     {
@@ -52,7 +52,7 @@ public sealed class GroupOperations(NetlinkSocket socket)
         return true;
     }
 
-    /// <summary>Null for groups whose packets go to everybody on a link anyway: 224.0.0.0/24 and ff02::/16.</summary>
+    /// <summary>Null for link-local groups, which are flooded anyway: 224.0.0.0/24 and ff02::/16.</summary>
     private static unsafe MulticastGroup? Read(GroupEntry entry)
     {
         byte* address = entry.Address;
@@ -67,8 +67,8 @@ public sealed class GroupOperations(NetlinkSocket socket)
     }
 }
 
-/// <summary>A multicast group that somebody behind a port of a bridge listens to.</summary>
-/// <param name="Mac">Where its packets go (RFC 1112, 6.4; RFC 2464, 7).</param>
+/// <summary>A multicast group with a listener behind a bridge port.</summary>
+/// <param name="Mac">The group's MAC (RFC 1112, 6.4; RFC 2464, 7).</param>
 internal readonly record struct MulticastGroup(int PortIndex, MacAddress Mac);
 
 /// <summary>struct br_port_msg.</summary>

@@ -1,9 +1,9 @@
 namespace MeshNet.Linux.Neighbours;
 
-/// <summary>One line of a link's neighbour table (ARP and ND): which MAC an IP address has.</summary>
+/// <summary>An entry of a link's neighbour table (ARP and ND): the MAC of an IP address.</summary>
 /// <param name="Address">IPv4 or IPv6.</param>
 /// <param name="Mac">Null while it is not resolved.</param>
-/// <param name="IsPermanent">Set by somebody (NUD_PERMANENT), never aged, never asked for again.</param>
+/// <param name="IsPermanent">Configured (NUD_PERMANENT): never aged out or probed.</param>
 public sealed record NeighbourEntry(IPAddress Address, MacAddress? Mac, bool IsPermanent);
 
 /// <summary>A change of a permanent neighbour entry. A deletion looks at the address only.</summary>

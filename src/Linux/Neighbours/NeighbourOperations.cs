@@ -15,7 +15,7 @@ public sealed class NeighbourOperations(NetlinkSocket socket)
         return entries;
     }
 
-    /// <summary>Carries out all edits, hundreds in one system call, and gives those that the kernel refused.</summary>
+    /// <summary>Applies all edits, hundreds per system call, and returns those that the kernel refused.</summary>
     public IReadOnlyList<BatchFailure<NeighbourEdit>> Apply(int linkIndex, IEnumerable<NeighbourEdit> edits)
     {
         ArgumentNullException.ThrowIfNull(edits);

@@ -2,10 +2,10 @@ using static MeshNet.Linux.Interop.GenericConstants;
 
 namespace MeshNet.Linux.Netlink;
 
-/// <summary>The number of a family of generic netlink, by which its messages are addressed.</summary>
+/// <summary>Resolves a generic netlink family's name to the id that its messages use.</summary>
 internal static class GenericFamily
 {
-    /// <summary>Asking makes the kernel load the family's module, if it has one.</summary>
+    /// <summary>The lookup makes the kernel load the family's module, if it has one.</summary>
     /// <exception cref="NetlinkException">ENOENT: this kernel has no such family.</exception>
     public static ushort Find(NetlinkSocket socket, string name)
     {

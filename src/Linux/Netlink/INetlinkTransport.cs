@@ -1,6 +1,6 @@
 namespace MeshNet.Linux.Netlink;
 
-/// <summary>What a <see cref="NetlinkSocket"/> sends through. It is an interface only so that tests can play the kernel.</summary>
+/// <summary>What a <see cref="NetlinkSocket"/> sends through. It is an interface only so that tests can fake the kernel.</summary>
 internal interface INetlinkTransport : IDisposable
 {
     void Send(ReadOnlySpan<byte> messages, string operation);

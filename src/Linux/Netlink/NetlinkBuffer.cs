@@ -1,16 +1,13 @@
 namespace MeshNet.Linux.Netlink;
 
-/// <summary>
-/// Where datagrams of netlink are read to. Each overlay has three sockets, which are nearly always silent: a buffer for each would be most of the
-/// memory that it costs.
-/// </summary>
+/// <summary>The per-thread receive buffer for netlink. Each overlay has three mostly idle sockets; a buffer per socket would dominate its memory use.</summary>
 internal static class NetlinkBuffer
 {
     /// <summary>The largest datagram read. The kernel fills dumps up to 32 kB; details of virtual functions are not asked for.</summary>
     private const int Bytes = 64 * 1024;
 
-    /// <summary>Written by all, read by nobody.</summary>
-    private static readonly byte[] s_glimpse = new byte[1];
+    /// <summary>A shared scratch buffer for peeking; never read.</summary>
+    private static readonly byte[] s_peek = new byte[1];
 
     [ThreadStatic]
     private static byte[]? s_ofThread;
@@ -19,7 +16,7 @@ internal static class NetlinkBuffer
     public static Span<byte> OfThread => s_ofThread ??= GC.AllocateUninitializedArray<byte>(Bytes);
 
     /// <summary>Waits until there is a datagram, and leaves it in the socket.</summary>
-    public static ValueTask<int> WaitAsync(Socket socket, CancellationToken stop) => socket.ReceiveAsync(s_glimpse, SocketFlags.Peek, stop);
+    public static ValueTask<int> WaitAsync(Socket socket, CancellationToken stop) => socket.ReceiveAsync(s_peek, SocketFlags.Peek, stop);
 
     /// <summary>Reads the next datagram to <see cref="OfThread"/>.</summary>
     public static ReadOnlySpan<byte> Read(Socket socket) => OfThread[..socket.Receive(OfThread)];

@@ -4,13 +4,13 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Netlink;
 
-/// <summary>An rtnetlink socket. It stays in the namespace it was opened in; a lock lets threads through one by one.</summary>
+/// <summary>An rtnetlink socket. It stays in the namespace it was opened in; a lock serializes its callers.</summary>
 public sealed class NetlinkSocket : IDisposable
 {
     /// <summary>Messages in one send: beyond 50 the rate no longer rises, and hundreds of refusals still fit the receive buffer.</summary>
     private const int BatchMessages = 256;
 
-    /// <summary>A dump that the kernel calls inconsistent (NLM_F_DUMP_INTR) is asked for again this many times.</summary>
+    /// <summary>The most attempts at a dump that the kernel flags as inconsistent (NLM_F_DUMP_INTR).</summary>
     private const int DumpAttempts = 10;
 
     private readonly INetlinkTransport _transport;
@@ -26,7 +26,7 @@ public sealed class NetlinkSocket : IDisposable
     /// <summary>Opens a socket to netfilter in the calling thread's network namespace.</summary>
     internal static NetlinkSocket OpenNetfilter() => new(NetlinkTransport.Open(NETLINK_NETFILTER));
 
-    /// <summary>Opens a socket to the families that are found by name, in the calling thread's network namespace.</summary>
+    /// <summary>Opens a generic netlink socket in the calling thread's network namespace.</summary>
     internal static NetlinkSocket OpenGeneric() => new(NetlinkTransport.Open(NETLINK_GENERIC));
 
     /// <summary>Opens a socket in another network namespace.</summary>
@@ -102,7 +102,7 @@ public sealed class NetlinkSocket : IDisposable
         throw new NetlinkException(operation, EINTR, $"the table changed during each of {DumpAttempts} dumps");
     }
 
-    /// <summary>Sends each edit as one message, hundreds at a time. Refusals come back in the edits' order and stop nothing.</summary>
+    /// <summary>Sends each edit as one message, hundreds at a time. Failures are returned in order and do not stop the batch.</summary>
     internal List<BatchFailure<T>> ExecuteBatch<T>(IEnumerable<T> edits, Action<NetlinkWriter, T> encode, Func<T, string> describe)
     {
         List<BatchFailure<T>> failures = [];
@@ -120,7 +120,7 @@ public sealed class NetlinkSocket : IDisposable
         T[] edits, Action<NetlinkWriter, T> encode, Func<T, string> describe, List<BatchFailure<T>> failures)
     {
         _batch.Clear();
-        // One chunk's numbers must be consecutive to find an edit by its answer: start again before they wrap.
+        // Replies are matched to edits by consecutive sequence numbers, so restart before they wrap.
         if (_sequence > uint.MaxValue - (uint)edits.Length - 1)
         {
             _sequence = 0;

@@ -7,10 +7,10 @@ namespace MeshNet.Linux.Netlink;
 /// <summary>The datagrams below a <see cref="NetlinkSocket"/>: a descriptor with its options, send and receive.</summary>
 internal sealed class NetlinkTransport : INetlinkTransport
 {
-    /// <summary>The kernel answers within the send itself; waiting means that an answer was lost.</summary>
+    /// <summary>The kernel replies during the send call, so any wait means that a reply was lost.</summary>
     private const int AnswerTimeoutSeconds = 10;
 
-    /// <summary>Holds the refusals of a whole batch. The limit net.core.rmem_max does not bind root.</summary>
+    /// <summary>Holds the errors of a whole batch. The limit net.core.rmem_max does not apply to root.</summary>
     private const int ReceiveBufferBytes = 4 * 1024 * 1024;
 
     private readonly SafeDescriptor _descriptor;

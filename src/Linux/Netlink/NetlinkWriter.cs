@@ -64,7 +64,7 @@ internal sealed class NetlinkWriter(int capacity = 512)
 
     public void Attribute(ushort type, bool value) => Attribute(type, value ? (byte)1 : (byte)0);
 
-    /// <summary>Under a name of its own: the kernel refuses two bytes where it wants four.</summary>
+    /// <summary>Not an overload, to prevent accidental use: the kernel rejects two bytes where it wants four.</summary>
     public void AttributeUInt16(ushort type, ushort value)
     {
         Span<byte> data = stackalloc byte[sizeof(ushort)];

@@ -3,10 +3,10 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.Nftables;
 
-/// <summary>A chain through which the kernel sends packets by itself, whoever made it. What one of them drops, no other can let through.</summary>
+/// <summary>An nftables base chain, ours or foreign. A packet that one of them drops cannot be accepted by another.</summary>
 /// <param name="Table">Family and name.</param>
 /// <param name="Name">Within its table.</param>
-/// <param name="Hook">Where on a packet's way it stands: <c>input</c>, <c>output</c> and so on.</param>
+/// <param name="Hook">The netfilter hook: <c>input</c>, <c>output</c> and so on.</param>
 public sealed record BaseChain(string Table, string Name, string Hook)
 {
     private const string OwnTables = " meshnet_";
@@ -14,11 +14,11 @@ public sealed record BaseChain(string Table, string Name, string Hook)
     /// <summary>MeshNet made it.</summary>
     public bool IsOwn => Table.Contains(OwnTables, StringComparison.Ordinal);
 
-    /// <summary>It belongs to iptables, which calls its chains by their hooks, in capitals.</summary>
+    /// <summary>The chain belongs to iptables, which names its chains after their hooks, in capitals.</summary>
     public bool IsOfIptables => Name is "PREROUTING" or "INPUT" or "FORWARD" or "OUTPUT" or "POSTROUTING";
 
-    /// <summary>Those that filter in a namespace.</summary>
-    /// <exception cref="NftablesException">The packet filter cannot be asked.</exception>
+    /// <summary>The base chains of type filter in a namespace.</summary>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public static ImmutableArray<BaseChain> List(NetworkNamespace inside)
     {
         using JsonDocument answer = JsonDocument.Parse(NftablesRunner.ListJson("list chains", inside));
@@ -31,7 +31,7 @@ public sealed record BaseChain(string Table, string Name, string Hook)
         ];
     }
 
-    /// <summary>As nft names it where a rule is put into it.</summary>
+    /// <summary>The chain as an nft command names it.</summary>
     public override string ToString() => $"{Table} {Name}";
 
     private static string Text(JsonElement chain, string name) => chain.GetProperty(name).GetString() ?? "";

@@ -3,13 +3,13 @@ using MeshNet.Linux.Processes;
 namespace MeshNet.Linux.Nftables;
 
 /// <summary>
-/// The iptables program, for the rules that Docker leaves to others (its DOCKER-USER chain). Docker writes with the same program, and rules
-/// of other origin make the chain unreadable for it; everything else of ours is in nftables tables of our own.
+/// Runs iptables, for rules in Docker's DOCKER-USER chain. Docker uses iptables too, and could not read the chain if another tool wrote to it. All our other
+/// rules are in our own nftables tables.
 /// </summary>
 /// <param name="program">The program and its first arguments: iptables, ip6tables, or either behind nsenter.</param>
 public sealed class IptablesCommand(params string[] program)
 {
-    /// <summary>Another program may hold the lock of iptables for as long as it works.</summary>
+    /// <summary>Another program may hold the xtables lock for its whole run.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly string[] _program = program.Length > 0 ? program : ["iptables"];
@@ -17,7 +17,7 @@ public sealed class IptablesCommand(params string[] program)
     /// <summary>The same program for IPv6, on the same namespace.</summary>
     public IptablesCommand ForIpv6() => new([.. _program.Select(word => word == "iptables" ? "ip6tables" : word)]);
 
-    /// <summary>Runs iptables once, waiting for its lock. Its refusal is in the result.</summary>
+    /// <summary>Runs iptables once, waiting for its lock. A failure is reported in the result.</summary>
     /// <exception cref="IOException">The program is not installed.</exception>
     /// <exception cref="TimeoutException">It did not end within 30 s.</exception>
     public CommandResult Run(params IEnumerable<string> arguments) =>
@@ -41,12 +41,12 @@ public sealed class IptablesCommand(params string[] program)
         return true;
     }
 
-    /// <summary>Removes the rule from the chain if the chain has it, as often as it has it.</summary>
+    /// <summary>Removes every copy of the rule from the chain.</summary>
     /// <returns>True when it was there.</returns>
     public bool RemoveRule(string table, string chain, params IReadOnlyList<string> rule)
     {
         bool wasThere = false;
-        // Sixteen copies are more than anybody makes by mistake; it bounds the loop.
+        // Bounds the loop: sixteen copies are more than any mistake produces.
         for (int copies = 0; copies < 16 && HasRule(table, chain, rule); copies++)
         {
             Require(["-t", table, "-D", chain, .. rule]);

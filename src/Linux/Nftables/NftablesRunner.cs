@@ -8,15 +8,15 @@ namespace MeshNet.Linux.Nftables;
 /// <summary>Runs nftables commands, nft(8), within this process. All commands of one call are one transaction.</summary>
 public static class NftablesRunner
 {
-    /// <summary>The runtime's own descriptors are among the first, and any thread may map compiled code through one of them.</summary>
+    /// <summary>The runtime's own descriptors are among the lowest, and any thread may need one to map compiled code.</summary>
     private const uint DescriptorsKept = 256;
 
-    /// <summary>What a complaint begins with.</summary>
+    /// <summary>The prefix of libnftables' error messages.</summary>
     private const string Mark = "Error: ";
 
     /// <summary>
-    /// The library asks the C library for the names and numbers of protocols, and that has one place for all threads' answers: a rule
-    /// about igmp would now and then be read, or written, as one about what another thread has just asked for.
+    /// libnftables looks up protocol names and numbers with libc functions that share one static buffer. Without this lock, a rule about igmp would
+    /// occasionally be read or written with another thread's protocol.
     /// </summary>
     private static readonly Lock Library = new();
 
@@ -50,13 +50,13 @@ public static class NftablesRunner
     }
 
     /// <summary>
-    /// libnftables waits for its socket with select(2), which knows descriptors below 1024 only: with a higher one the C library ends the
-    /// whole process. So this thread, which ends afterwards, gets a table of its own with only the first descriptors.
+    /// libnftables uses select(2), and libc aborts the process for a descriptor of 1024 or above. So this throwaway thread unshares the descriptor table and
+    /// keeps only the lowest descriptors.
     /// </summary>
     private static string ExecuteAlone(string commands, uint outputFlags)
     {
         SystemCallException.ThrowIfNegative(
-            close_range(DescriptorsKept, uint.MaxValue, CLOSE_RANGE_UNSHARE), "leave the process's descriptors");
+            close_range(DescriptorsKept, uint.MaxValue, CLOSE_RANGE_UNSHARE), "unshare the descriptor table");
         int socket = -1;
         try
         {
@@ -75,16 +75,14 @@ public static class NftablesRunner
     }
 
     /// <summary>A context holds a socket of its namespace, so each call has its own: 0.1 ms.</summary>
-    /// <param name="socket">
-    /// Becomes a copy of that socket. After a deletion, whoever closes it last waits some 20 ms for the kernel, and must not have the lock then.
-    /// </param>
+    /// <param name="socket">Receives a duplicate of that socket. After a deletion the last close blocks for about 20 ms, which must happen outside the lock.</param>
     private static string Execute(string commands, uint outputFlags, ref int socket)
     {
         int next = NextDescriptor();
         nint context = nft_ctx_new(0);
         if (context == 0)
         {
-            throw new NftablesException("nftables gave no context: is the process allowed to change the network?");
+            throw new NftablesException("nftables could not create a context: does the process have CAP_NET_ADMIN?");
         }
 
         try
@@ -93,7 +91,7 @@ public static class NftablesRunner
             nft_ctx_output_set_flags(context, outputFlags);
             if (nft_ctx_buffer_output(context) != 0 || nft_ctx_buffer_error(context) != 0)
             {
-                throw new NftablesException("nftables gave no buffers: out of memory.");
+                throw new NftablesException("nftables could not allocate its buffers: out of memory.");
             }
 
             int result = nft_run_cmd_from_buffer(context, commands);
@@ -111,7 +109,7 @@ public static class NftablesRunner
         }
     }
 
-    /// <summary>The library does not tell which its socket is. But it gets the lowest free number, of a table that no other thread has.</summary>
+    /// <summary>Predicts the library's socket, which it does not expose: the lowest free descriptor in this thread's private table.</summary>
     private static int NextDescriptor()
     {
         int lowest = SystemCallException.ThrowIfNegative(LibC.eventfd(0, LibC.EFD_CLOEXEC), "find a descriptor for nftables");
@@ -119,7 +117,7 @@ public static class NftablesRunner
         return lowest;
     }
 
-    /// <summary>Below it the library quotes the command and points at the mistake, in lines that make sense only on a terminal.</summary>
+    /// <summary>The error's first line. The rest quotes the command and underlines the mistake, which is readable only on a terminal.</summary>
     private static string FirstSentence(string complaint)
     {
         string line = complaint.Trim().Split('\n')[0].Trim();
@@ -127,7 +125,7 @@ public static class NftablesRunner
     }
 }
 
-/// <summary>nftables refused a command. The message is the first sentence of its own complaint.</summary>
+/// <summary>nftables rejected a command. The message is the first line of its error.</summary>
 public sealed class NftablesException : IOException
 {
     public NftablesException(string message)

@@ -6,41 +6,39 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Linux.Nftables;
 
 /// <summary>
-/// A table of ours whose rules never change and whose sets do. It is compared with what it should be, not with what was once put in: a
-/// restarted daemon finds it right and touches nothing. Every change is one transaction, which no packet meets half done.
+/// An nftables table of ours with fixed rules and changing sets. It is reconciled against the kernel's state, so a restarted daemon leaves a correct table
+/// untouched. Every change is one atomic transaction.
 /// </summary>
 /// <param name="name">Family and name: "inet meshnet_vxlan_7948".</param>
 /// <param name="counters">The table's named counters. They keep their values when the rules are written again.</param>
-/// <param name="body">
-/// Sets, then chains. No rule has a set in braces, whose order the kernel changes from one table to the next: write two rules.
-/// </param>
-/// <param name="networkNamespace">Where it is.</param>
-/// <param name="links">The links that the body names, if any: without them the kernel takes no rules about them.</param>
+/// <param name="body">Sets, then chains. Avoid anonymous sets, whose order the kernel does not keep stable: write two rules.</param>
+/// <param name="networkNamespace">The table's namespace.</param>
+/// <param name="links">The links that the body names, if any: the kernel rejects its rules unless they exist.</param>
 public sealed class NftablesTable(
     string name, ImmutableArray<string> counters, string body, NetworkNamespace networkNamespace, params ImmutableArray<string> links)
 {
-    /// <summary>What the kernel makes of a body, as this machine's library lists it: found out in an empty namespace.</summary>
+    /// <summary>How this host's libnftables lists each body, found by loading it into a scratch namespace.</summary>
     private static readonly ConcurrentDictionary<(string Name, string Body), string> Expected = new();
 
     public string Name => name;
 
     /// <summary>The table as it is; null when there is none.</summary>
-    /// <exception cref="NftablesException">The packet filter cannot be asked.</exception>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public TableContents? Read() => List("table", networkNamespace);
 
     /// <summary>Only the table's named counters, which is far less to read; null when there is no table.</summary>
-    /// <exception cref="NftablesException">The packet filter cannot be asked.</exception>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public TableContents? ReadCounters() => List("counters table", networkNamespace);
 
-    /// <summary>Makes rules and sets as wanted.</summary>
+    /// <summary>Reconciles the rules and sets.</summary>
     /// <param name="wanted">Each set's elements, written as nft writes them.</param>
-    /// <param name="isKept">Elements that stay although nobody wants them: set and element.</param>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
-    /// <exception cref="NftablesException">The packet filter refused, and nothing was changed.</exception>
+    /// <param name="isKept">Selects, by set and element, unwanted elements that stay.</param>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
     public string? Ensure(IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept) =>
         Ensure(Read(), wanted, isKept);
 
-    /// <summary>The same for who has just read the table.</summary>
+    /// <summary>The same, for a caller that has just read the table.</summary>
     public string? Ensure(TableContents? present, IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept)
     {
         ArgumentNullException.ThrowIfNull(wanted);
@@ -60,7 +58,7 @@ public sealed class NftablesTable(
         foreach ((string set, ImmutableSortedSet<string> elements) in all)
         {
             ImmutableSortedSet<string> found = present.ElementsOf(set);
-            // First of all goes what a map leads elsewhere from now on: it takes nothing twice.
+            // Delete first: a map rejects a second value for a key.
             edits += Write(commands, "delete", set, found.Except(elements));
             edits += Write(commands, "add", set, elements.Except(found));
         }
@@ -74,12 +72,12 @@ public sealed class NftablesTable(
         return $"changed {(edits == 1 ? "1 element" : $"{edits} elements")} of table {name}";
     }
 
-    /// <summary>Adds elements to sets of a table that is there; those already in them stay.</summary>
-    /// <exception cref="NftablesException">There is no such table, or the packet filter refused.</exception>
+    /// <summary>Adds elements to the sets of an existing table, keeping those already there.</summary>
+    /// <exception cref="NftablesException">There is no such table, or nftables rejected the change.</exception>
     public void Add(IReadOnlyDictionary<string, ImmutableSortedSet<string>> elements) => Run("add", elements);
 
     /// <summary>Removes elements from all sets, if there is such a table.</summary>
-    /// <exception cref="NftablesException">The packet filter refused.</exception>
+    /// <exception cref="NftablesException">nftables rejected the change.</exception>
     public void RemoveWhere(Func<string, bool> isGone)
     {
         ArgumentNullException.ThrowIfNull(isGone);
@@ -89,8 +87,8 @@ public sealed class NftablesTable(
         }
     }
 
-    /// <summary>Removes the table, which was there.</summary>
-    /// <returns>That, in words.</returns>
+    /// <summary>Removes the table, which is known to exist.</summary>
+    /// <returns>A description of the change.</returns>
     public string Delete()
     {
         Delete(name, networkNamespace);

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace MeshNet.Linux.Nftables;
 
 /// <summary>A table as the kernel has it.</summary>
-/// <param name="Structure">Its rules, and its sets without their elements: equal for tables that do the same.</param>
+/// <param name="Structure">Its rules, and its sets without their elements: equal for equivalent tables.</param>
 /// <param name="Sets">The elements of each set and map, written as nft takes them.</param>
 /// <param name="Counters">Packets and bytes of each named counter.</param>
 public sealed record TableContents(
@@ -14,13 +14,13 @@ public sealed record TableContents(
 {
     public ImmutableSortedSet<string> ElementsOf(string set) => Sets.GetValueOrDefault(set) ?? [];
 
-    /// <summary>The elements that have counters of their own, and the packets that each has met.</summary>
+    /// <summary>The elements that have their own counters, with their packet counts.</summary>
     public ImmutableArray<(string Set, string Element, long Packets)> Counted { get; private init; } = [];
 
     public long PacketsOf(string counter) => Counters.GetValueOrDefault(counter).Packets;
 
-    /// <summary>Reads what "list table" answers as JSON.</summary>
-    /// <exception cref="NftablesException">It is something else.</exception>
+    /// <summary>Parses the JSON output of "list table".</summary>
+    /// <exception cref="NftablesException">The output has an unknown format.</exception>
     public static TableContents Parse(string json)
     {
         try
@@ -30,7 +30,7 @@ public sealed record TableContents(
         }
         catch (Exception failure) when (failure is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            throw new NftablesException($"nftables listed a table in a form that is not known: {failure.Message}", failure);
+            throw new NftablesException($"nftables listed a table in an unknown format: {failure.Message}", failure);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed record TableContents(
 
     private static string Name(JsonElement item) => item.GetProperty("name").GetString()!;
 
-    /// <summary>An element that has a counter or ends by itself is wrapped together with that.</summary>
+    /// <summary>An element with a counter or a timeout is wrapped in an object that holds them.</summary>
     private static bool HasCounter(JsonElement element) =>
         element.ValueKind == JsonValueKind.Object && element.TryGetProperty("elem", out JsonElement wrapped) && wrapped.TryGetProperty("counter", out _);
 
@@ -76,7 +76,7 @@ public sealed record TableContents(
     private static string Text(JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.String => element.GetString()!,
-        // Of a map: what it leads from, and what to.
+        // A map element: key and value.
         JsonValueKind.Array => string.Join(" : ", element.EnumerateArray().Select(Text)),
         JsonValueKind.Object when element.TryGetProperty("elem", out JsonElement wrapped) => Text(wrapped.GetProperty("val")),
         JsonValueKind.Object when element.TryGetProperty("prefix", out JsonElement prefix) =>
@@ -85,7 +85,7 @@ public sealed record TableContents(
         _ => element.GetRawText(),
     };
 
-    /// <summary>Leaves out what differs between two tables that do the same: the kernel's numbers, elements and counts.</summary>
+    /// <summary>Leaves out what differs between equivalent tables: handles, elements and counts.</summary>
     private static void Write(StringBuilder text, JsonProperty property)
     {
         if (property.Name is not ("handle" or "elem" or "packets" or "bytes"))

@@ -1,9 +1,9 @@
 namespace MeshNet.Linux.Nftables;
 
-/// <summary>One of our tables with made-up parameters, to find out whether this host's library and kernel take it.</summary>
+/// <summary>One of our tables with dummy parameters, to test whether this host's libnftables and kernel accept it.</summary>
 /// <param name="Purpose">The feature that needs it, as users call it.</param>
 /// <param name="Name">Family and name.</param>
-/// <param name="Commands">What loads it.</param>
+/// <param name="Commands">The nft commands that load it.</param>
 /// <param name="IsOptional">Plain overlay networks work without it.</param>
 public sealed record TableSample(string Purpose, string Name, string Commands, bool IsOptional = false)
 {

@@ -6,8 +6,8 @@ using static Tmds.Linux.LibC;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// Tells the containers on an overlay's bridge which MAC an address has now. One that remembers another MAC would send into the void
-/// for up to half a minute; one that remembers none ignores it. The VXLAN swallows its copy, so that nothing leaves the host.
+/// Announces an address's current MAC to the containers on an overlay's bridge. A stale neighbour entry would black-hole traffic for up to half a minute;
+/// containers without an entry ignore it. The VXLAN device drops its copy, so nothing leaves the host.
 /// </summary>
 internal sealed class Announcer : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class Announcer : IDisposable
     private const ushort EtherTypeArp = 0x0806;
     private const ushort EtherTypeIPv4 = 0x0800;
 
-    /// <summary>A reply, not a request: the VXLAN would answer a request in the station's place.</summary>
+    /// <summary>A reply, not a request: the VXLAN's ARP proxy would answer a request.</summary>
     private const ushort ArpReply = 2;
 
     private readonly SafeDescriptor _descriptor;
@@ -26,14 +26,14 @@ internal sealed class Announcer : IDisposable
     public static Announcer Open(NetworkNamespace hidden) => hidden.Run(() => new Announcer(new SafeDescriptor(
         SystemCallException.ThrowIfNegative(socket(AddressFamilyPacket, SOCK_RAW | SOCK_CLOEXEC, 0), "open a packet socket"))));
 
-    /// <param name="bridgeIndex">The bridge, which gives every port a copy.</param>
-    /// <param name="stations">Addresses and their MACs.</param>
+    /// <param name="bridgeIndex">The bridge, which floods the frame to every port.</param>
+    /// <param name="neighbours">Addresses and their MACs.</param>
     /// <exception cref="SystemCallException">The bridge is gone or down.</exception>
-    public void Announce(int bridgeIndex, IEnumerable<KeyValuePair<IPAddress, MacAddress>> stations)
+    public void Announce(int bridgeIndex, IEnumerable<KeyValuePair<IPAddress, MacAddress>> neighbours)
     {
         Span<byte> frame = stackalloc byte[FrameBytes];
         Span<byte> advertisement = stackalloc byte[NeighbourAdvertisement.FrameBytes];
-        foreach ((IPAddress address, MacAddress mac) in stations)
+        foreach ((IPAddress address, MacAddress mac) in neighbours)
         {
             if (address.AddressFamily == AddressFamily.InterNetwork)
             {
@@ -50,7 +50,7 @@ internal sealed class Announcer : IDisposable
 
     public void Dispose() => _descriptor.Dispose();
 
-    /// <summary>A gratuitous ARP reply (RFC 5227, 3), in which the station speaks to everybody about itself.</summary>
+    /// <summary>A gratuitous ARP reply (RFC 5227, 3), broadcast in the endpoint's name.</summary>
     private static void Write(Span<byte> frame, IPAddress address, MacAddress mac)
     {
         frame.Clear();

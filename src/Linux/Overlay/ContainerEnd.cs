@@ -5,13 +5,13 @@ using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>The container's end of an endpoint's veth, where it is not Docker that sets it up.</summary>
+/// <summary>Configures the container's end of an endpoint's veth when Docker does not.</summary>
 internal static class ContainerEnd
 {
-    /// <summary>What a container sends to a group leaves by the first network that has multicast, and not by its default route.</summary>
+    /// <summary>A container's multicast is routed to its first network that has multicast, not by its default route.</summary>
     private static readonly IPNetwork s_multicast = new(IPAddress.Parse("224.0.0.0"), 4);
 
-    /// <summary>Brings it up, with the addresses and routes that it lacks.</summary>
+    /// <summary>Sets the link up and adds its missing addresses and routes.</summary>
     public static void Configure(OverlayPlan plan, EndpointVeth endpoint, NetworkNamespace container, RoutingNetlink inside, string name)
     {
         if (endpoint.Addresses.Any(address => address.Address.AddressFamily == AddressFamily.InterNetworkV6))

@@ -3,20 +3,20 @@ using MeshNet.Linux.Links;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// This host as the gateway of an overlay: the end of a veth in the host's own namespace has the gateway's address, so that the host reaches the
-/// containers here, and whoever it passes packets for does too.
+/// This host as an overlay's gateway: a veth end in the host's namespace has the gateway address, so the host, and traffic that it forwards, can reach the
+/// local containers.
 /// </summary>
 internal sealed class HostGateway(OverlayHost host, OverlayNamespace hidden, string network)
 {
     private readonly string _name = OverlayNames.GatewayLinkPrefix + OverlayNames.DigitsOf(network);
 
-    /// <summary>Makes all as planned. Containers reach each other whatever becomes of it.</summary>
+    /// <summary>Reconciles the gateway with the plan. A failure does not affect traffic between containers.</summary>
     public OverlayOutcome Ensure(OverlayPlan plan)
     {
         ImmutableArray<string>.Builder repairs = ImmutableArray.CreateBuilder<string>();
         try
         {
-            // Every host has the gateway's MAC: none may be heard on another.
+            // Every host uses the same gateway MAC, so its frames must not reach other hosts.
             LinkOperations links = hidden.Netlink.Links;
             Link vxlan = links.Get(OverlayNames.Vxlan);
             if (vxlan.IsIsolated != true)
@@ -31,7 +31,7 @@ internal sealed class HostGateway(OverlayHost host, OverlayNamespace hidden, str
         }
         catch (IOException refusal)
         {
-            return new OverlayOutcome { Repairs = repairs.ToImmutable(), Errors = [$"this host does not reach its containers: {refusal.Message}"] };
+            return new OverlayOutcome { Repairs = repairs.ToImmutable(), Errors = [$"this host cannot reach its containers: {refusal.Message}"] };
         }
     }
 }

@@ -3,13 +3,13 @@ using MeshNet.Linux.Links;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>A veth from an overlay's namespace to the host's.</summary>
-/// <param name="portName">The end in the overlay's.</param>
-/// <param name="endName">The other end.</param>
-/// <param name="isOnBridge">The first is a port of the overlay's bridge.</param>
+/// <param name="portName">The name of the end in the overlay's namespace.</param>
+/// <param name="endName">The name of the end in the host's namespace.</param>
+/// <param name="isOnBridge">The overlay's end is a port of its bridge.</param>
 internal sealed class HostLink(OverlayHost host, LinkOperations inside, string portName, string endName, bool isOnBridge = true)
 {
-    /// <summary>Makes or mends it.</summary>
-    /// <param name="mac">Of the end in the host's namespace; null: any.</param>
+    /// <summary>Creates or repairs the veth.</summary>
+    /// <param name="mac">The MAC of the host's end; null: any.</param>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public (Link Port, Link End) Ensure(OverlayPlan plan, MacAddress? mac, ImmutableArray<string>.Builder repairs)
     {
@@ -34,7 +34,7 @@ internal sealed class HostLink(OverlayHost host, LinkOperations inside, string p
             (port, end) = (inside.Get(portName), outside.Get(endName));
         }
 
-        // On a routed network the ways to other hosts and the one to this host are for the containers alone, not for each other.
+        // On a routed network the uplinks and the gateway port are isolated: they forward to and from containers, not to each other.
         string?[] repaired = [LinkDrift.Repair(inside, port, plan.Mtu, bridge, isIsolated: plan.IsRouted), LinkDrift.Repair(outside, end, plan.Mtu, masterIndex: null, mac)];
         repairs.AddRange(repaired.OfType<string>());
         return (port, end);

@@ -7,10 +7,10 @@ public static class InterfaceIpv6
 {
     private const string Settings = "/proc/sys/net/ipv6/conf";
 
-    /// <summary>The mesh has decided whose an address is, so nothing is to be detected; and nobody on an overlay is a router.</summary>
+    /// <summary>No duplicate address detection, since the mesh allocates addresses; no router advertisements, since an overlay has no routers.</summary>
     private static readonly (string Switch, string Value)[] s_switches = [("accept_dad", "0"), ("accept_ra", "0"), ("disable_ipv6", "0")];
 
-    /// <summary>Without an address nobody can speak IPv6 to the interface. For the calling thread's namespace.</summary>
+    /// <summary>Disables IPv6 on an interface of the calling thread's namespace, so that it has no address to be reached at.</summary>
     public static void Disable(string name)
     {
         string path = $"{Settings}/{name}/disable_ipv6";
@@ -35,7 +35,7 @@ public static class InterfaceIpv6
     {
         if (!Directory.Exists(Settings))
         {
-            throw new IOException("this host's kernel was started without IPv6 (ipv6.disable=1), and the network carries it: start the kernel with IPv6");
+            throw new IOException("this host's kernel was booted without IPv6 (ipv6.disable=1), but the network uses it: boot with IPv6 enabled");
         }
 
         foreach ((string key, string value) in s_switches)

@@ -5,8 +5,8 @@ namespace MeshNet.Linux.Overlay;
 /// <summary>The checksum of IP, ICMP, UDP and TCP (RFC 1071).</summary>
 public static class InternetChecksum
 {
-    /// <param name="bytes">What it covers. The field itself counts as zero.</param>
-    /// <param name="sum">Of what it covers besides, 16 bits each.</param>
+    /// <param name="bytes">The covered bytes, with the checksum field zeroed.</param>
+    /// <param name="sum">The sum of any other covered 16-bit words, such as a pseudo-header's.</param>
     public static ushort Of(ReadOnlySpan<byte> bytes, uint sum = 0)
     {
         for (; bytes.Length > 1; bytes = bytes[2..])

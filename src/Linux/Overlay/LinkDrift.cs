@@ -2,17 +2,17 @@ using MeshNet.Linux.Links;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>What somebody changed on a link of an overlay that may stay.</summary>
+/// <summary>Drift on an overlay's link that can be repaired without recreating it.</summary>
 internal static class LinkDrift
 {
     /// <summary>
-    /// Puts it right. The MTU is only ever raised: a bridge silently drops what its port does not carry, and the containers may still send at the
-    /// former size. What the underlay does not carry, the kernel answers.
+    /// Repairs the link. The MTU is only ever raised: a bridge silently drops frames above its port's MTU, and containers may still send at the former size.
+    /// Packets too big for the underlay get an ICMP error from the kernel.
     /// </summary>
     /// <param name="masterIndex">The bridge that it is a port of; null for none.</param>
     /// <param name="mac">Null: any.</param>
-    /// <param name="isIsolated">From other isolated ports of the bridge; false: either way.</param>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
+    /// <param name="isIsolated">Isolate it from the bridge's other isolated ports; false: leave as is.</param>
+    /// <returns>A description of the change; null if none was needed.</returns>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public static string? Repair(LinkOperations links, Link link, int mtu, int? masterIndex, MacAddress? mac = null, bool isIsolated = false)
     {

@@ -6,21 +6,21 @@ using MeshNet.Linux.Nftables;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// Has an overlay's bridge find out which multicast groups the containers here listen to, pass packets only to those who do, and the rest to
-/// the VXLAN, where <see cref="MulticastRules"/> decide.
+/// IGMP and MLD snooping on an overlay's bridge: a group's packets go only to local listeners and to the VXLAN device, where <see cref="MulticastRules"/>
+/// filter them.
 /// </summary>
 internal sealed class MulticastSnooping(NetworkNamespace hidden, RoutingNetlink netlink)
 {
     private const string Settings = $"/proc/sys/net/ipv6/conf/{OverlayNames.Bridge}";
 
-    /// <summary>Who asks by MLD needs a link-local address. It never leaves this host, so it is the same on all: "mesh" in ASCII.</summary>
+    /// <summary>An MLD querier needs a link-local address. It never leaves the host, so all hosts use the same: "mesh" in ASCII.</summary>
     private static readonly IPAddress s_querier = IPAddress.Parse("fe80::6d65:7368");
 
     private readonly NftablesTable _table = new(MulticastRules.Table, [MulticastRules.Limited], MulticastRules.Body, hidden);
 
-    /// <summary>What goes out to other hosts. Called before there is a VXLAN.</summary>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
-    /// <exception cref="NftablesException">The packet filter refused, and nothing was changed.</exception>
+    /// <summary>Reconciles the filter on multicast to other hosts. Called before the VXLAN device is created.</summary>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
     public string? Filter(OverlayPlan plan)
     {
         ImmutableSortedSet<string> groups = [.. plan.Groups.Keys.Select(group => group.ToString())];
@@ -29,7 +29,7 @@ internal sealed class MulticastSnooping(NetworkNamespace hidden, RoutingNetlink 
             (_, _) => plan.KeepUnknownEntries);
     }
 
-    /// <summary>Repeating it changes nothing.</summary>
+    /// <summary>Enables snooping and the querier. Idempotent.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public void Begin(int bridgeIndex, int vxlanIndex)
     {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>An unsolicited neighbour advertisement (RFC 4861, 7.2.6): IPv6's way to tell everybody which MAC an address has now.</summary>
+/// <summary>An unsolicited neighbour advertisement (RFC 4861, 7.2.6): IPv6's equivalent of gratuitous ARP.</summary>
 internal static class NeighbourAdvertisement
 {
     public const int FrameBytes = EthernetBytes + HeaderBytes + MessageBytes;
@@ -17,7 +17,7 @@ internal static class NeighbourAdvertisement
     private const byte Icmpv6 = 58;
     private const byte Advertisement = 136;
 
-    /// <summary>Whoever remembers another MAC is to forget it.</summary>
+    /// <summary>Makes receivers replace a cached MAC.</summary>
     private const uint Override = 0x2000_0000;
 
     private static readonly IPAddress s_allNodes = IPAddress.Parse("ff02::1");
@@ -35,7 +35,7 @@ internal static class NeighbourAdvertisement
         header[0] = 0x60;
         BinaryPrimitives.WriteUInt16BigEndian(header[4..], MessageBytes);
         header[6] = Icmpv6;
-        // A receiver ignores what may have come through a router.
+        // Hop limit 255: receivers ignore an advertisement that may have crossed a router.
         header[7] = byte.MaxValue;
         address.TryWriteBytes(header[8..], out _);
         s_allNodes.TryWriteBytes(header[24..], out _);

@@ -33,8 +33,8 @@ public static class OverlayCleanup
             report = report.Then(Try($"removed link {link.Name}", () => host.Netlink.Links.Delete(link.Index)));
         }
 
-        // Its links may have ended with their namespaces.
-        report = report.Then(Try("removed the programs at the host's interface", () => FlowCache.Release(host)) with { Repairs = [] });
+        // The flow cache's veths may have been deleted with their namespaces.
+        report = report.Then(Try("removed the eBPF programs on the host's interface", () => FlowCache.Release(host)) with { Repairs = [] });
 
         if (Directory.Exists(host.NamespaceDirectory) && !Directory.EnumerateFileSystemEntries(host.NamespaceDirectory).Any())
         {

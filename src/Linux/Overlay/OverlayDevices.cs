@@ -48,7 +48,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
 
         foreach (EndpointVeth endpoint in plan.Veths)
         {
-            // Only our end is checked: where Docker put the other is Docker's concern. Both ends have the same MTU and change it together.
+            // Only our end is checked: the other is Docker's concern. Both ends have the same MTU and change it together.
             if (links.TryGetValue(endpoint.LinkName, out Link? link))
             {
                 Try(() => Repair(link, mtu: 0, bridge));
@@ -59,14 +59,14 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
             }
         }
 
-        // Last: a port that is on no bridge can be told of no station.
-        Pin(plan.Stations.Where(station => links.ContainsKey(station.LinkName))
-            .Select(station => new PortMac(links[station.LinkName].Index, station.Mac)));
+        // Last, because a bridge FDB entry needs its port to be on the bridge.
+        Pin(plan.Stations.Where(veth => links.ContainsKey(veth.LinkName))
+            .Select(veth => new PortMac(links[veth.LinkName].Index, veth.Mac)));
     }
 
-    /// <summary>What the bridge has learnt is not checked: it is simply told again.</summary>
-    private void Pin(IEnumerable<PortMac> stations) =>
-        _errors.AddRange(hidden.Netlink.Fdb.Pin(stations).Select(failure => failure.Error.Message));
+    /// <summary>Rewrites the bridge's static FDB entries without comparing them first.</summary>
+    private void Pin(IEnumerable<PortMac> portMacs) =>
+        _errors.AddRange(hidden.Netlink.Fdb.Pin(portMacs).Select(failure => failure.Error.Message));
 
     /// <summary>Removes the links of ours that belong to no endpoint of the plan.</summary>
     public void RemoveUnknown(OverlayPlan plan)
@@ -109,9 +109,9 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
 
     private int EnsureVxlan(Link? link, OverlayPlan plan, int bridge)
     {
-        // The proxy knows the containers' own addresses only, and lets no question for another pass.
+        // The ARP proxy knows only the containers' own addresses, and drops requests for any other.
         VxlanSettings wanted = VxlanSettings.Create(plan.Vni, plan.LocalVtep, plan.UdpPort) with { Proxy = !plan.AllowsSpoofing };
-        // The device's UDP socket is where the device was made: in the host's namespace, on the underlay itself, or where only the tunnel leads out.
+        // The device's UDP socket stays in the namespace that created it: the host's, or the WireGuard tunnel's.
         (NetworkNamespace outside, RoutingNetlink underlay) =
             plan.IsEncrypted && host.Tunnel.Open() is var tunnel ? (tunnel.Namespace, tunnel.Netlink) : (host.Namespace, host.Netlink);
         string? reason = link?.Vxlan is not null && link.PeerNamespaceId != hidden.Netlink.Namespaces.Find(outside)

@@ -2,7 +2,7 @@ using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>Pure functions that compare what is with what should be, and give the fewest edits.</summary>
+/// <summary>Pure functions that compare actual with desired state and return the fewest edits.</summary>
 public static class OverlayDiff
 {
     /// <summary>The edits that turn whatever is there into the plan.</summary>
@@ -17,10 +17,10 @@ public static class OverlayDiff
         return plan.KeepUnknownEntries ? edits with { FdbRemovals = [], NeighbourRemovals = [] } : edits;
     }
 
-    /// <summary>The edits for endpoints that came and went. An address or MAC that did both is overwritten, never removed.</summary>
+    /// <summary>The edits for added and removed endpoints. An address or MAC that is in both is overwritten, never removed.</summary>
     /// <param name="plan">The plan before the change, for its local endpoints.</param>
-    /// <param name="added">Came, or changed to this.</param>
-    /// <param name="removed">Went.</param>
+    /// <param name="added">New or changed endpoints.</param>
+    /// <param name="removed">Removed endpoints.</param>
     public static OverlayEdits Incremental(
         OverlayPlan plan, IReadOnlyCollection<RemotePort> added, IReadOnlyCollection<RemotePort> removed)
     {
@@ -48,7 +48,7 @@ public static class OverlayDiff
     {
         HashSet<IPAddress> right = [];
         ImmutableArray<NeighbourEdit>.Builder removals = ImmutableArray.CreateBuilder<NeighbourEdit>();
-        // The kernel made other entries for itself, for its multicast groups for instance, and removes them itself.
+        // Non-permanent entries, such as those for multicast groups, are managed by the kernel.
         foreach (NeighbourEntry entry in actual.Where(entry => entry.IsPermanent))
         {
             if (!target.TryGetValue(entry.Address, out MacAddress mac))
@@ -95,7 +95,7 @@ public static class OverlayDiff
         }
         IEnumerable<FdbEdit> unicast = target.Where(pair => !right.Contains((pair.Key, pair.Value)))
             .Select(pair => new FdbEdit(EditKind.Replace, pair.Key, pair.Value));
-        // Only the zero MAC and those of groups have several destinations, so only there is an entry added to what is there.
+        // Only the zero MAC and multicast MACs have several destinations, so only their entries are appended.
         IEnumerable<FdbEdit> copies = copied.SelectMany(pair => pair.Value.Distinct(), (pair, vtep) => (Mac: pair.Key, Vtep: vtep))
             .Where(pair => !right.Contains(pair))
             .Select(pair => new FdbEdit(EditKind.Append, pair.Mac, pair.Vtep));

@@ -21,12 +21,12 @@ public sealed record OverlayEdits
 
     public ImmutableArray<NeighbourEdit> NeighbourRemovals { get; init; } = [];
 
-    /// <summary>Sentences about endpoints of the plan that contradict each other, and which of them was followed.</summary>
+    /// <summary>Messages about conflicting endpoints in the plan, and which one was used.</summary>
     public ImmutableArray<string> Conflicts { get; init; } = [];
 
     public bool IsEmpty =>
         Purges.IsEmpty && Neighbours.IsEmpty && Fdb.IsEmpty && FdbRemovals.IsEmpty && NeighbourRemovals.IsEmpty;
 }
 
-/// <summary>What the kernel knows about the far side of an overlay: the two tables of its VXLAN.</summary>
+/// <summary>The kernel's state for an overlay's remote endpoints: the VXLAN device's neighbour table and FDB.</summary>
 public sealed record OverlayTables(IReadOnlyList<NeighbourEntry> Neighbours, IReadOnlyList<FdbEntry> Fdb);

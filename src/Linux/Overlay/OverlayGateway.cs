@@ -5,24 +5,21 @@ using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>
-/// A network's gateway. Every host with containers of the network answers for it to its own, at one MAC, so that it does not matter which host
-/// does.
-/// </summary>
+/// <summary>A network's anycast gateway. Every host with containers on the network serves it to them with the same MAC, so any host will do.</summary>
 public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<SubnetAddress> Addresses)
 {
-    /// <summary>Of a container's default route by the gateway: any other goes before it.</summary>
+    /// <summary>The metric of a container's default route via the gateway: any other default route wins.</summary>
     public const uint LastMetric = 4096;
 
     private const string Settings = "/proc/sys/net";
 
     /// <summary>Gives a link these addresses and no others.</summary>
-    /// <returns>What was done, in words.</returns>
+    /// <returns>Descriptions of the changes.</returns>
     /// <exception cref="IOException">The kernel refused.</exception>
     internal IEnumerable<string> Ensure(RoutingNetlink netlink, NetworkNamespace where, Link link)
     {
         InterfaceAddress[] wanted = [.. Addresses.Select(address => new InterfaceAddress(link.Index, address.Address, address.PrefixLength))];
-        // The kernel's own and the querier's of multicast are link-local.
+        // Skip link-local addresses: the kernel's own and the MLD querier's.
         InterfaceAddress[] present = [.. netlink.Addresses.List().Where(address => address.LinkIndex == link.Index && !address.Address.IsIPv6LinkLocal)];
         foreach (InterfaceAddress unknown in present.Except(wanted))
         {
@@ -42,7 +39,7 @@ public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<Subnet
         }
     }
 
-    /// <summary>Gives a container its way to the outside by IPv6, for as long as it has no other.</summary>
+    /// <summary>Gives a container an IPv6 default route, as a fallback for when it has no other.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     internal void LeadOut(RouteOperations routes, int linkIndex)
     {
@@ -55,8 +52,8 @@ public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<Subnet
     }
 
     /// <summary>
-    /// For the calling thread's namespace, which began with the host's settings. What an overlay's bridge routed would pass the rules between
-    /// containers.
+    /// Disables forwarding in the calling thread's namespace, which inherited the host's settings. Packets routed by an overlay's bridge would bypass the rules
+    /// between containers.
     /// </summary>
     internal static void StopForwarding()
     {

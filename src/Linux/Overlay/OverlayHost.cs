@@ -3,13 +3,13 @@ using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>The host side of all overlays: where their UDP sockets and the containers' waiting links are.</summary>
+/// <summary>The host side of all overlays: the namespace with their UDP sockets and the veth ends that Docker has yet to move.</summary>
 public sealed class OverlayHost : IDisposable
 {
     /// <param name="hostNamespace">The host's network namespace; this object disposes of it.</param>
     /// <param name="namespaceDirectory">Where the namespaces of the overlays are mounted.</param>
     /// <param name="wireGuard">For encrypted overlays; null: the kernel's.</param>
-    /// <param name="tunnelDevice">What its device is called.</param>
+    /// <param name="tunnelDevice">The WireGuard device's name.</param>
     public OverlayHost(
         NetworkNamespace hostNamespace,
         string namespaceDirectory = OverlayNames.NamespaceDirectory,
@@ -29,7 +29,7 @@ public sealed class OverlayHost : IDisposable
 
     public NetworkNamespace Namespace { get; }
 
-    /// <summary>What encrypted overlays have for an underlay.</summary>
+    /// <summary>The underlay of encrypted overlays.</summary>
     public TunnelEnd Tunnel { get; }
 
     /// <summary>The host that the calling thread is on.</summary>
@@ -40,7 +40,7 @@ public sealed class OverlayHost : IDisposable
         ? [.. Directory.GetFiles(NamespaceDirectory).Select(path => Path.GetFileName(path)).Where(name => name != TunnelEnd.Device).Order(StringComparer.Ordinal)]
         : [];
 
-    /// <summary>A handle on the overlay of that name. Nothing is made before it is asked to.</summary>
+    /// <summary>A handle on the overlay of that name. Opening it creates nothing.</summary>
     /// <param name="name">1 to 64 letters, digits, '.', '_' or '-', beginning with a letter or digit: its namespace's file.</param>
     public OverlayNetwork Open(string name) => new(this, name);
 

@@ -22,37 +22,37 @@ public static class OverlayNames
     /// <summary>The VXLAN of an overlay, in its namespace.</summary>
     public const string Vxlan = "mnvx0";
 
-    /// <summary>The port of an overlay's bridge that leads to the segment of its host, without VXLAN.</summary>
+    /// <summary>The bridge port for the direct path to the host's L2 segment, without VXLAN.</summary>
     public const string DirectPort = "mnd0";
 
-    /// <summary>What its other end, in the host's namespace, is called: this, and digits of the network's id.</summary>
+    /// <summary>The name prefix of its peer in the host's namespace; digits of the network's id follow.</summary>
     public const string DirectLinkPrefix = "mnd";
 
-    /// <summary>The port of an overlay's bridge that leads to its host, on a network whose gateway the host is.</summary>
+    /// <summary>The bridge port to the host, on a network whose gateway is the host.</summary>
     public const string GatewayPort = "mnr0";
 
-    /// <summary>What its other end, in the host's namespace, is called: this, and digits of the network's id.</summary>
+    /// <summary>The name prefix of its peer in the host's namespace; digits of the network's id follow.</summary>
     public const string GatewayLinkPrefix = "mnr";
 
-    /// <summary>The link in an overlay's namespace by which packets go past its VXLAN device.</summary>
+    /// <summary>The flow cache's veth in an overlay's namespace, which bypasses the VXLAN device.</summary>
     public const string FlowCachePort = "mnx0";
 
-    /// <summary>What its other end, in the host's namespace, is called: this, and digits of the network's id.</summary>
+    /// <summary>The name prefix of its peer in the host's namespace; digits of the network's id follow.</summary>
     public const string FlowCacheLinkPrefix = "mnx";
 
-    /// <summary>The tables that send packets to the segment without VXLAN.</summary>
+    /// <summary>The nftables tables of the direct path.</summary>
     public const string DirectTable = "meshnet_direct";
 
-    /// <summary>The table of the packet filter, in the overlay's namespace, that lets containers speak only for themselves.</summary>
+    /// <summary>The anti-spoofing nftables table in an overlay's namespace.</summary>
     public const string SpoofingTable = "meshnet_stations";
 
-    /// <summary>The table there that lets into containers only what they allow.</summary>
+    /// <summary>The network policy table in an overlay's namespace.</summary>
     public const string PolicyTable = "meshnet_policy";
 
-    /// <summary>The table there that decides which multicast goes to other hosts.</summary>
+    /// <summary>The table in an overlay's namespace that filters multicast to other hosts.</summary>
     public const string MulticastTable = "meshnet_multicast";
 
-    /// <summary>The group of every link of ours ("mesh" in ASCII). It survives renaming and moving, so it tells whose a link is.</summary>
+    /// <summary>The group of every link of ours ("mesh" in ASCII). It survives renaming and moving, so it identifies the owner.</summary>
     public const uint LinkGroup = 0x6d65_7368;
 
     /// <summary>True for a link that MeshNet made, by its group and its name's beginning.</summary>
@@ -63,7 +63,7 @@ public static class OverlayNames
     }
 
     /// <summary>True for a route that MeshNet made, or that the kernel made for a gateway of ours.</summary>
-    /// <param name="links">Those of the host, by their indices.</param>
+    /// <param name="links">The host's links, by index.</param>
     public static bool IsOurs(Route route, IReadOnlyDictionary<int, Link> links)
     {
         ArgumentNullException.ThrowIfNull(route);
@@ -71,12 +71,12 @@ public static class OverlayNames
         return route.IsOurs || (route.LinkIndex is { } index && links.TryGetValue(index, out Link? link) && IsOurs(link, GatewayLinkPrefix));
     }
 
-    /// <summary>What an overlay may have in the host's namespace.</summary>
+    /// <summary>The names of the links that an overlay may have in the host's namespace.</summary>
     /// <param name="network">The name of its namespace's file.</param>
     public static ImmutableArray<string> HostLinksOf(string network) =>
         [DirectLinkPrefix + DigitsOf(network), GatewayLinkPrefix + DigitsOf(network), FlowCacheLinkPrefix + DigitsOf(network)];
 
-    /// <summary>What tells a network's objects in the host's namespace from those of others: as much of its id as fits into a link's name.</summary>
+    /// <summary>The suffix of a network's objects in the host's namespace: as much of its id as fits into a link name.</summary>
     internal static string DigitsOf(string network) => network.Length > DigitsMax ? network[^DigitsMax..] : network;
 
     /// <exception cref="ArgumentException">The name cannot be that of a namespace's file.</exception>
@@ -88,7 +88,7 @@ public static class OverlayNames
         if (!isValid)
         {
             throw new ArgumentException(
-                $"'{name}' cannot name an overlay's namespace: 1 to {NameLengthMax} letters, digits, '.', '_' or '-' can.", nameof(name));
+                $"'{name}' is not a valid name for an overlay's namespace: use 1 to {NameLengthMax} letters, digits, '.', '_' or '-'.", nameof(name));
         }
     }
 }

@@ -10,7 +10,7 @@ internal sealed class OverlayNamespace : IDisposable
     private readonly string _path;
     private readonly NetworkNamespace _namespace;
     private Announcer? _announcer;
-    private SpoofingTable? _stations;
+    private SpoofingTable? _spoofing;
     private PolicyTable? _policy;
     private MulticastSnooping? _multicast;
     private OverlayFastPath? _fastPath;
@@ -28,7 +28,7 @@ internal sealed class OverlayNamespace : IDisposable
 
     public Announcer Announcer => _announcer ??= Announcer.Open(_namespace);
 
-    public SpoofingTable Stations => _stations ??= new(_namespace, Netlink.Links);
+    public SpoofingTable Stations => _spoofing ??= new(_namespace, Netlink.Links);
 
     public PolicyTable Policy => _policy ??= new(_namespace, Netlink.Links);
 
@@ -47,7 +47,7 @@ internal sealed class OverlayNamespace : IDisposable
         return new OverlayNamespace(path, created);
     }
 
-    /// <summary>Mounts the namespace again if its file was removed. It lives while we hold it, and its containers with it.</summary>
+    /// <summary>Remounts the namespace if its file was removed. Our handle keeps it, and its containers' links, alive.</summary>
     /// <returns>True when that was needed.</returns>
     public bool Restore()
     {

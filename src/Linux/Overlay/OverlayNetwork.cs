@@ -7,8 +7,8 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// The data path of one overlay on this host: a hidden namespace with a bridge, a VXLAN and one veth per container. Every operation may be
-/// repeated; what is there and right is never touched. Operations may come from any thread, one runs at a time.
+/// The data path of one overlay on this host: a hidden namespace with a bridge, a VXLAN and one veth per container. Every operation is idempotent and leaves
+/// correct state untouched. Operations may come from any thread and are serialized.
 /// </summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses to make or change a link.</exception>
 /// <exception cref="SystemCallException">From every operation, when the namespace cannot be made or opened.</exception>
@@ -38,7 +38,7 @@ public sealed class OverlayNetwork : IDisposable
     /// <summary>The file on which the overlay's namespace is mounted.</summary>
     public string NamespacePath => _path;
 
-    /// <summary>Makes or adopts namespace, bridge and VXLAN, and mends what is not as planned. Tables are left alone.</summary>
+    /// <summary>Creates or adopts the namespace, bridge and VXLAN, and repairs drift. Neighbour and FDB tables are left alone.</summary>
     public OverlayOutcome EnsureCreated(OverlayPlan plan)
     {
         lock (_lock)
@@ -48,7 +48,7 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Compares kernel and plan link by link and entry by entry, and mends in batches; a refused edit stops nothing.</summary>
+    /// <summary>Reconciles every link and entry with the plan, in batches. A failed edit does not stop the others.</summary>
     public OverlayOutcome Apply(OverlayPlan plan)
     {
         lock (_lock)
@@ -60,21 +60,21 @@ public sealed class OverlayNetwork : IDisposable
             }
 
             OverlayEdits edits = OverlayDiff.Full(ReadTables(_hidden!), plan);
-            // Before the first veth there is nobody to tell.
+            // Without a local veth, no container needs announcements.
             return report.Then(links.Report)
                 .Then(OverlayPeers.Carry(_hidden!, edits, _vxlanIndex, isTold: !plan.Veths.IsEmpty))
                 .Then(Direct(plan))
-                .Then(Hasten(plan));
+                .Then(EnsureFastPath(plan));
         }
     }
 
-    /// <summary>Sends packets past VXLAN, or through it, as the plan says, and touches nothing else of the overlay.</summary>
+    /// <summary>Selects the direct path or VXLAN for each host as planned, and touches nothing else of the overlay.</summary>
     public OverlayOutcome ApplyDirect(OverlayPlan plan)
     {
         lock (_lock)
         {
             _ = Created();
-            return Direct(plan).Then(Hasten(plan));
+            return Direct(plan).Then(EnsureFastPath(plan));
         }
     }
 
@@ -92,17 +92,17 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Lets into this host's containers what the plan says, and touches nothing else of the overlay.</summary>
+    /// <summary>Applies the plan's network policy, and touches nothing else of the overlay.</summary>
     public OverlayOutcome ApplyPolicy(OverlayPlan plan)
     {
         lock (_lock)
         {
-            return OverlayPeers.Admit(Created(), plan).Then(Hasten(plan));
+            return OverlayPeers.Admit(Created(), plan).Then(EnsureFastPath(plan));
         }
     }
 
-    /// <summary>What containers of this host have not let in within the last hour.</summary>
-    /// <exception cref="IOException">The packet filter cannot be asked.</exception>
+    /// <summary>The packets that local containers' policies denied within the last hour.</summary>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
     public ImmutableArray<Refusal> Refusals()
     {
         lock (_lock)
@@ -113,7 +113,7 @@ public sealed class OverlayNetwork : IDisposable
     }
 
     /// <summary>The MACs of the multicast groups that containers of this host listen to; none where the network has no multicast.</summary>
-    /// <exception cref="NetlinkException">The kernel does not tell.</exception>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
     public ImmutableSortedSet<MacAddress> Groups()
     {
         lock (_lock)
@@ -122,10 +122,10 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Why all packets take the bridge although the plan wants the fast path, as of the last comparison; null when they need not.</summary>
+    /// <summary>Why the fast path is off although the plan enables it, as of the last reconcile; null if there is no error.</summary>
     public string? FastPathError => _hidden?.FastPath.Error;
 
-    /// <summary>Frames dropped because a container sent them from another's address, as of the last comparison.</summary>
+    /// <summary>Frames dropped for a spoofed source address, as of the last reconcile.</summary>
     public long SpoofedFrames => _hidden?.Stations.Spoofed ?? 0;
 
     /// <summary>What the kernel's tables hold; null when the overlay is not on this host.</summary>
@@ -144,8 +144,8 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Whether the packet filter passes what a container of this host sends; false when the overlay is not on this host.</summary>
-    /// <exception cref="IOException">The packet filter cannot be asked.</exception>
+    /// <summary>Whether the anti-spoofing rules pass a local container's packets; false when the overlay is not on this host.</summary>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
     public bool LetsSpeak(EndpointVeth endpoint)
     {
         lock (_lock)
@@ -155,7 +155,7 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>How much of what a container of this host sends to a MAC goes past the bridge.</summary>
+    /// <summary>Which of a local container's packets to a MAC take the eBPF fast path.</summary>
     public FastPackets TakesFastPath(EndpointVeth endpoint, MacAddress to)
     {
         lock (_lock)
@@ -165,7 +165,7 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Whether streams to a MAC also go past the VXLAN device.</summary>
+    /// <summary>Whether flows to a MAC also bypass the VXLAN device.</summary>
     public bool UsesFlowCache(uint vni, MacAddress to) => new FlowCache(_host, Name).Leads(vni, to);
 
     /// <summary>Makes an endpoint's veth, if missing; the other end waits in the host's namespace for Docker to move it.</summary>
@@ -210,9 +210,8 @@ public sealed class OverlayNetwork : IDisposable
     }
 
     /// <summary>
-    /// Fits what a container sends to what the overlay carries now. Its link's MTU is only raised, so that nothing still on its way to it
-    /// is dropped; where the overlay carries less, the container's routes over the link say so, and our end of the link notes it. A route
-    /// that somebody in the container has set lower stays so.
+    /// Adapts a container to the overlay's current MTU. Its link's MTU is only raised, so that packets in flight are not dropped; a lower MTU is set on the
+    /// container's routes and recorded on our end of the link. A route MTU set lower inside the container is kept.
     /// </summary>
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="container">The container's namespace.</param>
@@ -254,7 +253,7 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Removes the veths of endpoints that ended. Many take no longer than one, 16 ms, so gather them.</summary>
+    /// <summary>Removes the veths of deleted endpoints. A batch takes 16 ms, the same as one, so batch them.</summary>
     public void DeleteEndpointLinks(IReadOnlyCollection<string> linkNames)
     {
         ArgumentNullException.ThrowIfNull(linkNames);
@@ -284,7 +283,7 @@ public sealed class OverlayNetwork : IDisposable
             if (_hidden is not null)
             {
                 new DirectPath(_host, _hidden, Name).Delete();
-                // The namespace ends in the kernel's own time; the VNI has to be free for the next overlay at once.
+                // The kernel destroys a namespace asynchronously, but the VNI must be free for the next overlay at once.
                 LinkOperations links = _hidden.Netlink.Links;
                 IEnumerable<Link> ours = links.List().Where(link => OverlayNames.IsOurs(link, OverlayNames.LinkPrefix));
                 links.DeleteAll(ours.Select(link => link.Index));
@@ -295,7 +294,7 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Lets go of the overlay and leaves it as it is.</summary>
+    /// <summary>Closes the handles and leaves the overlay running.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -332,7 +331,7 @@ public sealed class OverlayNetwork : IDisposable
     private OverlayOutcome Direct(OverlayPlan plan) =>
         plan.Direct is null ? OverlayOutcome.Nothing : new DirectPath(_host, _hidden!, Name).Ensure(plan);
 
-    private OverlayOutcome Hasten(OverlayPlan plan) =>
+    private OverlayOutcome EnsureFastPath(OverlayPlan plan) =>
         _hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new FlowCache(_host, Name));
 
     private OverlayTables ReadTables(OverlayNamespace hidden) =>
@@ -340,7 +339,7 @@ public sealed class OverlayNetwork : IDisposable
 
     private OverlayNamespace Created() => _hidden is not null && _plan is not null
         ? _hidden
-        : throw new InvalidOperationException($"Overlay {Name} has not been created: ensure that it is, or apply a plan, first.");
+        : throw new InvalidOperationException($"Overlay {Name} has not been created: call EnsureCreated or Apply first.");
 
     private void CreateVeth(EndpointVeth endpoint, string peerName, NetworkNamespace peerNamespace)
     {

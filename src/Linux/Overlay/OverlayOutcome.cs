@@ -5,7 +5,7 @@ public sealed record OverlayOutcome
 {
     public static readonly OverlayOutcome Nothing = new();
 
-    /// <summary>What was made or put right on links and the namespace, with the reason: "recreated mnvx0: its VNI was 5, not 7".</summary>
+    /// <summary>What was created or repaired on links and the namespace, with the reason: "recreated mnvx0: its VNI was 5, not 7".</summary>
     public ImmutableArray<string> Repairs { get; init; } = [];
 
     /// <summary>Neighbour and FDB entries made or overwritten.</summary>
@@ -20,7 +20,7 @@ public sealed record OverlayOutcome
     /// <summary>Endpoints of the plan that contradict each other.</summary>
     public ImmutableArray<string> Conflicts { get; init; } = [];
 
-    /// <summary>What could not be done, in the kernel's words.</summary>
+    /// <summary>What failed, with the kernel's error messages.</summary>
     public ImmutableArray<string> Errors { get; init; } = [];
 
     /// <summary>The kernel was as planned already.</summary>

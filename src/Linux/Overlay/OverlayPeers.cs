@@ -3,14 +3,14 @@ using MeshNet.Linux.Nftables;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>What the containers of this host may say and let in, and what they are told of their peers.</summary>
+/// <summary>Applies the filters for local containers, and announces their peers' MACs to them.</summary>
 internal static class OverlayPeers
 {
-    /// <summary>When the packet filter refuses, running containers go on; one that starts then is refused.</summary>
+    /// <summary>Reconciles the nftables tables. On failure running containers keep working, but new ones cannot start.</summary>
     public static OverlayOutcome Filter(OverlayNamespace hidden, OverlayPlan plan) =>
         Try(() => hidden.Stations.Ensure(plan)).Then(Admit(hidden, plan)).Then(Try(() => hidden.Multicast.Filter(plan)));
 
-    /// <summary>Lets into containers what they allow, and nothing else.</summary>
+    /// <summary>Reconciles the network policy table.</summary>
     public static OverlayOutcome Admit(OverlayNamespace hidden, OverlayPlan plan) => Try(() => hidden.Policy.Ensure(plan));
 
     private static OverlayOutcome Try(Func<string?> edit)
@@ -25,8 +25,8 @@ internal static class OverlayPeers
         }
     }
 
-    /// <summary>Carries out edits. New and changed neighbours are announced to containers here, which may remember another MAC.</summary>
-    /// <param name="isTold">False before the first veth, when there is nobody to tell.</param>
+    /// <summary>Applies edits, and announces new and changed neighbours to local containers, which may have cached another MAC.</summary>
+    /// <param name="isTold">False before the first veth exists: there is no container to notify.</param>
     public static OverlayOutcome Carry(OverlayNamespace hidden, OverlayEdits edits, int vxlanIndex, bool isTold)
     {
         OverlayOutcome outcome = OverlayProgrammer.Carry(edits, hidden.Netlink, vxlanIndex);
@@ -46,7 +46,7 @@ internal static class OverlayPeers
         }
     }
 
-    /// <summary>A container of this host that has its veth: the bridge is told its port, and its neighbours are told its MAC.</summary>
+    /// <summary>For a local container with a new veth: pins its MAC to its bridge port and announces it to its neighbours.</summary>
     public static void Introduce(OverlayNamespace hidden, EndpointVeth endpoint)
     {
         int port = hidden.Netlink.Links.Get(endpoint.LinkName).Index;
@@ -58,9 +58,9 @@ internal static class OverlayPeers
         Announce(hidden, endpoint.Addresses.Select(address => KeyValuePair.Create(address.Address, endpoint.Mac)));
     }
 
-    private static void Announce(OverlayNamespace hidden, IEnumerable<KeyValuePair<IPAddress, MacAddress>> stations)
+    private static void Announce(OverlayNamespace hidden, IEnumerable<KeyValuePair<IPAddress, MacAddress>> neighbours)
     {
         Link bridge = hidden.Netlink.Links.Get(OverlayNames.Bridge);
-        hidden.Announcer.Announce(bridge.Index, stations);
+        hidden.Announcer.Announce(bridge.Index, neighbours);
     }
 }

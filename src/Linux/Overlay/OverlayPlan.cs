@@ -3,7 +3,7 @@ using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>All that this host's kernel should know of one overlay: what is not in the plan is removed, unless it says otherwise.</summary>
+/// <summary>The desired kernel state of one overlay on this host. Anything not in the plan is removed, unless the plan says to keep it.</summary>
 public sealed record OverlayPlan
 {
     /// <summary>24-bit network identifier, unique per host and UDP port.</summary>
@@ -15,24 +15,24 @@ public sealed record OverlayPlan
     /// <summary>The underlay address of this host.</summary>
     public required IPAddress LocalVtep { get; init; }
 
-    /// <summary>Its packets reach other hosts by the <see cref="TunnelEnd"/> alone, which <see cref="LocalVtep"/> is an address of then.</summary>
+    /// <summary>Packets reach other hosts only through the <see cref="TunnelEnd"/>, and <see cref="LocalVtep"/> is the tunnel's address.</summary>
     public bool IsEncrypted { get; init; }
 
     /// <summary>The MTU of the overlay: the underlay's less 50 (IPv4) or 70 (IPv6).</summary>
     public required int Mtu { get; init; }
 
     /// <summary>
-    /// The VXLAN's own, larger than the containers': the kernel then answers what the underlay does not carry with "too big", in the name
-    /// of the destination, while a bridge silently drops what its port does not carry.
+    /// The VXLAN device's MTU, larger than the containers'. The kernel then answers packets that exceed the underlay's with ICMP "too big" from the
+    /// destination, whereas a bridge would drop them silently.
     /// </summary>
     public int VxlanMtu => Mtu + Overhead;
 
     private int Overhead => LocalVtep.AddressFamily == AddressFamily.InterNetworkV6 ? 70 : 50;
 
-    /// <summary>Null where nobody answers for the network's gateway.</summary>
+    /// <summary>Null if the network's gateway address is not served.</summary>
     public OverlayGateway? Gateway { get; init; }
 
-    /// <summary>The gateway is the host itself, which so reaches its containers: a way to them for whoever it lets pass.</summary>
+    /// <summary>The host itself is the gateway, so it can reach its containers and route traffic to them.</summary>
     public bool IsRouted { get; init; }
 
     public ImmutableArray<EndpointVeth> Veths { get; init; } = [];
@@ -43,21 +43,21 @@ public sealed record OverlayPlan
     /// <summary>A container may send from MAC and IP addresses that are not its own.</summary>
     public bool AllowsSpoofing { get; init; }
 
-    /// <summary>A dry run: what a container does not let in is counted, and let in.</summary>
+    /// <summary>A dry run: packets that a policy denies are counted but accepted.</summary>
     public bool CountsOnly { get; init; }
 
-    /// <summary>What needs no look from the bridge goes past it, where the kernel can do that.</summary>
+    /// <summary>Use the eBPF fast path for traffic that does not need the bridge, if the kernel supports it.</summary>
     public bool HasFastPath { get; init; }
 
     public ImmutableArray<RemotePort> Remotes { get; init; } = [];
 
-    /// <summary>The hosts that get a copy of every broadcast and of what has no entry (head-end replication); none unless the network asks.</summary>
+    /// <summary>The hosts that get a copy of broadcast and unknown traffic (head-end replication); empty unless the network enables it.</summary>
     public ImmutableArray<IPAddress> FloodVteps { get; init; } = [];
 
     /// <summary>Hosts on this one's segment get packets without VXLAN; null: none does, and the containers' MTU leaves room for VXLAN.</summary>
     public DirectPlan? Direct { get; init; }
 
-    /// <summary>Multicast reaches only those who listen to its group.</summary>
+    /// <summary>IGMP and MLD snooping: multicast reaches only its group's listeners.</summary>
     public bool Snoops { get; init; }
 
     /// <summary>The hosts with listeners, by the MAC of their group.</summary>
@@ -67,7 +67,7 @@ public sealed record OverlayPlan
     /// <summary>Keep links without an endpoint in the plan: a daemon that has just started has not asked Docker yet.</summary>
     public bool KeepUnknownLinks { get; init; }
 
-    /// <summary>Keep entries of endpoints that the plan lacks: a daemon that has just started has not heard from other hosts yet.</summary>
+    /// <summary>Keep entries of endpoints that the plan lacks: a daemon that has just started has not synced with other hosts yet.</summary>
     public bool KeepUnknownEntries { get; init; }
 }
 
@@ -83,7 +83,7 @@ public sealed record RemotePort(MacAddress Mac, IPAddress Vtep, params Immutable
 /// <summary>The veth that joins a container of this host to an overlay.</summary>
 public sealed record EndpointVeth
 {
-    /// <summary>Of the end in the overlay's namespace.</summary>
+    /// <summary>The name of the end in the overlay's namespace.</summary>
     public required string LinkName { get; init; }
 
     /// <summary>The MAC of the container's end.</summary>
@@ -92,10 +92,10 @@ public sealed record EndpointVeth
     /// <summary>IPv4, IPv6 or one of each.</summary>
     public ImmutableArray<SubnetAddress> Addresses { get; init; } = [];
 
-    /// <summary>What else is on the link, beside the subnets of its addresses.</summary>
+    /// <summary>On-link subnets besides those of its addresses.</summary>
     public ImmutableArray<IPNetwork> OtherSubnets { get; init; } = [];
 
-    /// <summary>What the container lets in besides answers; null: everything.</summary>
+    /// <summary>The traffic that the container's policy allows besides replies; null: everything.</summary>
     public ImmutableArray<AllowEntry>? AllowEntries { get; init; }
 }
 
@@ -118,7 +118,7 @@ public sealed record SubnetAddress(IPAddress Address, int PrefixLength)
             return new SubnetAddress(address, length);
         }
 
-        throw new FormatException($"'{text}' is no address with a prefix length: write 10.0.0.2/24 or fd00::2/64.");
+        throw new FormatException($"'{text}' is not an address with a prefix length: write 10.0.0.2/24 or fd00::2/64.");
     }
 
     public override string ToString() => $"{Address}/{PrefixLength}";

@@ -3,7 +3,7 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>Carries out edits on the tables of one VXLAN. Every step is tried, whatever became of the one before it.</summary>
+/// <summary>Applies edits to the tables of one VXLAN. Every step is tried, even after a failure.</summary>
 internal static class OverlayProgrammer
 {
     public static OverlayOutcome Carry(OverlayEdits edits, RoutingNetlink netlink, int vxlanIndex)

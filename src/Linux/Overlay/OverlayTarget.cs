@@ -1,8 +1,8 @@
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// The tables that remote endpoints call for. Where two contradict each other the first one wins, and local wins over remote:
-/// the kernel would otherwise answer for a container that can answer itself.
+/// The desired neighbour table and FDB for remote endpoints. In a conflict the first endpoint wins, and local wins over remote: the ARP proxy would otherwise
+/// answer for a local container.
 /// </summary>
 internal sealed class OverlayTarget
 {
@@ -61,7 +61,7 @@ internal sealed class OverlayTarget
             string claim = $"address {address} of remote endpoint {endpoint}";
             if (localAddresses.TryGetValue(address, out string? holder))
             {
-                _conflicts.Add($"{claim} belongs to the local link {holder}; the local one was followed");
+                _conflicts.Add($"{claim} belongs to the local link {holder}; the local one was used");
             }
             else if (!Neighbours.TryAdd(address, endpoint.Mac) && Neighbours[address] != endpoint.Mac)
             {

@@ -3,15 +3,15 @@ using MeshNet.Linux.Links;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>
-/// The limit on a container's routes over its link, noted in the alias of our end of the link: there the next daemon sees it without a
-/// look into the container.
+/// The MTU of a container's routes over its link. It is recorded in the alias of our end, so that a restarted daemon can read it without entering the
+/// container.
 /// </summary>
 public static class RouteLimit
 {
     private const string Prefix = "mtu ";
 
-    /// <summary>Raises what both ends of a container's link carry, or limits its routes where the overlay carries less, and notes that.</summary>
-    /// <param name="mtu">What the overlay carries.</param>
+    /// <summary>Raises the MTU of both ends of a container's link, or lowers its routes' MTU if the overlay's is smaller, and records that.</summary>
+    /// <param name="mtu">The overlay's MTU.</param>
     internal static void Fit(int mtu, LinkOperations ours, Link own, RoutingNetlink inside, Link far)
     {
         foreach ((LinkOperations side, Link link) in new[] { (ours, own), (inside.Links, far) })
@@ -28,10 +28,10 @@ public static class RouteLimit
         ours.Set(own.Index, new LinkChange { Alias = Write(limit) });
     }
 
-    /// <summary>The note; empty for null, which is no limit.</summary>
+    /// <summary>The alias text; empty for null, which is no limit.</summary>
     public static string Write(int? mtu) => mtu is { } limit ? string.Create(CultureInfo.InvariantCulture, $"{Prefix}{limit}") : "";
 
-    /// <summary>The limit that is noted; null when there is none.</summary>
+    /// <summary>The recorded limit; null when there is none.</summary>
     public static int? Noted(Link end)
     {
         ArgumentNullException.ThrowIfNull(end);
@@ -41,17 +41,17 @@ public static class RouteLimit
             : null;
     }
 
-    /// <summary>What a container behind this end sends at most, in bytes.</summary>
+    /// <summary>The effective MTU of the container behind this end, in bytes.</summary>
     public static int Carried(Link end)
     {
         ArgumentNullException.ThrowIfNull(end);
         return Noted(end) ?? end.Mtu;
     }
 
-    /// <summary>The limit that a route is to have. One of the container's own stays, unless the overlay carries less.</summary>
-    /// <param name="present">What it has.</param>
-    /// <param name="former">What it was given here, as far as it was.</param>
-    /// <param name="limit">What the overlay carries, where that is less than the link does.</param>
+    /// <summary>A route's new MTU. One that the container set is kept, unless the overlay's is smaller.</summary>
+    /// <param name="present">The route's current MTU.</param>
+    /// <param name="former">The limit that we last set, if any.</param>
+    /// <param name="limit">The overlay's MTU, if it is below the link's.</param>
     public static int? Next(int? present, int? former, int? limit) =>
         present is { } own && own != former && own <= (limit ?? int.MaxValue) ? own : limit;
 }

@@ -2,7 +2,7 @@ using MeshNet.Linux.Links;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>Whether a link that is there can serve as an overlay's VXLAN.</summary>
+/// <summary>Whether an existing link can serve as an overlay's VXLAN.</summary>
 internal static class VxlanComparison
 {
     /// <summary>True where the device can be kept and given its new address.</summary>

@@ -19,7 +19,7 @@ public static class Command
         };
         using Process process = Start(start);
         process.StandardInput.Close();
-        // Both streams are read at the same time: a program that fills the pipe nobody reads would never end.
+        // Read both streams concurrently: a program blocks for ever on a full, unread pipe.
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> error = process.StandardError.ReadToEndAsync();
         if (!process.WaitForExit(timeout))

@@ -2,19 +2,19 @@ using System.Text;
 
 namespace MeshNet.Linux.Processes;
 
-/// <summary>This process's arguments as everybody on the host sees them, in <c>ps</c> and in /proc.</summary>
+/// <summary>This process's arguments as every user on the host sees them, in <c>ps</c> and in /proc.</summary>
 public static class OwnCommandLine
 {
     private const string Statistics = "/proc/self/stat";
     private const string Memory = "/proc/self/mem";
     private const string Arguments = "/proc/self/cmdline";
 
-    /// <summary>Of arg_start in /proc/self/stat, counted from 0 after the process's name; arg_end is next (proc(5): 48 and 49).</summary>
+    /// <summary>The index of arg_start in /proc/self/stat, from 0 after the process's name; arg_end is next (proc(5): 48 and 49).</summary>
     private const int StartField = 45;
 
-    /// <summary>Overwrites <paramref name="secret"/> wherever an argument is it or ends in it: from now on nobody reads it there.</summary>
-    /// <exception cref="IOException">The kernel does not do it.</exception>
-    /// <exception cref="UnauthorizedAccessException">It does not allow it.</exception>
+    /// <summary>Overwrites <paramref name="secret"/> wherever an argument equals or ends in it.</summary>
+    /// <exception cref="IOException">The process's memory cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">The kernel denies access to it.</exception>
     public static void Hide(string secret)
     {
         byte[] wanted = Encoding.UTF8.GetBytes(secret + '\0');
@@ -37,7 +37,7 @@ public static class OwnCommandLine
         }
     }
 
-    /// <summary>Whether an argument is <paramref name="secret"/> or ends in it, as everybody on the host reads it now.</summary>
-    /// <exception cref="IOException">Nobody can read the arguments.</exception>
+    /// <summary>Whether an argument in /proc currently equals or ends in <paramref name="secret"/>.</summary>
+    /// <exception cref="IOException">The arguments cannot be read.</exception>
     public static bool Shows(string secret) => File.ReadAllBytes(Arguments).AsSpan().IndexOf(Encoding.UTF8.GetBytes(secret + '\0')) >= 0;
 }

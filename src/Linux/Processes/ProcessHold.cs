@@ -5,8 +5,8 @@ using static Tmds.Linux.LibC;
 namespace MeshNet.Linux.Processes;
 
 /// <summary>
-/// Keeps a process where it is, as a debugger does: its first thread stands still until this is disposed of. The kernel lets it go on
-/// by itself when the thread that holds it ends, so that the hold outlives neither the limit nor this process.
+/// Stops a process's main thread with ptrace until this is disposed of. The kernel resumes it when the tracing thread exits, so the hold outlives neither its
+/// timeout nor this process.
 /// </summary>
 public sealed class ProcessHold : IDisposable
 {
@@ -29,17 +29,17 @@ public sealed class ProcessHold : IDisposable
         _limit = limit;
     }
 
-    /// <summary>True once the process has gone on because the limit was over.</summary>
+    /// <summary>True once the process has resumed because the hold timed out.</summary>
     public bool HasExpired => _hasExpired;
 
-    /// <summary>Returns when the process stands still.</summary>
-    /// <param name="process">Its number.</param>
-    /// <param name="limit">After that it goes on in any case.</param>
+    /// <summary>Returns once the process is stopped.</summary>
+    /// <param name="process">The process id.</param>
+    /// <param name="limit">The timeout, after which the process resumes in any case.</param>
     /// <exception cref="SystemCallException">It has ended, or the kernel forbids it.</exception>
     public static async Task<ProcessHold> TakeAsync(int process, TimeSpan limit)
     {
         ProcessHold hold = new(process, limit);
-        // Only the thread that stopped another can let it go on.
+        // Only the tracing thread can resume the process.
         new Thread(hold.Run, StackBytes) { IsBackground = true, Name = "process hold" }.Start();
         await hold._taken.Task.ConfigureAwait(false);
         return hold;
@@ -57,11 +57,11 @@ public sealed class ProcessHold : IDisposable
 
         long begin = Stopwatch.GetTimestamp();
         Change change;
-        while (!(change = Look()).Happened)
+        while (!(change = Poll()).Happened)
         {
             if (Stopwatch.GetElapsedTime(begin) > StopLimit)
             {
-                // The end of this thread undoes it.
+                // The kernel detaches when this thread exits.
                 _taken.SetException(new SystemCallException($"hold process {_process}", ETIMEDOUT));
                 return;
             }
@@ -73,9 +73,9 @@ public sealed class ProcessHold : IDisposable
             return;
         }
         _taken.SetResult();
-        // The process's parent hears of its end only once this thread has let go.
+        // The parent is notified of the process's exit only after this thread has detached.
         bool isReleased = false;
-        while (!isReleased && Stopwatch.GetElapsedTime(begin) < _limit && !Look().HasEnded)
+        while (!isReleased && Stopwatch.GetElapsedTime(begin) < _limit && !Poll().HasEnded)
         {
             isReleased = _release.Task.Wait(Pause);
         }
@@ -84,8 +84,8 @@ public sealed class ProcessHold : IDisposable
         _ = ptrace(PTRACE_DETACH, _process, 0, change.Signal);
     }
 
-    /// <summary>What has become of the process, without taking that news from its parent.</summary>
-    private unsafe Change Look()
+    /// <summary>Polls the process's state, without consuming the status that its parent waits for.</summary>
+    private unsafe Change Poll()
     {
         byte* info = stackalloc byte[SiginfoBytes];
         new Span<byte>(info, SiginfoBytes).Clear();
@@ -94,12 +94,12 @@ public sealed class ProcessHold : IDisposable
             : default;
     }
 
-    /// <param name="Status">For one that stopped, the signal in the lowest 8 bits, and above it the event if that stopped it.</param>
+    /// <param name="Status">For a stopped process: the signal in the lowest 8 bits, and the ptrace event, if any, above.</param>
     private readonly record struct Change(bool Happened, int Code, int Status)
     {
         public bool HasEnded => Happened && Code != CLD_TRAPPED;
 
-        /// <summary>The signal whose delivery stopped the process, which it still has to get; 0 when we stopped it.</summary>
+        /// <summary>The signal that stopped the process and must still be delivered; 0 when we stopped it.</summary>
         public int Signal => Status >> 8 == PTRACE_EVENT_STOP ? 0 : Status & 0xff;
     }
 }

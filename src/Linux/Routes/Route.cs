@@ -16,18 +16,18 @@ public sealed record Route(IPNetwork Destination)
     /// <summary>Among equal routes the lowest wins.</summary>
     public uint? Metric { get; init; }
 
-    /// <summary>Believe that the gateway is on the link, although no subnet says so.</summary>
+    /// <summary>Treat the gateway as on-link, although no subnet of the link contains it.</summary>
     public bool OnLink { get; init; }
 
-    /// <summary>MeshNet made it, by the number of its routing protocol.</summary>
+    /// <summary>MeshNet made the route, as its routing protocol number shows.</summary>
     public bool IsOurs { get; init; }
 
-    /// <summary>How it refuses what it is for, in ip-route's words: blackhole, unreachable or prohibit. Null for one that leads somewhere.</summary>
+    /// <summary>The type of a reject route, as ip-route names it: blackhole, unreachable or prohibit. Null for a unicast route.</summary>
     public string? Refusal { get; init; }
 
     public bool IsDefault => Destination.PrefixLength == 0;
 
-    /// <summary>As ip-route says it: "0.0.0.0/0 via 10.0.0.1 dev 3".</summary>
+    /// <summary>In ip-route syntax: "0.0.0.0/0 via 10.0.0.1 dev 3".</summary>
     public override string ToString()
     {
         string via = Gateway is null ? "" : $" via {Gateway}";
@@ -37,7 +37,7 @@ public sealed record Route(IPNetwork Destination)
     }
 }
 
-/// <summary>How a packet would leave.</summary>
+/// <summary>The result of a route lookup.</summary>
 /// <param name="LinkIndex">The link that it goes out on.</param>
 /// <param name="Source">The address that it comes from.</param>
 /// <param name="Gateway">The next hop; null when the destination is on the link.</param>

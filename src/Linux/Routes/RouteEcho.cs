@@ -4,12 +4,11 @@ using static MeshNet.Linux.Interop.RouteConstants;
 namespace MeshNet.Linux.Routes;
 
 /// <summary>
-/// An IPv4 route as the kernel told it, to be given back with another MTU and nothing else changed: also what nobody here knows about it
-/// stays, such as a larger initial window that somebody set.
+/// An IPv4 route as dumped by the kernel, to be written back with only its MTU changed. Attributes that we do not parse, such as initcwnd, are preserved.
 /// </summary>
 internal sealed class RouteEcho
 {
-    /// <summary>What somebody asked for. The other flags say how the link is just now, and the kernel takes them from nobody.</summary>
+    /// <summary>The configurable flags. The others report link state, and the kernel rejects them in a request.</summary>
     private const uint Flags = RTNH_F_ONLINK | RTNH_F_PERVASIVE;
 
     private readonly RouteHeader _header;
@@ -41,10 +40,10 @@ internal sealed class RouteEcho
         _metrics = metrics.ToImmutable();
     }
 
-    /// <summary>Null where it leads to several links.</summary>
+    /// <summary>Null for a multipath route.</summary>
     public int? LinkIndex { get; }
 
-    /// <summary>What packets on it carry at most, in bytes; null: what the link carries.</summary>
+    /// <summary>The route's MTU in bytes; null: the link's.</summary>
     public int? Mtu { get; }
 
     /// <summary>Reads the unicast routes of the main table.</summary>

@@ -10,10 +10,10 @@ public sealed class RouteOperations(NetlinkSocket socket)
     /// <summary>The unicast routes of the main table, both families.</summary>
     public IReadOnlyList<Route> List() => Dump<Route>(RouteCodec.TryRead);
 
-    /// <summary>Those of every other table as well, except for the table of the host's own addresses.</summary>
+    /// <summary>The unicast routes of all tables except the local table.</summary>
     public IReadOnlyList<Route> ListAllTables() => Dump<Route>(RouteCodec.TryReadOfAnyTable);
 
-    /// <summary>The routes of the main table that a destination is in, those that refuse it too; the kernel takes the first.</summary>
+    /// <summary>The main table's routes that match a destination, including reject routes, best match first.</summary>
     public ImmutableArray<Route> ListTo(IPAddress destination) =>
     [
         .. Dump<Route>(RouteCodec.TryReadWithRefusals)
@@ -38,9 +38,9 @@ public sealed class RouteOperations(NetlinkSocket socket)
     /// <summary>Adds the route, or overwrites the one with the same destination and metric.</summary>
     public void Replace(Route route) => Execute(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, route, "replace");
 
-    /// <summary>Changes what the IPv4 routes over a link carry at most, and nothing else about them.</summary>
+    /// <summary>Changes the MTU of the IPv4 routes over a link, and nothing else about them.</summary>
     /// <param name="linkIndex">The link.</param>
-    /// <param name="fit">Gives a route's new limit for its present one; null is what the link carries.</param>
+    /// <param name="fit">Maps a route's current MTU to its new one; null is the link's MTU.</param>
     public void Fit(int linkIndex, Func<int?, int?> fit)
     {
         ArgumentNullException.ThrowIfNull(fit);
@@ -59,7 +59,7 @@ public sealed class RouteOperations(NetlinkSocket socket)
     public void Delete(Route route) => Execute(RTM_DELROUTE, 0, route, "delete");
 
     /// <summary>Asks the kernel where a packet to <paramref name="destination"/> would go and which source address it would get.</summary>
-    /// <exception cref="NetlinkException">Nowhere: ENETUNREACH.</exception>
+    /// <exception cref="NetlinkException">There is no route (ENETUNREACH).</exception>
     public RouteLookup Lookup(IPAddress destination)
     {
         ArgumentNullException.ThrowIfNull(destination);

@@ -3,10 +3,10 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.WireGuard;
 
-/// <summary>WireGuard as the kernel has it, or as a program offers it.</summary>
+/// <summary>A WireGuard implementation, in the kernel or in user space.</summary>
 public interface IWireGuard
 {
-    /// <summary>What the kernel calls its devices.</summary>
+    /// <summary>The link kind of its devices.</summary>
     string Kind { get; }
 
     /// <summary>Why it cannot be used on this host, with what to do about it; null when it can.</summary>
@@ -14,14 +14,14 @@ public interface IWireGuard
 
     /// <summary>Makes a device, down and without a key, whose UDP socket is in the host's namespace.</summary>
     /// <param name="host">The host's namespace.</param>
-    /// <param name="device">With the namespace that it is to be in.</param>
+    /// <param name="device">The device, with its target namespace.</param>
     /// <exception cref="IOException">It was refused.</exception>
     void Create(NetworkNamespace host, NewLink device);
 
     /// <exception cref="IOException">There is no such device, or it does not answer.</exception>
     WireGuardDevice Read(NetworkNamespace place, string name);
 
-    /// <summary>Changes what the change names and leaves all else. Where it throws, a part of it may be done: read the device again.</summary>
+    /// <summary>Applies the change and leaves all else. It is not atomic: after an exception, read the device again.</summary>
     /// <exception cref="IOException">It was refused.</exception>
     void Apply(NetworkNamespace place, string name, WireGuardChange change);
 }

@@ -45,7 +45,7 @@ public sealed class KernelWireGuard : IWireGuard
         }
 
         List<WireGuardDevice> parts = socket.Dump<WireGuardDevice>(request, $"read WireGuard device {name}", TryRead);
-        // Only the first message has more than peers, and one with many networks may go on in the next.
+        // Only the first message has the device's attributes, and a peer with many allowed IPs may continue in the next.
         return parts[0] with
         {
             Peers =

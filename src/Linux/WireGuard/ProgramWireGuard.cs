@@ -5,10 +5,7 @@ using MeshNet.Linux.Processes;
 
 namespace MeshNet.Linux.WireGuard;
 
-/// <summary>
-/// The program wireguard-go, for kernels without WireGuard: the same protocol, many times slower. Each device has a process, which ends with
-/// it, and the device ends with the process.
-/// </summary>
+/// <summary>wireguard-go, for kernels without WireGuard: the same protocol, many times slower. Each device has its own process, and neither outlives the other.</summary>
 public sealed class ProgramWireGuard : IWireGuard
 {
     private const string Program = "wireguard-go";
@@ -31,7 +28,7 @@ public sealed class ProgramWireGuard : IWireGuard
     {
         ArgumentNullException.ThrowIfNull(host);
         ArgumentNullException.ThrowIfNull(device);
-        // It goes into the background by itself once the device is there.
+        // wireguard-go daemonizes once the device exists.
         CommandResult result = Command.Run(
             "nsenter", [$"--net=/proc/{Environment.ProcessId}/fd/{host.DescriptorNumber}", Program, device.Name], Timeout);
         GC.KeepAlive(host);
@@ -40,7 +37,7 @@ public sealed class ProgramWireGuard : IWireGuard
             throw new IOException($"start {Program} {device.Name}: {result.Error.Trim()}");
         }
 
-        // Until it answers it still looks for the device by name, where it made it.
+        // Wait for a reply before moving the device: until then wireguard-go looks it up by name in the original namespace.
         _ = Ask(device.Name, "get=1\n\n");
         using RoutingNetlink netlink = RoutingNetlink.Open(host);
         netlink.Links.Set(
@@ -53,7 +50,7 @@ public sealed class ProgramWireGuard : IWireGuard
 
     private static bool IsExecutable(string path) => File.Exists(path) && File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute);
 
-    /// <summary>The answer without its last line, which says whether the request was carried out.</summary>
+    /// <summary>Sends a request and returns the reply without its final errno line.</summary>
     private static string Ask(string name, string request)
     {
         const string End = "\n\n";

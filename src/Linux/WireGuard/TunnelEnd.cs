@@ -8,13 +8,12 @@ using MeshNet.Linux.Routes;
 namespace MeshNet.Linux.WireGuard;
 
 /// <summary>
-/// What encrypted overlays have for an underlay: a namespace of its own, out of which nothing leads but a WireGuard device, whose UDP socket alone
-/// is in the host's. So nothing leaves in clear and nothing in clear comes in, whatever becomes of the device or the daemon. Operations may come from
-/// any thread.
+/// The underlay of encrypted overlays: a namespace whose only uplink is a WireGuard device, with its UDP socket in the host's namespace. It fails closed: no
+/// cleartext leaves or enters, whatever happens to the device or the daemon. Thread-safe.
 /// </summary>
 /// <param name="host">The host; this object does not dispose of it.</param>
-/// <param name="wireGuard">What makes the device.</param>
-/// <param name="deviceName">At most 15 bytes. The program's devices need different names even in different namespaces.</param>
+/// <param name="wireGuard">The implementation that creates the device.</param>
+/// <param name="deviceName">At most 15 bytes. wireguard-go's devices need unique names even across namespaces.</param>
 public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string deviceName = TunnelEnd.Device) : IDisposable
 {
     /// <summary>The WireGuard device, and the file on which its namespace is mounted.</summary>
@@ -27,7 +26,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     private OverlayNamespace? _inside;
 
     /// <summary>Why this host can have no encrypted overlay, with what to do about it; null when it can.</summary>
-    /// <remarks>A device that is there goes on without the program that made it.</remarks>
+    /// <remarks>An existing device keeps working even if the program that created it is uninstalled.</remarks>
     public string? FindError()
     {
         lock (_lock)
@@ -36,31 +35,31 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         }
     }
 
-    /// <summary>Makes or adopts the namespace, without which no encrypted overlay can be. With nothing in it, it leads nowhere.</summary>
+    /// <summary>Creates or adopts the namespace that every encrypted overlay needs. Without the device it has no connectivity.</summary>
     /// <exception cref="IOException">This host has no WireGuard, or the namespace cannot be made.</exception>
     internal OverlayNamespace Open()
     {
         lock (_lock)
         {
-            return FindError() is { } error ? throw new IOException(error) : DisposeStack([]);
+            return FindError() is { } error ? throw new IOException(error) : EnsureNamespace([]);
         }
     }
 
-    /// <summary>Makes the device, mends what is not as planned, and leaves what is.</summary>
-    /// <exception cref="IOException">Something was refused. What was done before is kept; call again.</exception>
+    /// <summary>Creates the device and reconciles it with the plan.</summary>
+    /// <exception cref="IOException">A step failed. Earlier steps are kept; retry.</exception>
     public TunnelOutcome Ensure(TunnelPeers plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
         lock (_lock)
         {
             List<string> edits = [];
-            OverlayNamespace inside = DisposeStack(edits);
+            OverlayNamespace inside = EnsureNamespace(edits);
             if (!IsMade())
             {
-                // The settings may have named the other WireGuard before.
+                // The settings may have selected the other WireGuard implementation before.
                 if (inside.Netlink.Links.Delete(deviceName))
                 {
-                    edits.Add($"deleted {deviceName}, which was no {wireGuard.Kind} device");
+                    edits.Add($"deleted {deviceName}, which was not a {wireGuard.Kind} device");
                 }
 
                 wireGuard.Create(host.Namespace, new NewLink { Name = deviceName, Mtu = plan.Mtu, Group = OverlayNames.LinkGroup, Namespace = inside.Namespace });
@@ -75,13 +74,13 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             }
             catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
             {
-                throw new IOException($"UDP port {plan.Port} is taken: see by what with 'ss -lunp', or set another meshnet.overlay.wireguard-port", refusal);
+                throw new IOException($"UDP port {plan.Port} is taken: find the process with 'ss -lunp', or set another meshnet.overlay.wireguard-port", refusal);
             }
         }
     }
 
     /// <summary>The device as it is now; null where there is none.</summary>
-    /// <exception cref="IOException">It does not say.</exception>
+    /// <exception cref="IOException">The device cannot be read.</exception>
     public WireGuardDevice? Read()
     {
         lock (_lock)
@@ -90,10 +89,10 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         }
     }
 
-    /// <summary>Whether another host answers a ping through the tunnel between the two; null where there is none to it.</summary>
+    /// <summary>Whether another host answers a ping through the tunnel; null if it is not a peer.</summary>
     /// <param name="vtep">The other host's address.</param>
-    /// <param name="timeout">The first packet waits until the two have agreed on keys, and the next attempt at that comes after five seconds.</param>
-    /// <exception cref="IOException">The device does not say whom it has a tunnel to.</exception>
+    /// <param name="timeout">The first packet waits for the handshake, which is retried after five seconds.</param>
+    /// <exception cref="IOException">The device's peers cannot be read.</exception>
     public bool? Reaches(IPAddress vtep, TimeSpan timeout)
     {
         if (Read() is not { } device || !device.Peers.Any(peer => peer.Allowed.Contains(Whole(vtep))))
@@ -116,7 +115,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         });
     }
 
-    /// <summary>Removes it all, and with it the VXLAN devices that had it for an underlay.</summary>
+    /// <summary>Removes the device and its namespace, and with them the VXLAN devices that used it as their underlay.</summary>
     /// <returns>False when there was nothing.</returns>
     /// <exception cref="IOException">It was refused.</exception>
     public bool Delete()
@@ -153,7 +152,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
     }
 
-    private OverlayNamespace DisposeStack(List<string> edits)
+    private OverlayNamespace EnsureNamespace(List<string> edits)
     {
         if (_inside is not null && _inside.Restore())
         {
@@ -176,10 +175,10 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
         for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, TimeProvider.System.GetUtcNow()) is { IsEmpty: false } change; attempt++)
         {
-            // A change is not carried out in one piece, and half a peer would be a silent hole. A peer may also move in between.
+            // A change is not atomic, and a half-configured peer would black-hole traffic, so verify it. A peer may also roam meanwhile.
             if (attempt > AttemptsMax)
             {
-                throw new IOException($"{deviceName} still lacks {change} after it was given it");
+                throw new IOException($"{deviceName} did not apply a change after {AttemptsMax} attempts: {change}");
             }
 
             wireGuard.Apply(inside.Namespace, deviceName, change);
@@ -194,7 +193,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         return wanted.Private!;
     }
 
-    /// <summary>An address of the host's own, and one route: whom a packet is for, WireGuard knows by the peers' addresses.</summary>
+    /// <summary>Sets the host's address and one default route: WireGuard selects the peer by its allowed IPs.</summary>
     private void Address(OverlayNamespace inside, TunnelPeers plan, List<string> edits)
     {
         RoutingNetlink netlink = inside.Netlink;
@@ -210,8 +209,8 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         foreach (InterfaceAddress former in present.Where(address => address != own))
         {
             netlink.Addresses.Delete(former);
-            edits.Add($"took the address {former} from {deviceName}");
-            // The program goes on sending from the host's former address until it opens its port anew.
+            edits.Add($"removed the address {former} from {deviceName}");
+            // wireguard-go keeps sending from the host's former address until it rebinds its port.
             wireGuard.Apply(inside.Namespace, deviceName, new(null, plan.Port, [], []));
         }
 
@@ -226,11 +225,11 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         if (!netlink.Routes.List().Any(route => route.LinkIndex == device.Index && route.Destination == everywhere))
         {
             netlink.Routes.Replace(new Route(everywhere) { LinkIndex = device.Index });
-            edits.Add($"led all packets to {deviceName}");
+            edits.Add($"set the default route to {deviceName}");
         }
     }
 
-    /// <summary>The network that consists of one address.</summary>
+    /// <summary>The /32 or /128 prefix of one address.</summary>
     public static IPNetwork Whole(IPAddress address)
     {
         ArgumentNullException.ThrowIfNull(address);
@@ -238,13 +237,13 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     }
 }
 
-/// <summary>A host's end of the tunnels as it is to be.</summary>
-/// <param name="Own">The host's own address within them, where other hosts' overlays send.</param>
+/// <summary>The desired state of a host's WireGuard device.</summary>
+/// <param name="Own">The host's address inside the tunnel, to which other hosts' overlays send.</param>
 /// <param name="Port">The UDP port of its device.</param>
-/// <param name="Mtu">Bytes that the tunnels carry.</param>
+/// <param name="Mtu">The tunnel's MTU, in bytes.</param>
 public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableArray<WireGuardPeer> Peers)
 {
-    /// <summary>Peers that are not in the plan stay: a daemon that has just started has not heard from other hosts yet.</summary>
+    /// <summary>Peers that are not in the plan stay: a daemon that has just started has not synced with other hosts yet.</summary>
     public bool KeepsUnknown { get; init; }
 
     /// <summary>The device gets a new key pair.</summary>
@@ -252,6 +251,6 @@ public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableA
 }
 
 /// <summary>What was found and done.</summary>
-/// <param name="Key">The device's own.</param>
-/// <param name="Edits">In words, without any secret.</param>
+/// <param name="Key">The device's public key.</param>
+/// <param name="Edits">Descriptions of the changes, without secrets.</param>
 public sealed record TunnelOutcome(WireGuardKey Key, ImmutableArray<string> Edits);

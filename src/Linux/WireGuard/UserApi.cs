@@ -3,8 +3,7 @@ using System.Text;
 namespace MeshNet.Linux.WireGuard;
 
 /// <summary>
-/// The text by which programs that offer WireGuard are configured: lines of <c>key=value</c>, keys in hexadecimal, an empty line at the end
-/// (wireguard.com/xplatform).
+/// The configuration protocol of user-space WireGuard: lines of <c>key=value</c>, keys in hexadecimal, an empty line at the end (wireguard.com/xplatform).
 /// </summary>
 internal static class UserApi
 {
@@ -49,14 +48,14 @@ internal static class UserApi
         void Line(string key, object value) => text.Append(CultureInfo.InvariantCulture, $"{key}={value}\n");
     }
 
-    /// <exception cref="IOException">It is not what such a program answers.</exception>
+    /// <exception cref="IOException">The reply is malformed.</exception>
     public static WireGuardDevice Read(string text)
     {
         WireGuardDevice device = new(null, 0, []);
         List<WireGuardPeer> peers = [];
         foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            (string key, string value) = line.IndexOf('=') is > 0 and var sign ? (line[..sign], line[(sign + 1)..]) : throw Strange(line);
+            (string key, string value) = line.IndexOf('=') is > 0 and var sign ? (line[..sign], line[(sign + 1)..]) : throw Malformed(line);
             try
             {
                 if (key == "public_key")
@@ -78,7 +77,7 @@ internal static class UserApi
             }
             catch (Exception exception) when (exception is FormatException or OverflowException or ArgumentException)
             {
-                throw Strange(line);
+                throw Malformed(line);
             }
         }
 
@@ -99,6 +98,6 @@ internal static class UserApi
 
     private static string Hex(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(bytes);
 
-    /// <summary>Only the line's beginning: what follows may be a secret.</summary>
-    private static IOException Strange(string line) => new($"WireGuard's program answered a line that makes no sense: '{line.Split('=')[0]}'");
+    /// <summary>Quotes only the line's key: the value may be a secret.</summary>
+    private static IOException Malformed(string line) => new($"wireguard-go sent a malformed line: '{line.Split('=')[0]}'");
 }

@@ -11,7 +11,7 @@ internal static class WireGuardCodec
     private const int Ipv4Offset = 4;
     private const int Ipv6Offset = 8;
 
-    /// <param name="removed">Instead of all about the peer, that it is to go.</param>
+    /// <param name="removed">Write a removal instead of the peer's settings.</param>
     public static void Write(NetlinkWriter request, WireGuardPeer peer, bool removed = false)
     {
         // The kernel ignores the numbers of attributes in an array.

@@ -1,18 +1,18 @@
 namespace MeshNet.Linux.WireGuard;
 
-/// <summary>A WireGuard device as it is, or as it is to be.</summary>
+/// <summary>The actual or desired state of a WireGuard device.</summary>
 /// <param name="Private">Null while it has none.</param>
 /// <param name="Port">Its UDP port.</param>
 public sealed record WireGuardDevice(WireGuardSecret? Private, ushort Port, ImmutableArray<WireGuardPeer> Peers)
 {
-    /// <summary>What makes this device the wanted one.</summary>
+    /// <summary>The change that turns this device into the wanted one.</summary>
     /// <param name="keepsUnknown">Peers that are not wanted stay.</param>
-    /// <param name="now">By this host's clock, as WireGuard tells times.</param>
+    /// <param name="now">This host's wall-clock time, which WireGuard's timestamps use.</param>
     public WireGuardChange To(WireGuardDevice wanted, bool keepsUnknown, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(wanted);
         Dictionary<WireGuardKey, WireGuardPeer> known = Peers.ToDictionary(peer => peer.Key);
-        // An address leads to one peer. While two hosts claim it, as when one was handed the other's, it stays with the one that has it.
+        // An allowed IP belongs to one peer. While two hosts claim it, as after a reassignment, the current holder keeps it.
         WireGuardPeer[] peers =
         [
             .. wanted.Peers.OrderByDescending(peer => known.GetValueOrDefault(peer.Key)?.Allowed.SequenceEqual(peer.Allowed) == true)
@@ -37,31 +37,30 @@ public sealed record WireGuardDevice(WireGuardSecret? Private, ushort Port, Immu
 /// <summary>The other end of a tunnel.</summary>
 public sealed record WireGuardPeer(WireGuardKey Key)
 {
-    /// <summary>Keys that two ends agreed on are not used for longer (REJECT_AFTER_TIME in WireGuard's paper).</summary>
+    /// <summary>The longest lifetime of session keys (REJECT_AFTER_TIME in WireGuard's paper).</summary>
     private static readonly TimeSpan SessionLife = TimeSpan.FromMinutes(3);
 
-    /// <summary>Translators remember a way for 30 s at least.</summary>
+    /// <summary>The keepalive interval: NAT mappings last at least 30 s.</summary>
     public static readonly TimeSpan TranslatorTimeout = TimeSpan.FromSeconds(25);
 
-    /// <summary>Null for none.</summary>
+    /// <summary>The preshared key; null for none.</summary>
     public WireGuardSecret? Shared { get; init; }
 
     /// <summary>Where its device is reached.</summary>
     public IPEndPoint? Endpoint { get; init; }
 
-    /// <summary>The addresses that it may send from, and is sent what is for them.</summary>
+    /// <summary>The allowed IPs: accepted as sources from this peer, and routed to it.</summary>
     public ImmutableArray<IPNetwork> Allowed { get; init; } = [];
 
-    /// <summary>When the two last agreed on keys; null: never. They do so every two minutes while they have something to say.</summary>
+    /// <summary>The time of the last handshake; null: never. Peers rekey every two minutes while there is traffic.</summary>
     public DateTimeOffset? LastHandshake { get; init; }
 
-    /// <summary>How often to send a packet although there is nothing to say; zero: never.</summary>
+    /// <summary>The persistent keepalive interval; zero: off.</summary>
     public TimeSpan Keepalive { get; init; }
 
     /// <summary>
-    /// What a device that has this peer is to make of the wanted one. WireGuard sends to where a peer's last packet came from. Where that is not
-    /// where the peer said it is, something on the way translates addresses, and forgets how unless packets pass: the way is used as long as it
-    /// carries packets, and kept open.
+    /// Adapts the wanted peer to roaming. WireGuard sends to the source of a peer's last packet. If that differs from the advertised endpoint, the peer is
+    /// behind NAT, whose mapping expires when idle: keep the learned endpoint while its session is live, and send keepalives.
     /// </summary>
     internal WireGuardPeer Following(WireGuardPeer wanted, DateTimeOffset now)
     {
@@ -70,8 +69,8 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     }
 
     /// <summary>
-    /// A host with a new key holds its packets back until there is a handshake, and its own next attempt comes after five seconds. A peer that
-    /// gets a keepalive begins one at once; the next comparison takes the keepalive away again.
+    /// After a key rotation a host queues its packets until a handshake, which it retries only after five seconds. Setting a keepalive on the peer starts one
+    /// at once; the next reconcile removes the keepalive.
     /// </summary>
     internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = TranslatorTimeout };
 
@@ -83,19 +82,19 @@ public sealed record WireGuardPeer(WireGuardKey Key)
 }
 
 /// <summary>What is to change on a device; null leaves a property as it is.</summary>
-/// <param name="Set">Peers that are new or changed, each in whole.</param>
-/// <param name="Removed">Peers that are to go, after those that take over their addresses have come.</param>
+/// <param name="Set">New or changed peers, each with all its settings.</param>
+/// <param name="Removed">Peers to remove, after those that take over their addresses are added.</param>
 public sealed record WireGuardChange(WireGuardSecret? Private, ushort? Port, ImmutableArray<WireGuardPeer> Set, ImmutableArray<WireGuardKey> Removed)
 {
     private const int NamedMax = 4;
 
     public bool IsEmpty => Private is null && Port is null && Set.IsEmpty && Removed.IsEmpty;
 
-    /// <summary>It only keeps open the ways by which peers are heard: the device is as it was left.</summary>
+    /// <summary>Whether the change only adjusts keepalives for NAT, and so repairs no drift.</summary>
     internal bool OnlyFollows(WireGuardDevice device) => Private is null && Port is null && Removed.IsEmpty
         && Set.Join(device.Peers, due => due.Key, peer => peer.Key, (due, peer) => peer.Serves(due with { Keepalive = peer.Keepalive })).Count(same => same) == Set.Length;
 
-    /// <summary>In words, without any secret.</summary>
+    /// <summary>Describes the change, without secrets.</summary>
     public override string ToString()
     {
         string?[] parts =

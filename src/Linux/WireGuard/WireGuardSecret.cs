@@ -3,10 +3,10 @@ using static MeshNet.Linux.Interop.LibCrypto;
 
 namespace MeshNet.Linux.WireGuard;
 
-/// <summary>32 bytes that nobody else may see: the private half of a key pair, or what two ends share.</summary>
+/// <summary>A 32-byte secret: a private key or a preshared key.</summary>
 public sealed class WireGuardSecret : IEquatable<WireGuardSecret>
 {
-    /// <summary>WireGuard's way to say that there is none.</summary>
+    /// <summary>All zeros, which to WireGuard means no key.</summary>
     public static readonly WireGuardSecret None = new(new byte[WireGuardKey.Length]);
 
     private readonly byte[] _bytes;
@@ -25,7 +25,7 @@ public sealed class WireGuardSecret : IEquatable<WireGuardSecret>
 
     public bool IsNone => Equals(None);
 
-    /// <summary>A new private key, with the bits that RFC 7748 fixes as it fixes them: devices give it back so.</summary>
+    /// <summary>A new private key, clamped as in RFC 7748, because devices return it clamped.</summary>
     public static WireGuardSecret Make()
     {
         byte[] bytes = RandomNumberGenerator.GetBytes(WireGuardKey.Length);
@@ -34,7 +34,7 @@ public sealed class WireGuardSecret : IEquatable<WireGuardSecret>
         return new(bytes);
     }
 
-    /// <summary>The public half, if this is a private one.</summary>
+    /// <summary>The public key for this private key.</summary>
     public unsafe WireGuardKey ToPublic()
     {
         byte* result = stackalloc byte[WireGuardKey.Length];
