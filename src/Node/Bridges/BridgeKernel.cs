@@ -7,7 +7,7 @@ using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Bridges;
 
-/// <summary>Joins exported bridges, and leads to containers of routed networks, by routes over rtnetlink and by rules that pass Docker's.</summary>
+/// <summary>Programs the routes (rtnetlink) and firewall rules that connect exported bridges and reach containers of routed networks.</summary>
 public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
 {
     private const string Raw = "raw";
@@ -19,7 +19,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
     private readonly ForwardRules _forward = new(host.Iptables, BridgeRules.Chain);
 
     /// <summary>The subnet of a bridge of this host; null where there is no such bridge, or it has no IPv4 address.</summary>
-    /// <exception cref="NetlinkException">The kernel does not say.</exception>
+    /// <exception cref="NetlinkException">The netlink query failed.</exception>
     public static Block? SubnetOf(RoutingNetlink netlink, string name)
     {
         ArgumentNullException.ThrowIfNull(netlink);
@@ -44,7 +44,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
                     journal.Failed(
                         KernelObject.Bridge,
                         $"{bridge.Subnet}",
-                        $"bridge {bridge.Name} was exported with the subnet {bridge.Subnet}, which it does not have now: "
+                        $"bridge {bridge.Name} was exported with the subnet {bridge.Subnet}, which it no longer has: "
                             + $"run 'meshnet bridge export {ShellCommand.Word(bridge.Name)}' again, "
                             + $"or 'meshnet bridge withdraw {ShellCommand.Word(bridge.Name)}'");
                 }
@@ -62,7 +62,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         }
 
         GatewayReport report = journal.ToReport();
-        // A network of several subnets has the same fault in each.
+        // A network with several subnets reports the same fault for each.
         return new(report.Edits, [.. report.Faults.Distinct()]);
     }
 
@@ -93,7 +93,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
 
         journal.TryEdit(KernelObject.Rules, BridgeRules.Table, () => _table.Ensure(sets, (_, _) => false));
         journal.TryEdit(KernelObject.Rules, BridgeRules.Chain, () => _forward.Ensure([BridgeRules.Accept]));
-        // Not told as an edit: Docker's first drops come with a container, long after these rules, and that is no damage.
+        // Not reported as a repair: Docker adds its first DROP rule with a container, long after these rules, and that is not drift.
         journal.Try(KernelObject.Rules, Raw, () =>
         {
             if (HasRawDrops())
@@ -113,12 +113,12 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         journal.TryEdit(
             KernelObject.Rules,
             Raw,
-            () => HasRawDrops() && host.Iptables.RemoveRule(Raw, Prerouting, BridgeRules.Accept.Split(' ')) ? "removed a rule from iptables' table raw" : null);
+            () => HasRawDrops() && host.Iptables.RemoveRule(Raw, Prerouting, BridgeRules.Accept.Split(' ')) ? "removed a rule from the iptables raw table" : null);
         journal.TryEdit(KernelObject.Rules, BridgeRules.Chain, () => _forward.Delete() ? $"removed iptables chain {BridgeRules.Chain}" : null);
         journal.TryEdit(KernelObject.Rules, BridgeRules.Table, _table.Delete);
     }
 
-    /// <summary>Docker's, from version 28 on. Without them there is no such table, and none is to be made.</summary>
+    /// <summary>Whether Docker (28 and later) has DROP rules in the raw table. Otherwise the table does not exist and must not be created.</summary>
     private bool HasRawDrops() => host.Iptables.Run("-t", Raw, "-S", Prerouting).Output.Contains("-j DROP", StringComparison.Ordinal);
 
     private static ImmutableSortedSet<string> Texts<T>(IEnumerable<T> values) => values.Select(value => $"{value}").ToImmutableSortedSet(StringComparer.Ordinal);

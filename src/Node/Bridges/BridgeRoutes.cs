@@ -9,10 +9,10 @@ using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Bridges;
 
-/// <summary>This host's routes to what others have: bridges that they export, and containers of routed networks.</summary>
+/// <summary>This host's routes to other hosts' exported bridges and to their containers on routed networks.</summary>
 internal sealed class BridgeRoutes(RoutingNetlink netlink)
 {
-    /// <summary>Before these goes the route to a whole network that the kernel has while the network's gateway is this host.</summary>
+    /// <summary>High enough that the kernel's connected route to the whole subnet wins while this host is the network's gateway.</summary>
     private const uint NetworkMetric = 1024;
 
     private readonly NextHops _hops = new(netlink);
@@ -39,12 +39,12 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             }
         }
 
-        Lead([.. ToBridges(plan, detours, journal).Concat(ToNetworks(plan, detours, journal)).Select(path => path with { LinkIndex = link })], journal);
+        Sync([.. ToBridges(plan, detours, journal).Concat(ToNetworks(plan, detours, journal)).Select(path => path with { LinkIndex = link })], journal);
     }
 
     public void Remove(GatewayJournal journal)
     {
-        Lead([], journal);
+        Sync([], journal);
         foreach (string edit in _hops.Remove())
         {
             journal.Edited(edit);
@@ -57,15 +57,15 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         foreach (RemoteBridge other in plan.Others)
         {
             Block subnet = other.Bridge.Subnet;
-            string what = $"no packets go to {subnet}, bridge {other.Bridge.Name} of {other.Host.Name}";
+            string what = $"no route to {subnet}, bridge {other.Bridge.Name} of {other.Host.Name}";
             if (taken.Exists(subnet.Overlaps))
             {
-                // Two hosts have exported them at once.
+                // Two hosts exported overlapping subnets concurrently.
                 journal.Failed(KernelObject.Bridge, $"{subnet}", $"{what}: another exported bridge overlaps it. Give one of them another subnet");
             }
             else if (detours[other.Host.Vtep] is { Length: > 0 } detour)
             {
-                journal.Failed(KernelObject.Bridge, $"{subnet}", $"{what}: {detour}. Exported bridges need hosts on one segment; use a network of MeshNet's instead");
+                journal.Failed(KernelObject.Bridge, $"{subnet}", $"{what}: {detour}. Exported bridges need hosts on one segment; use a MeshNet network instead");
             }
             else
             {
@@ -79,13 +79,13 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
     {
         foreach (RoutedNetwork network in plan.Networks.Where(network => !network.Parts.IsEmpty))
         {
-            string what = $"this host does not reach containers of network {network.Name}";
-            if (network.HasIpv4 && Error(network.Subnet) is { } error)
+            string what = $"this host cannot reach containers of network {network.Name}";
+            if (network.HasIpv4 && Conflict(network.Subnet) is { } conflict)
             {
                 journal.Failed(
                     KernelObject.Bridge,
                     $"{network.Subnet}",
-                    $"{what} on other hosts: it has the route {error}, which overlaps {network.Subnet}. Remove the route, or the network");
+                    $"{what} on other hosts: it has the route {conflict}, which overlaps {network.Subnet}. Remove the route, or the network");
                 continue;
             }
 
@@ -96,7 +96,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                     journal.Failed(
                         KernelObject.Bridge,
                         $"{network.Name} {parts.Key.Name}",
-                        $"{what} on {parts.Key.Name}: {detour}. Routes need hosts on one segment. The containers reach each other all the same");
+                        $"{what} on {parts.Key.Name}: {detour}. Routes need hosts on one segment. The containers can still reach each other");
                     continue;
                 }
 
@@ -105,7 +105,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                     journal.Failed(
                         KernelObject.Bridge,
                         $"{network.Name} {parts.Key.Name}",
-                        $"{what} on {parts.Key.Name} by IPv4: the hosts have only IPv6 addresses for each other. Use the containers' IPv6 addresses");
+                        $"{what} on {parts.Key.Name} over IPv4: the underlay is IPv6 only. Use the containers' IPv6 addresses");
                 }
 
                 foreach (Route route in parts.SelectMany(part => To(network, part)))
@@ -137,8 +137,8 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
     private static Route To(Block subnet, NodeRecord host) =>
         new(subnet.ToNetwork()) { Gateway = host.Vtep, IsOurs = true };
 
-    /// <summary>A route of somebody else's to a part of a subnet: ours would take its packets.</summary>
-    private Route? Error(Block subnet)
+    /// <summary>Finds a foreign route that overlaps the subnet; our routes would hijack its traffic.</summary>
+    private Route? Conflict(Block subnet)
     {
         Dictionary<int, Link> links = netlink.Links.List().ToDictionary(link => link.Index);
         return netlink.Routes.List().FirstOrDefault(route =>
@@ -148,8 +148,8 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             && subnet.Overlaps(Block.Of(route.Destination)));
     }
 
-    /// <summary>A part that has been divided keeps its former route until those to its parts are there: no packet is lost meanwhile.</summary>
-    private void Lead(List<Route> wanted, GatewayJournal journal)
+    /// <summary>Adds before it deletes, so a block that was split keeps its old route until the new ones exist and no packet is lost.</summary>
+    private void Sync(List<Route> wanted, GatewayJournal journal)
     {
         Route[] present = [.. netlink.Routes.List().Where(route => route.IsOurs)];
         HashSet<(IPNetwork, uint?)> known = [.. present.Select(Identity)];
@@ -166,7 +166,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                     netlink.Routes.Add(missing);
                 }
 
-                journal.Edited($"made the route to {missing.Destination} by {missing.Gateway}");
+                journal.Edited($"added the route to {missing.Destination} via {missing.Gateway}");
             });
         }
 
@@ -178,6 +178,6 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
     }
 
-    /// <summary>The kernel takes one route of these in the place of another.</summary>
+    /// <summary>The key by which the kernel replaces a route.</summary>
     private static (IPNetwork Destination, uint? Metric) Identity(Route route) => (route.Destination, route.Metric);
 }

@@ -5,7 +5,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Bridges;
 
-/// <summary>What the command line shows of exported bridges, and takes for one.</summary>
+/// <summary>Builds the CLI's rows for exported bridges and resolves a bridge name to its subnet.</summary>
 internal static class BridgeRows
 {
     public static BridgeRow[] Of(MeshView view, BridgesStatus status) =>

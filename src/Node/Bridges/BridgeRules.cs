@@ -3,8 +3,8 @@ using MeshNet.Linux.Overlay;
 namespace MeshNet.Node.Bridges;
 
 /// <summary>
-/// Passes packets between exported bridges, and to containers of routed networks, by Docker's own rules, which would drop or masquerade them. A
-/// mark tells iptables' rules, which have to be in Docker's chains and never change, what the sets here know.
+/// Exempts traffic between exported bridges, and to containers of routed networks, from Docker's DROP and masquerade rules. nftables matches the sets and marks
+/// the packet, so the iptables rules, which must be in Docker's chains, never change.
 /// </summary>
 internal static class BridgeRules
 {
@@ -17,7 +17,7 @@ internal static class BridgeRules
 
     public const string Mark = "0x4000000";
 
-    /// <summary>Docker drops in raw, from version 28 on, and in FORWARD. Whoever translates an address to itself comes before who would masquerade it.</summary>
+    /// <summary>Docker drops in FORWARD and, since version 28, in raw. The identity SNAT runs before Docker's masquerade and so prevents it.</summary>
     public const string Body = $$"""
         set {{Own}} {
             type ipv4_addr
@@ -50,6 +50,6 @@ internal static class BridgeRules
 
         """;
 
-    /// <summary>As iptables lists it.</summary>
+    /// <summary>Written exactly as <c>iptables -S</c> prints it.</summary>
     public const string Accept = $"-m mark --mark {Mark}/{Mark} -j ACCEPT";
 }

@@ -7,8 +7,7 @@ using MeshNet.Node.GatewayBridge;
 namespace MeshNet.Node.Bridges;
 
 /// <summary>
-/// What <see cref="BridgeRules"/> are for IPv4. By IPv6 the containers of a routed network also reach the outside through their host, and under
-/// their own addresses.
+/// The IPv6 counterpart of <see cref="BridgeRules"/>. Containers of a routed network also get IPv6 egress through their host, without NAT.
 /// </summary>
 internal sealed class Ipv6Rules(GatewayHost host)
 {
@@ -46,8 +45,8 @@ internal sealed class Ipv6Rules(GatewayHost host)
             journal.Failed(
                 KernelObject.Setting,
                 "net.ipv6.conf.all.forwarding",
-                $"network {plan.Networks.First(network => network.Ipv6 is not null).Name}: this host passes on no IPv6 to or from its containers: run 'sysctl -w "
-                    + "net.ipv6.conf.all.forwarding=1'; if it learns its own IPv6 route from a router, set accept_ra=2 for that interface first");
+                $"network {plan.Networks.First(network => network.Ipv6 is not null).Name}: IPv6 forwarding is off on this host: run 'sysctl -w "
+                    + "net.ipv6.conf.all.forwarding=1'; if it relies on router advertisements, set accept_ra=2 for that interface first");
         }
 
         Dictionary<string, ImmutableSortedSet<string>> sets = new() { [Networks] = subnets };

@@ -4,22 +4,22 @@ using MeshNet.Linux.Netlink;
 namespace MeshNet.Node.Bridges;
 
 /// <summary>
-/// Where IPv6 routes lead. Hosts tell each other one address and one MAC. Where the address is an IPv4 one, the next hop is an address made of it,
-/// to which the neighbour table gives that MAC.
+/// Next hops for IPv6 routes. Each host advertises one address and one MAC. For an IPv4 address the next hop is a link-local address derived from it, with a
+/// permanent neighbour entry for that MAC.
 /// </summary>
 internal sealed class NextHops(RoutingNetlink netlink)
 {
     private const int PrefixBytes = 12;
 
-    /// <summary>"mesh" in ASCII. No host has such an address: only its neighbours' tables do.</summary>
+    /// <summary>"mesh" in ASCII. These addresses exist only in neighbour tables, never on an interface.</summary>
     private static readonly byte[] s_prefix = IPAddress.Parse("fe80::6d65:7368:0:0").GetAddressBytes()[..PrefixBytes];
 
     public static IPAddress Of(NodeRecord host) =>
         host.Vtep.AddressFamily == AddressFamily.InterNetworkV6 ? host.Vtep : new IPAddress([.. s_prefix, .. host.Vtep.GetAddressBytes()]);
 
-    /// <summary>Makes the neighbour table of a link as the routes need it.</summary>
-    /// <param name="hosts">To which IPv6 routes lead.</param>
-    /// <returns>What was done, in words.</returns>
+    /// <summary>Reconciles a link's neighbour entries for the next hops.</summary>
+    /// <param name="hosts">The hosts that IPv6 routes point to.</param>
+    /// <returns>A description of each change.</returns>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public IEnumerable<string> Ensure(int link, IEnumerable<NodeRecord> hosts)
     {
@@ -41,6 +41,6 @@ internal sealed class NextHops(RoutingNetlink netlink)
         return edits.Select(edit => edit.ToString());
     }
 
-    /// <summary>Removes what <see cref="Ensure"/> has made on any link.</summary>
+    /// <summary>Removes the entries that <see cref="Ensure"/> added, on all links.</summary>
     public IEnumerable<string> Remove() => netlink.Links.List().SelectMany(link => Ensure(link.Index, []));
 }

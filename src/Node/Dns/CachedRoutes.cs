@@ -1,8 +1,8 @@
 namespace MeshNet.Node.Dns;
 
 /// <summary>
-/// A sandbox's routes, read at most once a second however many queries want to know: each look costs two threads. A failed look counts
-/// as one, so that a host without free descriptors is not asked for more with every query.
+/// Caches a sandbox's routes for a second, because each read costs two threads. Failures are cached too, so a host that is out of file descriptors is not asked
+/// for more on every query.
 /// </summary>
 internal sealed class CachedRoutes(Func<Task<(string V4, string V6)>> read, TimeProvider time)
 {
@@ -12,7 +12,7 @@ internal sealed class CachedRoutes(Func<Task<(string V4, string V6)>> read, Time
     private Task<(string V4, string V6)>? _routes;
     private long _readAt;
 
-    /// <exception cref="IOException">They could not be read.</exception>
+    /// <exception cref="IOException">The routes could not be read.</exception>
     public Task<(string V4, string V6)> ReadAsync()
     {
         lock (_gate)

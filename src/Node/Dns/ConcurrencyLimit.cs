@@ -1,12 +1,12 @@
 namespace MeshNet.Node.Dns;
 
-/// <summary>A bound on how much goes on at once, for any thread.</summary>
-/// <param name="within">A wider bound, of which each place here takes one too.</param>
+/// <summary>A thread-safe, non-blocking limit on concurrent operations.</summary>
+/// <param name="within">A parent limit; each slot taken here also takes one there.</param>
 internal sealed class ConcurrencyLimit(int max, ConcurrencyLimit? within = null)
 {
     private int _taken;
 
-    /// <summary>False: all are taken. Otherwise <see cref="Leave"/> must follow.</summary>
+    /// <summary>False if no slot is free. Otherwise the caller must call <see cref="Leave"/>.</summary>
     public bool TryEnter()
     {
         if (Interlocked.Increment(ref _taken) <= max && within?.TryEnter() != false)

@@ -3,14 +3,14 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The resolv.conf that Docker mounts into a container. Written in place: the mount shows the file, not its name.</summary>
+/// <summary>The resolv.conf that Docker bind-mounts into a container. Rewritten in place, because the mount follows the inode, not the path.</summary>
 internal static class ContainerResolverFile
 {
     private const int BytesMax = 64 * 1024;
 
     private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
 
-    /// <summary>The servers that the file names besides us. It is only read, and may be anything that a container can mount.</summary>
+    /// <summary>The file's name servers other than ours. Only reads the file, which may be anything that a container can mount.</summary>
     /// <exception cref="IOException">There is no such file, or it is too large.</exception>
     public static IReadOnlyList<IPAddress> OtherServers(string path)
     {
@@ -31,7 +31,7 @@ internal static class ContainerResolverFile
 
     private static void Edit(string path, Func<string, string> edit)
     {
-        // A path into a container's own tree may lead anywhere on the host by a link that the container made.
+        // A path inside a container's file system can resolve to anywhere on the host through a symlink that the container created.
         FileInfo file = new(path);
         if (file.LinkTarget is not null || path.StartsWith("/proc/", StringComparison.Ordinal))
         {

@@ -4,10 +4,10 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Many queries to one server over one connected UDP socket, told apart by ids of our own.</summary>
+/// <summary>Multiplexes queries to one server over one connected UDP socket by rewriting their ids.</summary>
 internal sealed class DatagramChannel : IDisposable
 {
-    /// <summary>Above what any server sends by UDP; a datagram that fills it counts as cut.</summary>
+    /// <summary>Larger than any UDP reply; a datagram that fills the buffer is treated as truncated.</summary>
     private const int ReplyBytesMax = 8192;
 
     private readonly Socket _socket;
@@ -22,7 +22,7 @@ internal sealed class DatagramChannel : IDisposable
         ReceiveAsync().ObserveLoop("the receiver of upstream DNS replies");
     }
 
-    /// <summary>The server is gone; nothing will be answered.</summary>
+    /// <summary>True once the server is gone; no further query will be answered.</summary>
     public bool IsBroken
     {
         get
@@ -95,7 +95,7 @@ internal sealed class DatagramChannel : IDisposable
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // Connection refused is how the kernel says that the server has gone.
+            // ECONNREFUSED means that the server is gone.
             Break();
         }
     }

@@ -3,23 +3,23 @@ using MeshNet.Linux.Interop;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Answers the queries of one sandbox that come over UDP. Those that wait for another server hold up nobody.</summary>
+/// <summary>Serves one sandbox's UDP queries. Forwarded queries do not block the others.</summary>
 internal sealed class DatagramService(Socket socket, SandboxResolver resolver, NameCounters counters, CancellationToken stopping) : IDatagramAnswerer, IDisposable
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _drained = new();
     private IDisposable? _service;
 
-    /// <summary>Forwarded queries that have no answer yet, and one more until <see cref="Drain"/>.</summary>
+    /// <summary>Forwarded queries in flight, plus one until <see cref="Drain"/>.</summary>
     private int _pending = 1;
 
-    /// <summary>Fails when the socket does.</summary>
+    /// <summary>Faults when the socket fails.</summary>
     public Task Ended => _ended.Task;
 
     /// <exception cref="SystemCallException">The kernel refused.</exception>
     public void Begin(DatagramLoop loop) => _service = loop.Serve(socket, this);
 
-    /// <summary>Reads no more queries, and waits until those that were read have their answers.</summary>
+    /// <summary>Stops reading and waits for the queries in flight to be answered.</summary>
     public void Drain(TimeSpan timeout)
     {
         Dispose();
@@ -27,7 +27,7 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
         _drained.Task.Wait(timeout);
     }
 
-    /// <summary>Afterwards the socket can be closed.</summary>
+    /// <summary>Stops reading, so that the socket can be closed.</summary>
     public void Dispose() => Interlocked.Exchange(ref _service, null)?.Dispose();
 
     int IDatagramAnswerer.Answer(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> sender, Span<byte> answer)
@@ -45,26 +45,26 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
 
     void IDatagramAnswerer.Failed(Exception reason) => _ended.TrySetException(reason);
 
-    /// <summary>A method of its own: the compiler would make the closure for every datagram.</summary>
+    /// <summary>A separate method, so that the closure is not allocated for every datagram.</summary>
     private void Forward(byte[] message, ReadOnlySpan<byte> sender)
     {
-        SocketAddress asker = new(AddressFamily.InterNetwork, sender.Length);
-        sender.CopyTo(asker.Buffer.Span);
+        SocketAddress client = new(AddressFamily.InterNetwork, sender.Length);
+        sender.CopyTo(client.Buffer.Span);
         Interlocked.Increment(ref _pending);
-        Task.Run(() => ForwardAsync(message, asker), CancellationToken.None).Observe("a forwarded DNS query");
+        Task.Run(() => ForwardAsync(message, client), CancellationToken.None).Observe("a forwarded DNS query");
     }
 
-    private async Task ForwardAsync(byte[] message, SocketAddress asker)
+    private async Task ForwardAsync(byte[] message, SocketAddress client)
     {
         try
         {
             byte[] reply = await resolver.ForwardAsync(message, DnsTransport.Datagram).ConfigureAwait(false);
-            await socket.SendToAsync(reply, SocketFlags.None, asker, stopping).ConfigureAwait(false);
+            await socket.SendToAsync(reply, SocketFlags.None, client, stopping).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException or SocketException)
         {
-            // The server is being closed, and the asker asks again and reaches Docker's resolver. Or a firewall in the container, or no memory in
-            // the kernel: this answer is lost, as any packet may be.
+            // Either the server is closing and the client's retry reaches Docker's resolver, or a firewall in the container or a lack of kernel memory lost
+            // this reply, as can happen to any packet.
             counters.Failed();
         }
         finally

@@ -3,7 +3,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Messages on a TCP connection: each after its length in two bytes (RFC 1035 section 4.2.2).</summary>
+/// <summary>DNS over TCP: each message has a two-byte length prefix (RFC 1035 section 4.2.2).</summary>
 internal static class DnsStream
 {
     private const int LengthBytes = 2;
@@ -21,7 +21,7 @@ internal static class DnsStream
 
         if (read < LengthBytes)
         {
-            throw new EndOfStreamException("the connection ended within a length");
+            throw new EndOfStreamException("the connection ended within a length prefix");
         }
 
         byte[] message = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
@@ -31,16 +31,16 @@ internal static class DnsStream
 
     public static async Task WriteAsync(Stream stream, ReadOnlyMemory<byte> message, CancellationToken cancellation)
     {
-        // In one write: a segment with the length alone makes some resolver libraries fail.
+        // One write: some resolver libraries fail on a segment that holds only the length.
         byte[] framed = new byte[LengthBytes + message.Length];
         BinaryPrimitives.WriteUInt16BigEndian(framed, (ushort)message.Length);
         message.CopyTo(framed.AsMemory(LengthBytes));
         await stream.WriteAsync(framed, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Connects, asks, and waits for the reply that belongs to the query; closes the socket.</summary>
-    /// <exception cref="IOException">The connection broke, or what came is not a reply to the query.</exception>
-    /// <exception cref="SocketException">Nobody listens there.</exception>
+    /// <summary>Connects, sends the query and waits for the matching reply; closes the socket.</summary>
+    /// <exception cref="IOException">The connection broke, or the reply does not match the query.</exception>
+    /// <exception cref="SocketException">The connection was refused.</exception>
     public static async Task<byte[]> ExchangeAsync(Socket socket, EndPoint server, byte[] query, CancellationToken cancellation)
     {
         using Socket owned = socket;
@@ -55,7 +55,7 @@ internal static class DnsStream
     }
 }
 
-/// <summary>How a query came, and so how it is passed on.</summary>
+/// <summary>The transport that a query arrived on, which is also used to forward it.</summary>
 internal enum DnsTransport
 {
     Datagram,

@@ -2,12 +2,12 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Docker's own resolver, at ports of 127.0.0.11 that are looked up at first and whenever nobody answers.</summary>
+/// <summary>Forwards to Docker's embedded resolver. Its ports on 127.0.0.11 are looked up on first use and after each failure.</summary>
 internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, IDisposable
 {
     private static readonly IPAddress Address = IPAddress.Parse("127.0.0.11");
 
-    private readonly SemaphoreSlim _firewallRemedy = new(1);
+    private readonly SemaphoreSlim _opening = new(1);
     private DatagramChannel? _channel;
     private bool _closed;
 
@@ -22,7 +22,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
 
     private async Task<byte[]?> AskByDatagramAsync(byte[] query, CancellationToken cancellation)
     {
-        // Twice: the first attempt may find out that the resolver has moved.
+        // Two attempts: the first may only reveal that the resolver's port has changed.
         for (int attempt = 0; attempt < 2; attempt++)
         {
             DatagramChannel? channel = await OpenChannelAsync(cancellation).ConfigureAwait(false);
@@ -54,7 +54,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
         }
         catch (Exception exception) when (exception is SocketException or IOException)
         {
-            // Gone since the look-up: to the asker, the same as if it had never been there.
+            // The resolver has gone since the port lookup; treat it as absent.
             return null;
         }
     }
@@ -66,7 +66,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
             return open;
         }
 
-        await _firewallRemedy.WaitAsync(cancellation).ConfigureAwait(false);
+        await _opening.WaitAsync(cancellation).ConfigureAwait(false);
         try
         {
             if (_channel is { IsBroken: false } opened)
@@ -92,7 +92,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
         }
         finally
         {
-            _firewallRemedy.Release();
+            _opening.Release();
         }
     }
 

@@ -2,7 +2,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The servers for names of the outside: from the settings, else from the host's resolv.conf as it is now.</summary>
+/// <summary>The upstream DNS servers: from the settings, otherwise from the host's current resolv.conf.</summary>
 internal sealed class HostNameServers(NameServerSettings settings)
 {
     private const int Port = 53;
@@ -14,7 +14,7 @@ internal sealed class HostNameServers(NameServerSettings settings)
 
     public void Use(IReadOnlyList<IPEndPoint> servers) => _given = servers;
 
-    /// <summary>None where the file is not there.</summary>
+    /// <summary>Empty if none is configured and the file is missing.</summary>
     public IReadOnlyList<IPEndPoint> Current()
     {
         if (_given is { Count: > 0 } given)
@@ -24,7 +24,7 @@ internal sealed class HostNameServers(NameServerSettings settings)
 
         lock (_lock)
         {
-            // DHCP clients and VPNs rewrite the file at any time. A file that is not there has a time of its own, too.
+            // DHCP clients and VPNs rewrite the file at any time. A missing file has a fixed timestamp, so removal is detected too.
             DateTime writtenAt = File.GetLastWriteTimeUtc(settings.HostResolverFile);
             if (writtenAt != _readAt)
             {

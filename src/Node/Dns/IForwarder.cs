@@ -1,9 +1,9 @@
 namespace MeshNet.Node.Dns;
 
-/// <summary>Another resolver that may know a name.</summary>
+/// <summary>A resolver to which queries can be forwarded.</summary>
 internal interface IForwarder
 {
-    /// <summary>Passes the query on unchanged, over the same transport. Null: there is no other resolver, or it did not answer.</summary>
-    /// <exception cref="OperationCanceledException">The answer was no longer wanted.</exception>
+    /// <summary>Forwards the query unchanged, over the same transport. Null if there is no resolver or it did not answer.</summary>
+    /// <exception cref="OperationCanceledException">The query was cancelled.</exception>
     Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation);
 }

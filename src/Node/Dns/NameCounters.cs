@@ -3,7 +3,7 @@ using MeshNet.Node.Metrics;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The counts of all servers, raised from any thread.</summary>
+/// <summary>Thread-safe counters shared by all DNS servers.</summary>
 internal sealed class NameCounters
 {
     private long _queries;
@@ -21,19 +21,19 @@ internal sealed class NameCounters
 
     public void Query() => Interlocked.Increment(ref _queries);
 
-    /// <param name="since">When the query came, by the stopwatch; so for the others.</param>
+    /// <param name="since">The Stopwatch timestamp of the query's arrival, here and in the methods below.</param>
     public void Answered(long since) => Count(ref _answered, "answered", since);
 
     public void Forwarded(long since) => Count(ref _forwarded, "forwarded", since);
 
     public void Failed(long since) => Count(ref _failed, "failed", since);
 
-    /// <summary>An answer could not be sent, or no connection be taken.</summary>
+    /// <summary>A reply could not be sent, or a connection could not be accepted.</summary>
     public void Failed() => Interlocked.Increment(ref _failed);
 
     public void Refused(long since) => Count(ref _refused, "refused", since);
 
-    /// <summary>A connection, before any query of it was read.</summary>
+    /// <summary>A connection was refused before any query was read.</summary>
     public void Refused() => Interlocked.Increment(ref _refused);
 
     private static void Count(ref long count, string result, long since)
@@ -48,7 +48,7 @@ internal enum BeatOutcome
 {
     InPlace,
 
-    /// <summary>Somebody removed our rules.</summary>
+    /// <summary>Our rules have been removed.</summary>
     Missing,
 
     /// <summary>The heartbeat could not be sent.</summary>
@@ -61,9 +61,9 @@ internal enum QueryOutcome
     /// <summary>The reply is written: send it.</summary>
     Reply,
 
-    /// <summary>Nothing is sent.</summary>
+    /// <summary>No reply is sent.</summary>
     Silence,
 
-    /// <summary>Somebody else is asked, or a container is waited for: <see cref="SandboxResolver.ForwardAsync"/>.</summary>
+    /// <summary>The query must be forwarded, or wait for a container to start: <see cref="SandboxResolver.ForwardAsync"/>.</summary>
     Forward,
 }

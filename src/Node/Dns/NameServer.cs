@@ -5,19 +5,19 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The name server of one sandbox.</summary>
+/// <summary>The DNS server of one sandbox.</summary>
 internal sealed class NameServer : INameServer
 {
     /// <summary>Heartbeats between two checks of the sandbox's file; a check costs ten times as much as a heartbeat.</summary>
-    private const int BeatsPerLook = 5;
+    private const int BeatsPerCheck = 5;
 
     /// <summary>Checks that may miss the file before the sandbox counts as gone.</summary>
     private const int AbsencesMax = 2;
 
-    /// <summary>How long a server that is suspended waits for the answers to queries that it has forwarded.</summary>
+    /// <summary>How long a suspending server waits for replies to forwarded queries.</summary>
     private static readonly TimeSpan s_drainTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Whom the C library asks in a container that has no /etc/resolv.conf, or no server in it: Podman makes none without a network.</summary>
+    /// <summary>The C library's default if /etc/resolv.conf is missing or lists no server. Podman creates none for a container without a network.</summary>
     private static readonly IPAddress[] s_withoutFile = [IPAddress.Loopback];
 
     private readonly NameSandbox _sandbox;
@@ -33,7 +33,7 @@ internal sealed class NameServer : INameServer
     private readonly SandboxResolver _resolver;
     private readonly DatagramService _datagrams;
 
-    /// <summary>Somebody else can answer the container's queries while we are away.</summary>
+    /// <summary>Another resolver can answer the container's queries while the daemon is down.</summary>
     private readonly bool _hasFallback;
     private readonly string? _bypass;
     private Task _repair = Task.CompletedTask;
@@ -55,7 +55,7 @@ internal sealed class NameServer : INameServer
         _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, byIsIpv4[true], settings.FailOpen);
         _hasFallback = sandbox.EngineResolver || byIsIpv4[true].Any(server => !IPAddress.IsLoopback(server));
         _bypass = sandbox.IsResolverFileForeign && byIsIpv4[false].FirstOrDefault() is { } ipv6
-            ? $"the container mounts {sandbox.ResolverFile}, whose IPv6 name server {ipv6} does not know the mesh's names: mount a file with IPv4 servers only"
+            ? $"the container mounts {sandbox.ResolverFile}, whose IPv6 name server {ipv6} cannot resolve the mesh's names: mount a file with IPv4 servers only"
             : null;
         _virtual = new VirtualIpRules(@namespace);
         CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
@@ -126,7 +126,7 @@ internal sealed class NameServer : INameServer
 
     public Task SuspendAsync() => CloseAsync(Suspend);
 
-    /// <summary>Keeps the rules alive, restores them where they are gone, and ends the server when the sandbox is gone.</summary>
+    /// <summary>Sends the heartbeat that keeps the rules active, restores missing rules, and stops the server if the sandbox is gone.</summary>
     public void Beat()
     {
         if (IsClosed)
@@ -134,9 +134,9 @@ internal sealed class NameServer : INameServer
             return;
         }
 
-        if (++_beats % BeatsPerLook == 0 && IsGone())
+        if (++_beats % BeatsPerCheck == 0 && IsGone())
         {
-            // The sockets would keep the namespace and all its links for ever.
+            // Open sockets would keep the namespace and its links alive forever.
             Close(lastStep: null);
             _ended.TrySetResult();
             return;
@@ -180,7 +180,7 @@ internal sealed class NameServer : INameServer
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
-            // Tried again at the next heartbeat.
+            // Retried at the next heartbeat.
             _error = $"the rules in {_sandbox.Path} were gone and could not be restored: {exception.Message}";
         }
     }
@@ -211,7 +211,7 @@ internal sealed class NameServer : INameServer
         }
     }
 
-    /// <param name="lastStep">What is done in a sandbox that lives on, before our sockets close.</param>
+    /// <param name="lastStep">Cleanup in a sandbox that still exists; runs before the sockets close.</param>
     private void Close(Action? lastStep)
     {
         lock (_lock)
@@ -249,8 +249,8 @@ internal sealed class NameServer : INameServer
     }
 
     /// <summary>
-    /// Queries go on to our port while the next daemon has the socket. They do so too where nobody else would answer: one that is lost is
-    /// repeated, and one that is refused is not.
+    /// Queries stay redirected to our port if the socket is handed to the next daemon, and also if there is no fallback resolver: clients retry a lost query,
+    /// but not a refused one.
     /// </summary>
     private void Suspend()
     {

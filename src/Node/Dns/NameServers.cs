@@ -6,10 +6,10 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The name servers of all sandboxes of this host, and the one timer that sends their heartbeats.</summary>
+/// <summary>The DNS servers of all sandboxes on this host, and the single timer that sends their heartbeats.</summary>
 public sealed class NameServers : INameServers, IAsyncDisposable
 {
-    /// <summary>Servers that start or stop at one time, a thread each: taking over old rules makes the kernel wait some 15 ms.</summary>
+    /// <summary>Concurrent server starts or stops, one thread each: replacing old rules blocks in the kernel for about 15 ms.</summary>
     private const int ThreadsMax = 16;
 
     private readonly NameServerSettings _settings;
@@ -42,7 +42,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         _beats.ObserveLoop("the heartbeat of the DNS servers");
     }
 
-    /// <summary>Whom to ask for names of the outside from now on; none: those of the host's resolver file.</summary>
+    /// <summary>Sets the upstream DNS servers; if empty, those in the host's resolv.conf are used.</summary>
     public void Use(IReadOnlyList<IPEndPoint> upstreams) => _upstreams.Use(upstreams);
 
     public NameCounts Counts => _counters.Counts;
@@ -56,13 +56,13 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         {
             if (opened.Inode == _ownInode)
             {
-                throw new IOException($"serve names in {sandbox.Path}: that is the host's own network namespace, which meshnet does not serve");
+                throw new IOException($"serve DNS in {sandbox.Path}: that is the host's own network namespace, which meshnet does not serve");
             }
 
             await _starts.WaitAsync(cancellation).ConfigureAwait(false);
             try
             {
-                // A server that left the sandbox a moment ago may still be cleaning up, and would remove the new rules with its own.
+                // The sandbox's previous server may still be cleaning up, and would remove the new rules along with its own.
                 foreach (NameServer former in _servers.Keys.Where(server => server.Path == sandbox.Path))
                 {
                     await former.SuspendAsync().ConfigureAwait(false);
@@ -89,7 +89,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         }
     }
 
-    /// <summary>Suspends every server: Docker's resolver has its sandbox at once, without waiting for the rules to expire.</summary>
+    /// <summary>Suspends every server, so that Docker's resolver takes over at once instead of after the rules expire.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -120,7 +120,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // Disposed: the sandboxes are left by DisposeAsync.
+            // Disposed; DisposeAsync suspends the servers.
         }
     }
 }

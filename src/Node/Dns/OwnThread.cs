@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Dns;
 
-/// <summary>Work that waits for the kernel, on a thread of its own instead of one of the pool's, which answer queries.</summary>
+/// <summary>Runs blocking kernel calls on a dedicated thread, keeping the thread pool free to answer queries.</summary>
 internal static class OwnThread
 {
     public static Task RunAsync(Action action) =>

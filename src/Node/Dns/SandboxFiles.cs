@@ -4,19 +4,19 @@ using MeshNet.Actors.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>One file per endpoint in the run directory, which outlives the daemon and not the boot. So nothing is synced.</summary>
+/// <summary>One file per endpoint in the run directory, which survives a daemon restart but not a reboot, so there is no fsync.</summary>
 public sealed class SandboxFiles(string directory) : ISandboxMemory
 {
     private const string Extension = ".json";
     private const string ProcessPath = "/proc/";
 
-    /// <summary>Requests that are not for the next daemon, only for the next actor if this one fails.</summary>
-    private readonly SortedDictionary<EndpointId, ServeSandbox> _ofThisLife = [];
+    /// <summary>Requests kept in memory only: they survive an actor restart but not a daemon restart.</summary>
+    private readonly SortedDictionary<EndpointId, ServeSandbox> _inMemory = [];
 
     public RememberedSandboxes Read()
     {
         ImmutableArray<ServeSandbox>.Builder requests = ImmutableArray.CreateBuilder<ServeSandbox>();
-        requests.AddRange(_ofThisLife.Values);
+        requests.AddRange(_inMemory.Values);
         ImmutableArray<string>.Builder damaged = ImmutableArray.CreateBuilder<string>();
         string[] files = Directory.Exists(directory) ? Directory.GetFiles(directory) : [];
         foreach (string file in files.Order(StringComparer.Ordinal))
@@ -30,7 +30,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
                 File.Delete(file);
                 damaged.Add(
                     $"{file} could not be read ({exception.Message}) and was removed: "
-                    + "restart or reconnect its container, so that it has names again");
+                    + "restart or reconnect its container to restore its DNS");
             }
         }
 
@@ -42,11 +42,11 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
         if (request.SandboxPath.StartsWith(ProcessPath, StringComparison.Ordinal))
         {
             Forget(request.Endpoint);
-            _ofThisLife[request.Endpoint] = request;
+            _inMemory[request.Endpoint] = request;
             return;
         }
 
-        _ofThisLife.Remove(request.Endpoint);
+        _inMemory.Remove(request.Endpoint);
         Directory.CreateDirectory(directory);
         SandboxFile content = new(
             request.Endpoint.ToString(), request.Network.ToString(), request.SandboxPath, request.EngineResolver, request.ResolverFile,
@@ -58,7 +58,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
 
     public void Forget(EndpointId endpoint)
     {
-        _ofThisLife.Remove(endpoint);
+        _inMemory.Remove(endpoint);
         string file = FileOf(endpoint);
         if (File.Exists(file))
         {
@@ -84,8 +84,8 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
     }
 }
 
-/// <summary>A request to serve names, as it is written down.</summary>
-/// <param name="IsResolverFileOwn">Earlier versions did not check that, so a file that they have noted is only read.</param>
+/// <summary>The on-disk form of a request to serve DNS in a sandbox.</summary>
+/// <param name="IsResolverFileOwn">Earlier versions did not check ownership, so a resolver file that they recorded is treated as read-only.</param>
 internal sealed record SandboxFile(string Endpoint, string Network, string Path, bool EngineResolver, string? ResolverFile, bool IsResolverFileOwn = false);
 
 [JsonSourceGenerationOptions(WriteIndented = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

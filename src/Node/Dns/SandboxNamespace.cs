@@ -7,11 +7,11 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Finding a sandbox's network namespace by its file.</summary>
+/// <summary>Opens a sandbox's network namespace by its path.</summary>
 internal static class SandboxNamespace
 {
     /// <summary>Waits until the file is there and a namespace is mounted on it.</summary>
-    /// <exception cref="SandboxGoneException">That has not happened in time.</exception>
+    /// <exception cref="SandboxGoneException">The timeout expired.</exception>
     public static async Task<NetworkNamespace> OpenAsync(string path, TimeSpan timeout, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -32,11 +32,11 @@ internal static class SandboxNamespace
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new SandboxGoneException(
-                $"serve names in {path}: no network namespace appeared there within {timeout.TotalSeconds} s; did the container start?");
+                $"serve DNS in {path}: no network namespace appeared there within {timeout.TotalSeconds} s; did the container start?");
         }
     }
 
-    /// <summary>Whether the file still leads to the same namespace; true also where that cannot be found out now.</summary>
+    /// <summary>Whether the path still refers to the same namespace; also true if that cannot be determined now.</summary>
     public static bool IsStill(string path, ulong inode)
     {
         try
@@ -53,7 +53,7 @@ internal static class SandboxNamespace
 
     private static NetworkNamespace? TryOpen(string path)
     {
-        // Spares the exception while Docker has not even made the file.
+        // Avoids an exception while Docker has not created the file yet.
         if (!File.Exists(path))
         {
             return null;

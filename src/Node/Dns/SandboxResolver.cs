@@ -5,16 +5,15 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Node.Dns;
 
 /// <summary>
-/// Answers the queries of one sandbox: the mesh's names from the table at once, other names from Docker's resolver where there is
-/// one, and from the outside's servers where there is none or it fails (from Docker 26 on it does not ask the outside for a container
-/// whose gateway it has not made). For a sandbox that nothing leads out of, a name that is not the mesh's does not exist, and nobody is
-/// asked: Docker's resolver would ask the outside for 20 s, and tell it what the container wanted to know (CVE-2024-29018).
+/// Resolves one sandbox's queries. Mesh names come from the table. Other names go to Docker's resolver if there is one, and upstream if there is none or it
+/// fails (since Docker 26 it does not forward for a container whose gateway it did not create). A sandbox without egress gets NXDOMAIN for other names, without
+/// forwarding: Docker's resolver would try upstream for 20 s and leak the query (CVE-2024-29018).
 /// </summary>
 internal sealed class SandboxResolver(
     NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder upstreams,
     Func<Task<(string V4, string V6)>> readRoutes, CancellationToken stopping)
 {
-    /// <summary>Holds the name of the question that this thread is answering.</summary>
+    /// <summary>Per-thread buffer for the query name.</summary>
     [ThreadStatic]
     private static char[]? s_name;
 
@@ -29,7 +28,7 @@ internal sealed class SandboxResolver(
         Interlocked.Exchange(ref _published, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 
-    /// <summary>Answers without waiting, and without an allocation.</summary>
+    /// <summary>Answers without blocking or allocating.</summary>
     /// <param name="reply">At least <see cref="DnsQuery.DatagramBytesMax"/> bytes.</param>
     public QueryOutcome Answer(ReadOnlySpan<byte> message, DnsTransport transport, Span<byte> reply, out int replyBytes)
     {
@@ -62,22 +61,22 @@ internal sealed class SandboxResolver(
         }
 
         counters.Answered(since);
-        replyBytes = WriteDrawn(message, query, answer, BytesMax(query, transport), reply);
+        replyBytes = WriteShuffled(message, query, answer, BytesMax(query, transport), reply);
         return QueryOutcome.Reply;
     }
 
     /// <summary>
-    /// The order is drawn and not taken in turn: a library that asks for A and AAAA together would always get the same one of two, and who
-    /// stands behind a container that has ended would get its share as well.
+    /// Shuffles the records instead of rotating them. With round robin, a client that queries A and AAAA together would always get the same one of two
+    /// addresses, and the container listed after a stopped one would get its share as well.
     /// </summary>
-    private int WriteDrawn(ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, int bytesMax, Span<byte> reply)
+    private int WriteShuffled(ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, int bytesMax, Span<byte> reply)
     {
         int count = answer.Addresses.Length + answer.Hosts.Length;
         int[] borrowed = ArrayPool<int>.Shared.Rent(count);
         Span<int> order = borrowed.AsSpan(0, count);
-        for (int place = 0; place < count; place++)
+        for (int index = 0; index < count; index++)
         {
-            order[place] = place;
+            order[index] = index;
         }
 
         Random.Shared.Shuffle(order);
@@ -89,7 +88,7 @@ internal sealed class SandboxResolver(
     private static int BytesMax(in DnsQuery query, DnsTransport transport) =>
         transport == DnsTransport.Datagram ? query.DatagramReplyBytesMax : ushort.MaxValue;
 
-    /// <summary>Answers what <see cref="Answer"/> could not at once.</summary>
+    /// <summary>Handles a query that <see cref="Answer"/> could not answer immediately.</summary>
     /// <exception cref="OperationCanceledException">The server is being closed.</exception>
     public async Task<byte[]> ForwardAsync(byte[] message, DnsTransport transport)
     {
@@ -103,10 +102,10 @@ internal sealed class SandboxResolver(
 
         counters.Answered(since);
         byte[] reply = new byte[BytesMax(query, transport)];
-        return reply[..WriteDrawn(message, query, answer, reply.Length, reply)];
+        return reply[..WriteShuffled(message, query, answer, reply.Length, reply)];
     }
 
-    /// <summary>Who has an address before its container has the link loses a packet, and TCP sends the next a second later (ADR 80).</summary>
+    /// <summary>Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a second (ADR 80).</summary>
     private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)
     {
         if (_table.Find(question).IsEarly && _waits.TryEnter())
@@ -123,7 +122,7 @@ internal sealed class SandboxResolver(
         return _table.Find(question);
     }
 
-    /// <summary>Asks another resolver, and always gives a reply: its own, or that there was none.</summary>
+    /// <summary>Forwards the query and always returns a reply: the other resolver's, or an error.</summary>
     private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since)
     {
         if (!_forwards.TryEnter())
@@ -134,14 +133,14 @@ internal sealed class SandboxResolver(
 
         try
         {
-            Surroundings around = await LookAroundAsync().ConfigureAwait(false);
-            byte[]? reply = around switch
+            Surroundings reach = await ReachabilityAsync().ConfigureAwait(false);
+            byte[]? reply = reach switch
             {
                 Surroundings.Nothing => null,
                 Surroundings.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
                 _ => await AskOthersAsync(message, transport).ConfigureAwait(false),
             };
-            if (reply is null && around != Surroundings.Outside)
+            if (reply is null && reach != Surroundings.Outside)
             {
                 counters.Answered(since);
                 return NoSuchName(message);
@@ -158,7 +157,7 @@ internal sealed class SandboxResolver(
         }
         catch (Exception exception) when (exception is IOException or SocketException)
         {
-            // The host is out of descriptors or memory, or the sandbox is ending: the asker tries again.
+            // The host is out of descriptors or memory, or the sandbox is being removed; the client retries.
             counters.Failed(since);
             return Failure(message, DnsResponseCode.ServerFailure);
         }
@@ -168,7 +167,7 @@ internal sealed class SandboxResolver(
         }
     }
 
-    private async Task<Surroundings> LookAroundAsync()
+    private async Task<Surroundings> ReachabilityAsync()
     {
         NameTable table = _table;
         if (table.AllowsOutside)
@@ -180,7 +179,7 @@ internal sealed class SandboxResolver(
         return SandboxRoutes.Evaluate(v4, v6, table);
     }
 
-    /// <summary>Docker's resolver answers at once what it knows itself; for the rest it waits for an outside that is not there.</summary>
+    /// <summary>Uses a short timeout: Docker's resolver answers for its own names at once, and otherwise waits for an unreachable upstream.</summary>
     private async Task<byte[]?> AskEngineAsync(byte[] message, DnsTransport transport)
     {
         if (engine is null)

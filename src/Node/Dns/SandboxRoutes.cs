@@ -3,35 +3,35 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Where a sandbox's packets can go beside the mesh, by the kernel's list of its routes (proc(5)).</summary>
+/// <summary>Determines what a sandbox can reach besides the mesh, from its routing table (proc(5)).</summary>
 internal static class SandboxRoutes
 {
     private const string ReadV4 = "/proc/thread-self/net/route";
     private const string ReadV6 = "/proc/thread-self/net/ipv6_route";
     private const string Loopback = "lo";
 
-    /// <summary>Reads the lists of the namespace that the calling thread is in.</summary>
+    /// <summary>Reads the routing tables of the calling thread's namespace.</summary>
     public static (string V4, string V6) Read() => (File.ReadAllText(ReadV4), File.Exists(ReadV6) ? File.ReadAllText(ReadV6) : "");
 
-    /// <param name="table">The networks that are the mesh's own.</param>
+    /// <param name="table">Identifies the mesh's own subnets.</param>
     public static Surroundings Evaluate(string v4, string v6, NameTable table)
     {
         Surroundings found = Surroundings.Nothing;
-        foreach (string[] words in Rows(v4).Where(words => words.Length >= 8 && words[0] != Loopback))
+        foreach (string[] fields in Rows(v4).Where(fields => fields.Length >= 8 && fields[0] != Loopback))
         {
-            if (TryHex(words[1], out uint destination) && TryHex(words[7], out uint mask))
+            if (TryHex(fields[1], out uint destination) && TryHex(fields[7], out uint mask))
             {
-                // The kernel prints an address's four bytes as a number of the machine's own byte order.
+                // The kernel prints an address as a 32-bit number in host byte order.
                 uint address = BinaryPrimitives.ReverseEndianness(destination);
                 found = Larger(found, mask == 0 ? Surroundings.Outside : table.Holds(address) ? Surroundings.Nothing : Surroundings.Others);
             }
         }
 
-        foreach (string[] words in Rows(v6).Where(words => words.Length >= 10 && words[^1] != Loopback))
+        foreach (string[] fields in Rows(v6).Where(fields => fields.Length >= 10 && fields[^1] != Loopback))
         {
-            bool isDefault = words[1] == "00";
-            bool isOfEveryLink = words[0].StartsWith("fe8", StringComparison.Ordinal) || words[0].StartsWith("ff", StringComparison.Ordinal);
-            found = Larger(found, isDefault ? Surroundings.Outside : isOfEveryLink ? Surroundings.Nothing : Surroundings.Others);
+            bool isDefault = fields[1] == "00";
+            bool isLinkLocalOrMulticast = fields[0].StartsWith("fe8", StringComparison.Ordinal) || fields[0].StartsWith("ff", StringComparison.Ordinal);
+            found = Larger(found, isDefault ? Surroundings.Outside : isLinkLocalOrMulticast ? Surroundings.Nothing : Surroundings.Others);
         }
 
         return found;
@@ -46,12 +46,12 @@ internal static class SandboxRoutes
         uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 }
 
-/// <summary>What a sandbox has beside the networks of the mesh.</summary>
+/// <summary>What a sandbox can reach besides mesh networks.</summary>
 internal enum Surroundings
 {
     Nothing,
 
-    /// <summary>Networks of Docker's that lead nowhere else: its resolver knows the containers on them, and nobody knows more.</summary>
+    /// <summary>Docker networks without egress: only Docker's resolver can know further names.</summary>
     Others,
 
     /// <summary>A default route.</summary>

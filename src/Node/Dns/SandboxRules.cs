@@ -4,32 +4,31 @@ using MeshNet.Linux.Nftables;
 namespace MeshNet.Node.Dns;
 
 /// <summary>
-/// The rules that bring a sandbox's name queries to us, ahead of Docker's own rules: those to 127.0.0.11, and those to the other
-/// servers that the container's resolver file names. They hold only while the one element of a set lives (it is "ip", true of every
-/// packet), so that a daemon which is gone does not take the container's names with it (ADR 41): each heartbeat is a
-/// datagram that another of the rules turns into a new life for the element, and then drops. The kernel tells its sender of the
-/// drop, which shows that the rules are there.
+/// nftables rules that DNAT a sandbox's DNS queries to us, ahead of Docker's rules: queries to 127.0.0.11 and to the other servers in the container's
+/// resolv.conf. They fail open, so that a dead daemon does not break the container's DNS (ADR 41): they match only while a set's single element ("ip", which
+/// matches every packet) has not timed out. Each heartbeat is a datagram on which another rule refreshes the element and then drops it. The sender gets an
+/// error for the drop, which proves that the rules are in place.
 /// <para>
-/// Our flows are tracked in a conntrack zone that is named by our port. NAT decides once for each flow, so without a zone a program that
-/// keeps one socket (HAProxy, nginx) would stay with whoever had its first query: Docker's resolver, or a daemon that is gone.
+/// Our flows use a conntrack zone numbered after our port. NAT is decided once per flow, so without a zone a program that reuses one socket (HAProxy, nginx)
+/// would stick to whichever server got its first query: Docker's resolver, or a dead daemon.
 /// </para>
 /// <para>
-/// The resolvers that answer in our absence do not know the other hosts' containers, so their NXDOMAIN must not reach the container. At
-/// first it is dropped, and the client's retry reaches the next daemon. Later it becomes SERVFAIL.
+/// The fallback resolvers do not know other hosts' containers, so their NXDOMAIN must not reach the container. At first it is dropped, so that the client's
+/// retry reaches the next daemon. Later it is rewritten to SERVFAIL.
 /// </para>
 /// </summary>
 internal sealed class SandboxRules : IDisposable
 {
-    /// <summary>The same name in every sandbox; nobody else's.</summary>
+    /// <summary>The nftables table's name, the same in every sandbox.</summary>
     public const string Table = "meshnet";
 
     /// <summary>The discard service's port, where Docker's resolver never listens.</summary>
     private const int BeatPort = 9;
 
-    /// <summary>For so long after the last heartbeat the next daemon is expected. The C library retries after 5 s and gives up after 10 s.</summary>
+    /// <summary>How long after the last heartbeat a daemon restart is expected. The C library retries after 5 s and gives up after 10 s.</summary>
     private const string RestartTimeout = "8s";
 
-    /// <summary>After so long without a heartbeat the rules do nothing at all: the container may have outlived its mesh.</summary>
+    /// <summary>After this long without a heartbeat the rules become inert: the container may have outlived its mesh.</summary>
     private const string AbandonTimeout = "1d";
 
     private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
@@ -40,8 +39,8 @@ internal sealed class SandboxRules : IDisposable
     private readonly SocketAsyncEventArgs _beat = new();
     private bool _sending;
 
-    /// <param name="datagrams">Where we take queries by UDP; heartbeats are sent from it.</param>
-    /// <param name="otherServers">Whose queries come to us as well.</param>
+    /// <param name="datagrams">The UDP socket for queries; heartbeats are sent from it.</param>
+    /// <param name="otherServers">Further servers whose queries are redirected to us.</param>
     public SandboxRules(
         NetworkNamespace sandbox, Socket datagrams, Socket listener, IEnumerable<IPAddress> otherServers, TimeSpan failOpen)
     {
@@ -53,19 +52,19 @@ internal sealed class SandboxRules : IDisposable
         _beat.Completed += (_, _) => Volatile.Write(ref _sending, false);
     }
 
-    /// <summary>Puts the rules in place of whatever is in the table, in one transaction.</summary>
+    /// <summary>Replaces the table's contents with the rules, in one transaction.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public void Install()
     {
         string removal = "";
         try
         {
-            // By itself: libnftables 0.9.8 crashes when one transaction makes an empty table and then defines a set in it.
+            // A separate transaction: libnftables 0.9.8 crashes if one transaction creates an empty table and then defines a set in it.
             NftablesRunner.Run($"create table ip {Table}\n", _sandbox);
         }
         catch (NftablesException)
         {
-            // There is one already. Trying first is worth it: a transaction that deletes anything takes ten times as long.
+            // The table exists. Trying to create it first pays off: a transaction that deletes anything takes ten times as long.
             removal = $"add table ip {Table}\ndelete table ip {Table}\n";
         }
 
@@ -74,7 +73,7 @@ internal sealed class SandboxRules : IDisposable
 
     public void Remove() => NftablesRunner.Run($"add table ip {Table}\ndelete table ip {Table}\n", _sandbox);
 
-    /// <summary>Lets the other resolvers answer at once, as they would after the last heartbeat has expired.</summary>
+    /// <summary>Fails open to the other resolvers now, as if the last heartbeat had expired.</summary>
     public void FailOpen() => NftablesRunner.Run($"flush set ip {Table} alive\n", _sandbox);
 
     public BeatOutcome Beat()
@@ -84,7 +83,7 @@ internal sealed class SandboxRules : IDisposable
             return BeatOutcome.Unsent;
         }
 
-        // A send of this kind reports its error without an exception, which hundreds of sandboxes would throw every second.
+        // This overload reports errors without throwing; hundreds of sandboxes would otherwise throw every second.
         Volatile.Write(ref _sending, true);
         if (_datagrams.SendToAsync(_beat))
         {

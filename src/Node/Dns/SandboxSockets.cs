@@ -4,7 +4,7 @@ using MeshNet.Linux.Netlink;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>127.0.0.12 at ports of the kernel's choice: a fixed one would forbid it to every program in the container.</summary>
+/// <summary>A sandbox's DNS sockets, on ephemeral ports of 127.0.0.12: a fixed port would be unavailable to programs in the container.</summary>
 internal sealed class SandboxSockets(Socket datagrams, Socket listener) : IDisposable
 {
     private const int LoopbackIndex = 1;
@@ -16,10 +16,10 @@ internal sealed class SandboxSockets(Socket datagrams, Socket listener) : IDispo
 
     public Socket Listener => listener;
 
-    /// <exception cref="IOException">The kernel refused; the message says what.</exception>
+    /// <exception cref="IOException">A system call failed; the message says which.</exception>
     public static SandboxSockets Open(NetworkNamespace sandbox)
     {
-        // Docker names the sandbox before it brings its loopback up.
+        // Docker creates the sandbox's namespace file before it brings the loopback up.
         using (NetlinkSocket netlink = NetlinkSocket.Open(sandbox))
         {
             new LinkOperations(netlink).Set(LoopbackIndex, new LinkChange { Up = true });

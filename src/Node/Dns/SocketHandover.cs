@@ -11,7 +11,7 @@ internal sealed class SocketHandover : IDisposable
 {
     private const string Prefix = "dns-";
 
-    /// <summary>What no sandbox has claimed by then belongs to a container that has ended.</summary>
+    /// <summary>Sockets still unclaimed after this long belong to containers that have stopped.</summary>
     private static readonly TimeSpan s_claimTimeout = TimeSpan.FromMinutes(1);
 
     private readonly ServiceManager _manager;
@@ -34,14 +34,14 @@ internal sealed class SocketHandover : IDisposable
         _expiry = time.CreateTimer(_ => CloseUnclaimed(), null, s_claimTimeout, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>The daemon is stopping: servers that are suspended from now on leave their sockets to the next one.</summary>
+    /// <summary>Marks the daemon as stopping: servers suspended from now on hand their sockets to the next daemon.</summary>
     public void Begin() => _isStopping = true;
 
-    /// <param name="inode">Of the sandbox's network namespace; it is not reused while the sockets live.</param>
+    /// <param name="inode">The inode of the sandbox's network namespace; it is not reused while the sockets are open.</param>
     /// <returns>Whether the sockets were passed on.</returns>
     public bool Give(ulong inode, SandboxSockets sockets) => _isStopping && _manager.Store(NameOf(inode), sockets.Datagrams, sockets.Listener);
 
-    /// <summary>The sockets that the last daemon had in a sandbox; null where it has left none, or a full store took only one.</summary>
+    /// <summary>The previous daemon's sockets for a sandbox; null if it left none, or a full store accepted only one.</summary>
     public SandboxSockets? Take(ulong inode)
     {
         lock (_lock)

@@ -2,11 +2,11 @@ using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>Takes queries by TCP: a bounded number of connections, the queries of each in their order.</summary>
+/// <summary>Serves DNS over TCP: a bounded number of connections, each one's queries answered in order.</summary>
 internal sealed class StreamService(
     Socket listener, SandboxResolver resolver, NameServerSettings settings, NameCounters counters, ConcurrencyLimit ofAllSandboxes, CancellationToken stopping)
 {
-    /// <summary>How long after the host ran out of descriptors or memory the next connection is taken.</summary>
+    /// <summary>Delay before the next accept after the host ran out of descriptors or memory.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrencyLimit _connections = new(settings.ConnectionsPerSandboxMax, ofAllSandboxes);
@@ -57,7 +57,7 @@ internal sealed class StreamService(
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            // The asker has gone, is silent for too long, or we stop: all that is left to do is to close the connection.
+            // The client disconnected or timed out, or the server is stopping: just close the connection.
         }
         finally
         {

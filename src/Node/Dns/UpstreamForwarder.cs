@@ -4,12 +4,12 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Node.Dns;
 
 /// <summary>
-/// The outside's name servers, asked from the host's own namespace, one after the other as resolver libraries do. Each query has a
-/// socket, and so a port, of its own, and a random id: a stranger on the way has to guess both (RFC 5452).
+/// Forwards to the upstream DNS servers from the host's namespace, trying them in order as resolver libraries do. Each query has its own source port and a
+/// random id, so a spoofer has to guess both (RFC 5452).
 /// </summary>
 internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
 {
-    /// <summary>As many as resolver libraries and Docker's resolver ask.</summary>
+    /// <summary>The same limit as in resolver libraries and Docker's resolver.</summary>
     private const int ServersMax = 3;
 
     private const int ReplyBytesMax = 8192;
@@ -19,7 +19,7 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
 
     public void Use(IReadOnlyList<IPEndPoint> servers) => _servers.Use(servers);
 
-    /// <summary>Gives the first answer; where all fail, the last failure.</summary>
+    /// <summary>Returns the first successful reply or, if all servers fail, the last failure.</summary>
     public async Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation)
     {
         if (!_concurrencyLimit.TryEnter())
@@ -74,7 +74,7 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
         }
         catch (Exception exception) when (exception is SocketException or IOException)
         {
-            // Unreachable or confused: the next one is asked.
+            // Unreachable, or a bad reply: try the next server.
             return null;
         }
     }

@@ -6,12 +6,12 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Node.Dns;
 
 /// <summary>
-/// Has the kernel send each new connection from a sandbox to a virtual address to one of its containers (ADR 44). Connections that
-/// there are stay where they are, also while the daemon is away.
+/// DNAT rules that balance a sandbox's new connections to a virtual IP (VIP) across its containers (ADR 44). Established connections keep their backend, even
+/// while the daemon is down.
 /// </summary>
 internal sealed class VirtualIpRules(NetworkNamespace sandbox)
 {
-    /// <summary>The same name in every sandbox; nobody else's.</summary>
+    /// <summary>The nftables table's name, the same in every sandbox.</summary>
     public const string Table = "meshnet-services";
 
     private const byte Udp = 17;
@@ -20,12 +20,12 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
     private ImmutableArray<VirtualIp> _addresses = [];
     private string _wanted = "";
 
-    /// <summary>Null: unknown, since a former daemon may have left some.</summary>
+    /// <summary>The installed rules; null if unknown, since a previous daemon may have left some.</summary>
     private string? _installed = "";
     private bool _working;
     private Task _work = Task.CompletedTask;
 
-    /// <summary>Why the kernel has other rules than it should, in a sentence; null while all is well.</summary>
+    /// <summary>Why the kernel's rules differ from the desired ones; null if they match.</summary>
     public string? Error { get; private set; }
 
     public void Follow(ImmutableArray<VirtualIp> addresses)
@@ -34,14 +34,14 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
         {
             _addresses = addresses;
             _wanted = addresses.IsEmpty ? "" : Rules(addresses);
-            // A sandbox that never had any is not asked for them at each start.
+            // A sandbox that never had VIPs skips the nftables call at each start.
             _installed = _wanted.Length > 0 && _installed?.Length == 0 ? null : _installed;
         }
 
         Tend();
     }
 
-    /// <summary>Begins what is to be done, or what has failed before.</summary>
+    /// <summary>Starts applying pending changes, or retries after a failure.</summary>
     public void Tend()
     {
         lock (_lock)
@@ -54,7 +54,7 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
         }
     }
 
-    /// <summary>Until what was begun has ended.</summary>
+    /// <summary>Blocks until the update in progress has finished.</summary>
     public void Wait() => _work.Wait();
 
     private void Work()
@@ -76,7 +76,7 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
             try
             {
                 NftablesRunner.Run($"add table ip {Table}\ndelete table ip {Table}\n{wanted}", sandbox);
-                ForgetDatagrams(addresses);
+                DeleteStaleUdpFlows(addresses);
                 Error = null;
                 lock (_lock)
                 {
@@ -85,8 +85,8 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
             }
             catch (Exception failure) when (failure is IOException or ObjectDisposedException)
             {
-                // Tried again at the next heartbeat.
-                Error = $"the virtual addresses of services cannot be served: {failure.Message}";
+                // Retried at the next heartbeat.
+                Error = $"the rules for service virtual IPs cannot be installed: {failure.Message}";
                 lock (_lock)
                 {
                     _working = false;
@@ -97,8 +97,8 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
         }
     }
 
-    /// <summary>To the kernel, a sender of UDP that goes on is one connection, and would keep its container after that has ended.</summary>
-    private void ForgetDatagrams(ImmutableArray<VirtualIp> addresses)
+    /// <summary>Deletes conntrack entries of removed backends: a continuous UDP sender is one flow, and would stick to a stopped container.</summary>
+    private void DeleteStaleUdpFlows(ImmutableArray<VirtualIp> addresses)
     {
         Dictionary<IPAddress, HashSet<IPAddress>> containers = addresses.ToDictionary(
             address => Ipv4.ToAddress(address.Address), address => address.Containers.Select(Ipv4.ToAddress).ToHashSet());

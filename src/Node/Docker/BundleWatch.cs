@@ -3,14 +3,14 @@ using MeshNet.Linux.Files;
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// Sees containers begin to start: containerd makes a directory for each, named after the container, 70 ms and more before its first
-/// instruction. It lies below the state of containerd, the engine's own or the system's, and a directory of the engine's.
+/// Detects container starts early: containerd creates a bundle directory named after the container at least 70 ms before its first instruction. The directory
+/// is in the engine's namespace under the state directory of containerd (the engine's own or the system's).
 /// </summary>
 public sealed class BundleWatch : IDisposable
 {
     private const string Tasks = "io.containerd.runtime.v2.task";
 
-    /// <summary>The engine's namespace in containerd; with user namespaces their numbers follow.</summary>
+    /// <summary>The engine's containerd namespace; with user namespaces, the uid and gid are appended.</summary>
     private const string EngineNamespace = "moby";
 
     private const int IdLength = 64;
@@ -29,13 +29,13 @@ public sealed class BundleWatch : IDisposable
             path => Try(() => OnArrived(path)), () => Try(() => Follow("/", isNew: true)), failure => unwatched(failure.Message));
     }
 
-    /// <summary>containerd's state directories where they are unless someone moved them: the engine's own containerd's, and the system's.</summary>
+    /// <summary>The default state directories of the engine's own containerd and of the system's.</summary>
     public static IReadOnlyList<string> States { get; } = ["/run/docker/containerd/daemon", "/run/containerd"];
 
-    /// <param name="states">State directories, which need not be there yet.</param>
+    /// <param name="states">State directories, which need not exist yet.</param>
     /// <param name="starting">Called with the container's id, from any thread.</param>
-    /// <param name="unwatched">Called with the reason when something that came later cannot be watched, from any thread.</param>
-    /// <exception cref="IOException">The kernel has no more watches to give.</exception>
+    /// <param name="unwatched">Called with the reason when a directory created later cannot be watched, from any thread.</param>
+    /// <exception cref="IOException">The inotify watch limit is reached.</exception>
     public static BundleWatch Open(IEnumerable<string> states, Action<string> starting, Action<string> unwatched)
     {
         BundleWatch watch = new(states, starting, unwatched);
@@ -51,18 +51,18 @@ public sealed class BundleWatch : IDisposable
         }
     }
 
-    /// <summary>Where containerd writes the number of a container's first process, as soon as it is made.</summary>
+    /// <summary>The file to which containerd writes the PID of a container's init process as soon as it exists.</summary>
     internal static string ProcessFile(string state, string containerId) =>
         Path.Combine(state, Tasks, EngineNamespace, containerId, "init.pid");
 
     public void Dispose() => _watch.Dispose();
 
-    /// <summary>What the watch calls runs in its own thread, where an exception would end the process.</summary>
-    private void Try(Action look)
+    /// <summary>Callbacks run on the watch's thread, where an unhandled exception would terminate the process.</summary>
+    private void Try(Action callback)
     {
         try
         {
-            look();
+            callback();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -75,7 +75,7 @@ public sealed class BundleWatch : IDisposable
         string parent = Path.GetDirectoryName(path)!;
         if (IsNamespace(parent))
         {
-            Tell(path);
+            ReportStart(path);
         }
         else
         {
@@ -83,8 +83,8 @@ public sealed class BundleWatch : IDisposable
         }
     }
 
-    /// <summary>Watches a directory and what is in it, as far as it is on the way to a container's.</summary>
-    /// <param name="isNew">What is in it already came after it, and so a moment ago.</param>
+    /// <summary>Watches a directory and those of its subdirectories that are on the path to a bundle.</summary>
+    /// <param name="isNew">The directory was just created, so its existing entries are new too.</param>
     private void Follow(string directory, bool isNew)
     {
         bool isNamespace = IsNamespace(directory);
@@ -102,7 +102,7 @@ public sealed class BundleWatch : IDisposable
 
         if (isNamespace)
         {
-            Array.ForEach(isNew ? Inside(directory) : [], Tell);
+            Array.ForEach(isNew ? Inside(directory) : [], ReportStart);
         }
         else if (isTarget)
         {
@@ -122,7 +122,7 @@ public sealed class BundleWatch : IDisposable
     private bool IsNamespace(string directory) =>
         _targets.Contains(Path.GetDirectoryName(directory)) && Path.GetFileName(directory).StartsWith(EngineNamespace, StringComparison.Ordinal);
 
-    private void Tell(string path)
+    private void ReportStart(string path)
     {
         string id = Path.GetFileName(path);
         if (id.Length == IdLength)
@@ -139,7 +139,7 @@ public sealed class BundleWatch : IDisposable
         }
         catch (IOException)
         {
-            // It was gone at once; the next one is reported.
+            // The directory was removed again; the watch reports if it is recreated.
             return [];
         }
     }

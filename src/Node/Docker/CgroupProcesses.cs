@@ -3,14 +3,13 @@ using System.Text.RegularExpressions;
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// Finds a container's process through its control group, which the runtime makes before the container's first instruction. The
-/// group's place depends on the cgroup version, the engine's cgroup driver and <c>--cgroup-parent</c>; its name always holds the
-/// container's id, so it is searched for once and its parent tried first from then on. Where the groups are out of sight, containerd
-/// writes the process's number down a moment later.
+/// Finds a container's process through its cgroup, which the runtime creates before the container's first instruction. The cgroup's path depends on the cgroup
+/// version, the engine's cgroup driver and <c>--cgroup-parent</c>, but its name always contains the container's id, so it is searched for once and its parent
+/// is tried first afterwards. If the cgroups are not visible, containerd's PID file, written a moment later, is used.
 /// </summary>
 public sealed partial class CgroupProcesses
 {
-    /// <summary>runc's second stage has the new namespace already and is gone a moment later: its child is the container.</summary>
+    /// <summary>runc's second stage is already in the new namespace but exits at once; its child is the container's process.</summary>
     private const string PassingStage = "runc:[1:CHILD]";
 
     /// <summary>Any v1 hierarchy would do; every runtime uses the first of these.</summary>
@@ -28,11 +27,11 @@ public sealed partial class CgroupProcesses
         _ownNetwork = NetworkOf("self");
     }
 
-    /// <summary>The process in a network namespace of its own, once there is one; 0 when none came up in time.</summary>
+    /// <summary>Waits for the container's process to have its own network namespace, and returns its PID; 0 on timeout.</summary>
     public async Task<int> FindAsync(string containerId, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(containerId);
-        // The walk may take some milliseconds, which its caller, an actor, cannot spare.
+        // The search can take milliseconds, which must not block the calling actor.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         long begin = _clock.GetTimestamp();
         TimeSpan nextSearch = TimeSpan.Zero;
@@ -68,7 +67,7 @@ public sealed partial class CgroupProcesses
             return null;
         }
 
-        // The cgroupfs driver names the group after the container, the systemd driver makes a scope of it. Podman puts its own name first.
+        // The cgroupfs driver names the group after the container, the systemd driver creates a scope, and Podman uses its own prefix.
         string[] names = [containerId, $"docker-{containerId}.scope", $"libpod-{containerId}", $"libpod-{containerId}.scope"];
         return names.Select(name => Path.Combine(parent, name)).FirstOrDefault(Directory.Exists);
     }
@@ -97,8 +96,8 @@ public sealed partial class CgroupProcesses
     }
 
     /// <summary>
-    /// Most groups are those of other containers, and to look into each would make a start cost more the more are running. Only one can hold ours:
-    /// that in which the engine itself runs. The first find shows which it is.
+    /// Skips other containers' cgroups, which would make each start slower the more containers run. The only one that can contain ours is the one that the
+    /// engine itself runs in, and the first match identifies it.
     /// </summary>
     private bool MayHoldContainers(string group) =>
         _parent is not { } parent || parent.StartsWith(group, StringComparison.Ordinal) || !ContainerId().IsMatch(Path.GetFileName(group));
@@ -106,7 +105,7 @@ public sealed partial class CgroupProcesses
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex ContainerId();
 
-    /// <summary>Podman watches each container from outside, by a process in a group of its own.</summary>
+    /// <summary>Excludes the cgroup of conmon, Podman's per-container monitor process.</summary>
     private static bool IsOf(string containerId, string group) =>
         group.Contains(containerId, StringComparison.Ordinal) && !group.Contains("conmon", StringComparison.Ordinal);
 
@@ -123,7 +122,7 @@ public sealed partial class CgroupProcesses
         }
         catch (IOException)
         {
-            // Groups come and go while they are walked through.
+            // Cgroups can disappear during the search.
             return [];
         }
     }
@@ -170,12 +169,12 @@ public sealed partial class CgroupProcesses
     {
         try
         {
-            // Most looks come too early, and an exception costs far more than a look.
+            // Most polls come too early, and an exception costs far more than this check.
             return File.Exists(path) ? File.ReadAllLines(path) : [];
         }
         catch (IOException)
         {
-            // The group or the process ended between two looks.
+            // The cgroup or the process disappeared between the check and the read.
             return [];
         }
     }

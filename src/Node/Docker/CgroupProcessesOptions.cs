@@ -7,18 +7,18 @@ public sealed record CgroupProcessesOptions
 
     public string ProcRoot { get; init; } = "/proc";
 
-    /// <summary>containerd's, below which it has a directory for each container.</summary>
+    /// <summary>containerd's state directories, which contain a bundle directory for each container.</summary>
     public IReadOnlyList<string> ContainerdStates { get; init; } = BundleWatch.States;
 
-    /// <summary>After that the engine's own word, which comes with the start, must do. Measured: 33 to 70 ms when idle, seconds when not.</summary>
+    /// <summary>The search timeout, after which the engine's start event has to suffice. Measured: 33 to 70 ms when idle, seconds under load.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(8);
 
-    /// <summary>Looks at the likely place between two walks through all groups.</summary>
+    /// <summary>Polls of the likely path between two full searches.</summary>
     public int LooksPerSearch { get; init; } = 10;
 
-    /// <summary>How far below the root a container's group may lie: slices of slices, and a parent of the user's.</summary>
+    /// <summary>Maximum depth of a container's cgroup: allows for nested slices and a user-defined parent.</summary>
     public int DepthMax { get; init; } = 8;
 
-    /// <summary>How many groups one walk looks into.</summary>
+    /// <summary>How many cgroups one search visits.</summary>
     public int GroupsMax { get; init; } = 20_000;
 }

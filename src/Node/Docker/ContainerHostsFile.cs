@@ -4,14 +4,14 @@ using System.Text.RegularExpressions;
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// The /etc/hosts that Docker writes for a container. Docker 28 has a container's own address on a plugin's network as <c>::ffff:10.1.0.5</c> there.
-/// Alpine's C library does not take that for an IPv4 address, so that programs do not find their own host.
+/// Fixes the /etc/hosts that Docker writes for a container. Docker 28 lists the container's own address on a plugin network as <c>::ffff:10.1.0.5</c>. Alpine's
+/// musl does not treat that as IPv4, so programs cannot resolve their own hostname.
 /// </summary>
 internal static partial class ContainerHostsFile
 {
     private const int BytesMax = 64 * 1024;
 
-    /// <summary>Nothing behind the address moves, because Docker may add a line in the same moment.</summary>
+    /// <summary>Pads the address instead of shifting the rest of the file, because Docker may append a line concurrently.</summary>
     public static void Correct(string path)
     {
         using FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);

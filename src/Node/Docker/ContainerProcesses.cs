@@ -4,13 +4,13 @@ using MeshNet.Linux.Processes;
 
 namespace MeshNet.Node.Docker;
 
-/// <summary>The engine's containers while they start: containerd's directories tell of them, and the kernel holds them.</summary>
+/// <summary>Detects starting containers through containerd's directories, and has the kernel pause their processes.</summary>
 /// <param name="processes">Finds their processes.</param>
-/// <param name="timeout">How long one is held at most; zero: none is.</param>
+/// <param name="timeout">The longest time for which a process is paused; zero disables pausing.</param>
 /// <param name="containerdStates">containerd's state directories.</param>
 public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, IReadOnlyList<string> containerdStates) : IContainerProcesses
 {
-    /// <summary>Those of the engine whose daemon this is.</summary>
+    /// <summary>An instance for the local engine.</summary>
     public static ContainerProcesses OfThisHost(TimeSpan timeout) =>
         new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, BundleWatch.States);
 
@@ -23,7 +23,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public void CorrectHosts(string engineRoot, string containerId)
     {
         string path = $"{engineRoot}/containers/{containerId}/hosts";
-        // A container that is gone needs none.
+        // The file is missing if the container has been removed.
         if (File.Exists(path))
         {
             ContainerHostsFile.Correct(path);

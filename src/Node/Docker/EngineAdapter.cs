@@ -8,7 +8,7 @@ using Version = System.Version;
 
 namespace MeshNet.Node.Docker;
 
-/// <summary>The local engine for the actors: Docker's API in the actors' words, its failures as <see cref="EngineException"/>.</summary>
+/// <summary>Adapts the local Docker API to the actors' types, and its failures to <see cref="EngineException"/>.</summary>
 public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IEngine
 {
     private const long NanosecondsPerTick = 100;
@@ -19,7 +19,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
 
     public Task WatchAsync(long? since, Action<EngineEvent> handler, CancellationToken cancellationToken) => Do(async () =>
     {
-        // Without a moment of its own the stream would lose what happens between the answer's header and the subscription.
+        // Without an explicit start time, events between the response header and the subscription would be lost.
         long from = since ?? ((clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * NanosecondsPerTick);
         ContainerEventsParameters watched = new() { Since = Seconds(from), Filters = Filter("type", "container", "network") };
         await engine.System.MonitorEventsAsync(watched, new InOrder(handler), cancellationToken);
@@ -28,7 +28,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
     });
 
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) => Call(async () =>
-        EngineRecords.From(Whole(await engine.System.GetSystemInfoAsync(cancellationToken))));
+        EngineRecords.From(NotNull(await engine.System.GetSystemInfoAsync(cancellationToken))));
 
     public Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         ListAsync(null, cancellationToken);
@@ -40,20 +40,20 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         (await ListAsync(Filter("name", $"^/{name}$"), cancellationToken)).FirstOrDefault(row => row.Name == name);
 
     public Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken) =>
-        Find(async () => EngineRecords.From(Whole(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken))));
+        Find(async () => EngineRecords.From(NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken))));
 
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Do(() => engine.Containers.StartContainerAsync(Segment(id), null, cancellationToken));
 
     public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) => Do(async () =>
     {
-        ContainerInspectResponse details = Whole(await engine.Containers.InspectContainerAsync(Segment(containerId), cancellationToken));
-        EndpointSettings wishes = details.NetworkSettings?.Networks?.TryGetValue(networkName, out EndpointSettings? known) == true && known is not null
+        ContainerInspectResponse details = NotNull(await engine.Containers.InspectContainerAsync(Segment(containerId), cancellationToken));
+        EndpointSettings settings = details.NetworkSettings?.Networks?.TryGetValue(networkName, out EndpointSettings? known) == true && known is not null
             ? known
             : new();
-        // Left over from the network's former copy; the engine finds the rest of what it had by itself.
-        (wishes.NetworkID, wishes.EndpointID) = ("", "");
-        NetworkConnectParameters connection = new() { Container = containerId, EndpointConfig = wishes };
+        // These ids belong to the network's previous copy; the engine restores the other settings itself.
+        (settings.NetworkID, settings.EndpointID) = ("", "");
+        NetworkConnectParameters connection = new() { Container = containerId, EndpointConfig = settings };
         await engine.Networks.ConnectNetworkAsync(Segment(networkId), connection, cancellationToken);
     });
 
@@ -62,7 +62,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
             .Select(EngineRecords.From).ToImmutableArray());
 
     public Task<EngineNetwork?> InspectNetworkAsync(string id, CancellationToken cancellationToken) =>
-        Find(async () => EngineRecords.From(Whole(await engine.Networks.InspectNetworkAsync(Segment(id), cancellationToken))));
+        Find(async () => EngineRecords.From(NotNull(await engine.Networks.InspectNetworkAsync(Segment(id), cancellationToken))));
 
     public async Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken)
     {
@@ -74,9 +74,9 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         return await CreateNetworkAsync(EngineRecords.Creation(network), cancellationToken);
     }
 
-    /// <summary>Makes a network of any driver; the engine refuses a second one of the same name.</summary>
+    /// <summary>Creates a network with any driver; the engine refuses a duplicate name.</summary>
     public Task<string> CreateNetworkAsync(NetworksCreateParameters network, CancellationToken cancellationToken) => Call(async () =>
-        Whole(await engine.Networks.CreateNetworkAsync(network, cancellationToken)).ID);
+        NotNull(await engine.Networks.CreateNetworkAsync(network, cancellationToken)).ID);
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => Do(async () =>
     {
@@ -86,7 +86,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         }
         catch (DockerNetworkNotFoundException)
         {
-            // It is already as the caller wants it.
+            // Already removed.
             return;
         }
     });
@@ -96,19 +96,19 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         engine.Networks.ConnectNetworkAsync(
             Segment(network), new NetworkConnectParameters { Container = container, EndpointConfig = new() { Aliases = [.. aliases] } }, cancellationToken));
 
-    /// <summary>Takes a container, which may be gone or stopped, off a network.</summary>
+    /// <summary>Disconnects a container, which may be stopped or removed, from a network.</summary>
     public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) => Do(() =>
         engine.Networks.DisconnectNetworkAsync(
             Segment(network), new NetworkDisconnectParameters { Container = container, Force = true }, cancellationToken));
 
-    /// <summary>An engine that does not know the wish would give the network a subnet of IPv4 as well.</summary>
+    /// <summary>An engine that does not know EnableIPv4 would ignore it and give the network an IPv4 subnet too.</summary>
     private async Task RequireIpv6AloneAsync(CancellationToken cancellationToken)
     {
-        VersionResponse version = Whole(await engine.System.GetVersionAsync(cancellationToken));
+        VersionResponse version = NotNull(await engine.System.GetVersionAsync(cancellationToken));
         if (!Version.TryParse(version.APIVersion, out Version? known) || known < s_leavesOutIpv4)
         {
             throw new EngineException(
-                EngineFault.Refused, $"Docker {version.Version} knows no network without IPv4, and Docker 28 does: containers here can join by the label meshnet.network");
+                EngineFault.Refused, $"Docker {version.Version} does not support IPv6-only networks (Docker 28 does): containers here can join with the label meshnet.network");
         }
     }
 
@@ -128,16 +128,16 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         return containers.ToImmutable();
     });
 
-    /// <summary>Podman leaves it out of its list.</summary>
+    /// <summary>Podman omits the network mode from its container list.</summary>
     private async Task<string> NetworkModeAsync(string id, CancellationToken cancellationToken)
     {
         try
         {
-            return Whole(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken)).HostConfig?.NetworkMode ?? "";
+            return NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken)).HostConfig?.NetworkMode ?? "";
         }
         catch (DockerContainerNotFoundException)
         {
-            // It was removed meanwhile, so that it has none.
+            // The container was removed in the meantime.
             return "";
         }
     }
@@ -145,12 +145,12 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
     private static Dictionary<string, IDictionary<string, bool>> Filter(string name, params string[] values) =>
         new() { [name] = values.ToDictionary(value => value, _ => true) };
 
-    /// <summary>The API's notation of a moment: whole seconds, a point, nine digits.</summary>
+    /// <summary>The API's timestamp format: seconds, a decimal point, nine digits.</summary>
     private static string Seconds(long nanoseconds) =>
         string.Create(
             CultureInfo.InvariantCulture, $"{nanoseconds / NanosecondsPerSecond}.{nanoseconds % NanosecondsPerSecond:D9}");
 
-    /// <summary>The library puts an id into its path as it comes: an empty one would turn "inspect one" into "list all".</summary>
+    /// <summary>The library puts an id into the URL path unchecked: an empty one would turn "inspect one" into "list all".</summary>
     private static string Segment(string idOrName)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(idOrName);
@@ -159,8 +159,8 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
             : Uri.EscapeDataString(idOrName);
     }
 
-    /// <summary>The library passes on an answer of null.</summary>
-    private static T Whole<T>(T? answer)
+    /// <summary>Rejects a JSON null response, which the library passes through.</summary>
+    private static T NotNull<T>(T? answer)
         where T : class => answer ?? throw new JsonException("it is null");
 
     private static Task<T?> Find<T>(Func<Task<T>> call)
@@ -202,16 +202,16 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         }
         catch (IOException broken)
         {
-            throw new EngineException(EngineFault.Unreachable, $"the engine broke off its event stream: {broken.Message}", broken);
+            throw new EngineException(EngineFault.Unreachable, $"the engine's event stream was interrupted: {broken.Message}", broken);
         }
-        catch (Exception nonsense) when (nonsense is JsonException or NotImplementedException)
+        catch (Exception malformed) when (malformed is JsonException or NotImplementedException)
         {
-            // NotImplementedException is what the library has for a date that is null.
-            throw new EngineException(EngineFault.Unreachable, $"the answer is not the Docker Engine's: {nonsense.Message}", nonsense);
+            // The library throws NotImplementedException for a null date.
+            throw new EngineException(EngineFault.Unreachable, $"not a valid Docker Engine API response: {malformed.Message}", malformed);
         }
     }
 
-    /// <summary>Hands each event on before the next is read; <see cref="Progress{T}"/> would leave the order to the thread pool.</summary>
+    /// <summary>Delivers each event before the next is read; <see cref="Progress{T}"/> would leave the order to the thread pool.</summary>
     private sealed class InOrder(Action<EngineEvent> handler) : IProgress<Message>
     {
         public void Report(Message value)

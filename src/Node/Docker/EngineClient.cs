@@ -13,9 +13,9 @@ public static class EngineClient
     /// </summary>
     private const int Connections = 32;
 
-    /// <summary>Asks for no API version, so that the engine may be upgraded meanwhile; every field read is there since API 1.24.</summary>
+    /// <summary>Pins no API version, so that the engine can be upgraded under a running daemon; every field read exists since API 1.24.</summary>
     /// <param name="socketPath">The engine's socket; the host of the address below is never looked up.</param>
-    /// <param name="activation">Keeps the client from starting an engine that was stopped; null for a command that its user has just typed.</param>
+    /// <param name="activation">Keeps the client from socket-activating a stopped engine; null for interactive commands.</param>
     public static DockerClient Open(string socketPath, EngineLimits? limits = null, SocketActivation? activation = null) => new DockerClientBuilder()
         .WithEndpoint(new Uri("http://docker"))
         .WithTimeout(Timeout.InfiniteTimeSpan)
@@ -53,7 +53,7 @@ public static class EngineClient
         }
     }
 
-    /// <summary>The library lets its handler be wrapped here and nowhere else.</summary>
+    /// <summary>The auth provider is the library's only hook for wrapping its HTTP handler.</summary>
     private sealed class Wrapping(string socketPath, EngineLimits limits) : IAuthProvider
     {
         public bool TlsEnabled => false;

@@ -8,18 +8,18 @@ using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
 
 namespace MeshNet.Node.Docker;
 
-/// <summary>Docker's objects as the actors' records. Go writes nil as null, so nothing is taken for granted here.</summary>
+/// <summary>Converts Docker's API objects to the actors' records. Go writes nil as null, so any field may be null.</summary>
 internal static class EngineRecords
 {
     private const string ContainerType = "container";
     private const string NetworkType = "network";
 
-    /// <summary>Before an endpoint has a container, network inspect lists it under this and its own id.</summary>
+    /// <summary>Until an endpoint has a container, network inspect lists it under this prefix plus its own id.</summary>
     private const string EndpointKeyPrefix = "ep-";
 
     public static EngineDescription From(SystemInfoResponse info) => new(info.ServerVersion ?? "", info.DockerRootDir ?? "");
 
-    /// <summary>Null for an event that no actor looks at.</summary>
+    /// <summary>Null for an event that no actor handles.</summary>
     public static EngineEvent? From(Message? happened)
     {
         if (happened is null || KindOf(happened.Type, happened.Action ?? "") is not { } kind)
@@ -66,7 +66,7 @@ internal static class EngineRecords
             name,
             (int)(details.State?.Pid ?? 0),
             details.State?.Paused == true ? EndpointHealth.Paused : HealthOf(details.State?.Health),
-            WordOf(details.HostConfig?.RestartPolicy?.Name),
+            NameOf(details.HostConfig?.RestartPolicy?.Name),
             details.State?.Error ?? "",
             details.ResolvConfPath ?? "",
             Sorted(details.Config?.Labels),
@@ -168,21 +168,21 @@ internal static class EngineRecords
         return pool;
     }
 
-    /// <summary>The engine's own words; the library keeps them as the body that they came in.</summary>
+    /// <summary>Extracts the engine's error message from the raw response body that the library keeps.</summary>
     public static string SentenceOf(DockerApiException refusal)
     {
         string body = refusal.ResponseBody?.Trim() ?? "";
         try
         {
             if (body.Length != 0 && JsonNode.Parse(body) is JsonObject error
-                && error["message"] is JsonValue message && message.TryGetValue(out string? sentence) && sentence.Length != 0)
+                && error["message"] is JsonValue message && message.TryGetValue(out string? text) && text.Length != 0)
             {
-                return sentence;
+                return text;
             }
         }
         catch (JsonException)
         {
-            // A proxy in front of the daemon answers in plain text; those words are then the message.
+            // A proxy in front of dockerd may answer in plain text, which is then the message.
             return body;
         }
         return $"the engine answered {(int)refusal.StatusCode} {refusal.StatusCode} without a reason";
@@ -202,7 +202,7 @@ internal static class EngineRecords
         (ContainerType, "start") => EngineEventKind.ContainerStarted,
         (ContainerType, "kill") => EngineEventKind.ContainerSignalled,
         (ContainerType, "die") => EngineEventKind.ContainerDied,
-        // The second is Podman's word.
+        // Podman sends "remove".
         (ContainerType, "destroy" or "remove") => EngineEventKind.ContainerDestroyed,
         (ContainerType, "rename") => EngineEventKind.ContainerRenamed,
         (ContainerType, "pause" or "unpause") => EngineEventKind.ContainerHealthChanged,
@@ -245,7 +245,7 @@ internal static class EngineRecords
         _ => EndpointHealth.None,
     };
 
-    private static string WordOf(RestartPolicyKind? policy) => policy switch
+    private static string NameOf(RestartPolicyKind? policy) => policy switch
     {
         RestartPolicyKind.No => "no",
         RestartPolicyKind.Always => "always",

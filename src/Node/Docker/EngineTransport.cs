@@ -6,21 +6,21 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// What Docker.DotNet leaves to its caller: a time limit for each kind of call, a sentence for an engine that cannot be reached, and
-/// the places where the engine's answer is more than the library can say or read.
+/// Adds what Docker.DotNet lacks: a timeout for each kind of call, a clear error for an unreachable engine, and workarounds for fields that the library cannot
+/// send or parse.
 /// </summary>
 internal sealed class EngineTransport(string socketPath, EngineLimits limits) : DelegatingHandler
 {
     private const string EventsPath = "/events";
     private const string DescriptionPath = "/info";
 
-    /// <summary>By this it can be told from Docker.</summary>
+    /// <summary>The response header that distinguishes Podman from Docker.</summary>
     private const string PodmanHeader = "Libpod-Api-Version";
 
     private const int AnswerBytes = 64 << 20;
     private const string Remedy = "start Docker (systemctl start docker) or give the right path with --docker-socket";
 
-    /// <summary>Those that the library knows. It cannot read a container with any other.</summary>
+    /// <summary>The restart policies that the library knows. It fails to parse a container with any other.</summary>
     private static readonly string[] RestartPolicies = ["", "no", "always", "on-failure", "unless-stopped"];
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -71,7 +71,7 @@ internal sealed class EngineTransport(string socketPath, EngineLimits limits) : 
         }
     }
 
-    /// <summary>Engines before API 1.44 make a second network of one name unless they are told this; later ones never do.</summary>
+    /// <summary>Engines before API 1.44 allow duplicate network names unless CheckDuplicate is set; later ones never do.</summary>
     private static async Task RefuseDuplicatesAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         JsonNode body = JsonNode.Parse(await request.Content!.ReadAsByteArrayAsync(cancellationToken))!;
@@ -126,7 +126,7 @@ internal sealed class EngineTransport(string socketPath, EngineLimits limits) : 
             }
         }
 
-        return $"Docker broke off the connection at {socketPath} before its answer was complete ({failure.Message}): "
+        return $"Docker closed the connection at {socketPath} before its response was complete ({failure.Message}): "
             + "it may be restarting; try again";
     }
 }

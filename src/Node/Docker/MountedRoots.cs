@@ -1,16 +1,15 @@
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// Containers' file systems among the mounts. The engine's own storage drivers mount <c>ROOT/DRIVER/ID/merged</c> and keep which id a container
-/// has in <c>ROOT/image/DRIVER/layerdb/mounts/CONTAINER/mount-id</c>; with containerd's image store the mount is
-/// <c>ROOT/rootfs/SNAPSHOTTER/CONTAINER</c>.
+/// Finds containers' root file systems in the mount table. The engine's own storage drivers mount <c>ROOT/DRIVER/ID/merged</c> and record a container's ID in
+/// <c>ROOT/image/DRIVER/layerdb/mounts/CONTAINER/mount-id</c>; with containerd's image store the mount is <c>ROOT/rootfs/SNAPSHOTTER/CONTAINER</c>.
 /// </summary>
 internal static class MountedRoots
 {
     private const int MountPointField = 4;
     private const string Merged = "merged";
 
-    /// <summary>Leaves out the containers that are not mounted, of an engine whose mounts can be seen.</summary>
+    /// <summary>Filters out containers that are not mounted, provided that the engine's mounts are visible.</summary>
     /// <param name="mounts">Lines of <c>mountinfo</c>.</param>
     public static ImmutableArray<string> Find(IReadOnlyList<string> mounts, ImmutableArray<string> containerIds)
     {
@@ -46,7 +45,7 @@ internal static class MountedRoots
         }
         catch (IOException)
         {
-            // The container is another driver's, or was removed meanwhile.
+            // The container uses another storage driver, or has been removed.
             return null;
         }
     }

@@ -1,8 +1,8 @@
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// Tells whether a connection to Docker's socket would make systemd start dockerd, and so undo <c>systemctl stop docker</c>. That is so while
-/// systemd holds the listening socket and dockerd does not: dockerd closes its copy as the first step of a shutdown, long before it exits.
+/// Detects whether connecting to Docker's socket would make systemd start dockerd, undoing <c>systemctl stop docker</c>. That is the case while systemd holds
+/// the listening socket and dockerd does not: dockerd closes its copy as the first step of a shutdown, long before it exits.
 /// </summary>
 /// <param name="proc">Where procfs is.</param>
 public sealed class SocketActivation(string socketPath, string proc = "/proc")
@@ -15,7 +15,7 @@ public sealed class SocketActivation(string socketPath, string proc = "/proc")
 
     private volatile Descriptor? _engine;
 
-    /// <summary>False also where it cannot be told: the engine must then be tried.</summary>
+    /// <summary>Also false if it cannot be determined, so that the connection is attempted.</summary>
     public bool WouldStartEngine()
     {
         if (_engine is { } known && TargetOf(known.Path) == known.Target)
@@ -39,7 +39,7 @@ public sealed class SocketActivation(string socketPath, string proc = "/proc")
         }
     }
 
-    /// <summary>The socket as the links in /proc/PID/fd name it. Links in the paths are followed: /var/run is one to /run.</summary>
+    /// <summary>The listening socket's link target in /proc/PID/fd. Symlinks are resolved, since /var/run points to /run.</summary>
     private string? Listener() => (
         from line in File.ReadLines($"{proc}/net/unix")
         where line.EndsWith($"/{DockerSocket}", StringComparison.Ordinal)
@@ -69,7 +69,7 @@ public sealed class SocketActivation(string socketPath, string proc = "/proc")
         }
         catch (IOException)
         {
-            // It has just ended.
+            // The process has just exited.
             return false;
         }
     }
@@ -82,7 +82,7 @@ public sealed class SocketActivation(string socketPath, string proc = "/proc")
         }
         catch (IOException)
         {
-            // It has just ended.
+            // The process has just exited.
             return null;
         }
     }
@@ -95,7 +95,7 @@ public sealed class SocketActivation(string socketPath, string proc = "/proc")
         }
         catch (IOException)
         {
-            // It has just been closed.
+            // The descriptor has just been closed.
             return null;
         }
     }

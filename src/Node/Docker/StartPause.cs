@@ -1,8 +1,8 @@
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// The pause between two looks at a container that starts. It grows with the time that the start has taken: on a host that is busy with dozens of
-/// them every step takes longer, and to look as often would slow them down further.
+/// The polling interval for a starting container. It grows with the elapsed time: on a host that is starting dozens of containers every step takes longer, and
+/// polling at the same rate would slow them down further.
 /// </summary>
 internal static class StartPause
 {

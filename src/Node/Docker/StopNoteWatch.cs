@@ -3,14 +3,14 @@ using MeshNet.Linux.Files;
 namespace MeshNet.Node.Docker;
 
 /// <summary>
-/// Sees that containers are about to be told to end: the engine notes in a container's file that somebody wants that, and then sends the
-/// signal. Its event comes after the signal.
+/// Detects that a container is about to be stopped: the engine sets a flag in the container's config file before it sends the signal, whereas its event comes
+/// after the signal.
 /// </summary>
 public sealed class StopNoteWatch : IDisposable
 {
     private const string FileName = "config.v2.json";
 
-    /// <summary>The engine writes it before any signal, and takes it back at the next start.</summary>
+    /// <summary>The engine sets this flag before any signal, and clears it at the next start.</summary>
     private static ReadOnlySpan<byte> Note => "\"HasBeenManuallyStopped\":true"u8;
 
     private readonly string _containers;
@@ -23,14 +23,14 @@ public sealed class StopNoteWatch : IDisposable
         _containers = containers;
         _stopping = stopping;
         _unwatched = unwatched;
-        // What the kernel had to drop is no loss: the engine's event follows.
+        // An inotify overflow is harmless: the engine's event follows.
         _watch = DirectoryWatch.Open(OnArrived, () => { }, failure => unwatched(failure.Message));
     }
 
     /// <param name="engineRoot">Where the engine keeps its files.</param>
-    /// <param name="stopping">Called with the container's id whenever its file is written and has the note, from any thread.</param>
-    /// <param name="unwatched">Called with the reason when a container that came later cannot be watched, from any thread.</param>
-    /// <exception cref="IOException">The kernel has no more watches to give.</exception>
+    /// <param name="stopping">Called with the container's id whenever its file is written with the flag set, from any thread.</param>
+    /// <param name="unwatched">Called with the reason when a container created later cannot be watched, from any thread.</param>
+    /// <exception cref="IOException">The inotify watch limit is reached.</exception>
     public static StopNoteWatch Open(string engineRoot, Action<string> stopping, Action<string> unwatched)
     {
         StopNoteWatch watch = new(Path.Combine(engineRoot, "containers"), stopping, unwatched);
@@ -52,7 +52,7 @@ public sealed class StopNoteWatch : IDisposable
 
     public void Dispose() => _watch.Dispose();
 
-    /// <summary>Runs in the watch's own thread, where an exception would end the process.</summary>
+    /// <summary>Runs on the watch's thread, where an unhandled exception would terminate the process.</summary>
     private void OnArrived(string path)
     {
         try

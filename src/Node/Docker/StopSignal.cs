@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Docker;
 
-/// <summary>The signal that ends a container (STOPSIGNAL, <c>--stop-signal</c>), by number or by name as in signal(7).</summary>
+/// <summary>The signal that stops a container (STOPSIGNAL, <c>--stop-signal</c>), by number or by name as in signal(7).</summary>
 internal static class StopSignal
 {
     private const int Terminate = 15;
@@ -8,12 +8,12 @@ internal static class StopSignal
     private const int LastOfRealTime = 64;
     private const string Prefix = "SIG";
 
-    /// <summary>At the index of their numbers.</summary>
+    /// <summary>Indexed by signal number.</summary>
     private static readonly string[] s_names =
         ("0 HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF "
         + "WINCH IO PWR SYS").Split(' ');
 
-    /// <summary>0 for what no engine sends.</summary>
+    /// <summary>Returns 0 for an unknown signal.</summary>
     public static int Parse(string text)
     {
         string name = text.ToUpperInvariant();

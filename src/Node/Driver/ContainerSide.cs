@@ -22,8 +22,8 @@ internal sealed class ContainerSide : IDisposable
     /// <exception cref="IOException">The process is gone.</exception>
     public static ContainerSide Open(int processId) => new(NetworkNamespace.OpenOfProcess(processId));
 
-    /// <summary>The name of the interface with this MAC, or the first free one of eth0, eth1, …, as Docker would call it.</summary>
-    /// <param name="mac">Unique, so that an interface which has it is the one that is meant.</param>
+    /// <summary>The name of the interface with this MAC, or else the first free one of eth0, eth1, …, as Docker would name it.</summary>
+    /// <param name="mac">Unique, so it identifies the interface.</param>
     /// <param name="first">The number to begin with.</param>
     /// <exception cref="IOException">All names are taken.</exception>
     public string InterfaceFor(MacAddress mac, int first = 0)

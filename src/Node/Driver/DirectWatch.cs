@@ -5,9 +5,9 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>The kernel's word that what the direct ways of all networks depend on has changed: routes, interfaces, or our rules.</summary>
+/// <summary>Watches the kernel for changes that affect the direct paths of any network: routes, interfaces and our nftables rules.</summary>
 /// <param name="host">The host's namespace.</param>
-/// <param name="isUnderlay">Whether direct ways leave by the link of that name.</param>
+/// <param name="isUnderlay">Whether direct paths use the link with that name.</param>
 /// <param name="changed">Called from any thread.</param>
 internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUnderlay, Action changed) : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUn
     private NetworkMonitor? _routes;
     private NftablesMonitor? _rules;
 
-    /// <summary>Begins to watch, anew if a watch has broken.</summary>
+    /// <summary>Starts watching, or restarts a broken watch.</summary>
     public void Ensure()
     {
         lock (_gate)
@@ -52,7 +52,7 @@ internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUn
         {
             await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
             {
-                // A veth is down for each container that starts or ends, on whatever network.
+                // Ignore container veths: one goes down whenever a container starts or stops on any network.
                 bool matters = happened switch
                 {
                     NetworkEvent.RoutesChanged or NetworkEvent.EventsLost => true,
@@ -68,7 +68,7 @@ internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUn
         }
         catch (IOException)
         {
-            // The socket broke: the look that this brings begins a new watch.
+            // The socket failed: the resync that this triggers starts a new watch.
             changed();
         }
     }

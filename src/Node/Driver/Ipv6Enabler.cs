@@ -5,14 +5,14 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Node.Driver;
 
 /// <summary>
-/// Keeps IPv6 on in a container that starts. Docker switches it off for every interface of a sandbox that has it on no network of Docker's
-/// own, and a container that joins by its label has its interface before Docker comes to that.
+/// Keeps IPv6 enabled in a starting container. Docker disables it on every interface of a sandbox that has no Docker network with IPv6, and a container that
+/// joins by label gets its interface before Docker does that.
 /// </summary>
 internal sealed class Ipv6Enabler : IDisposable
 {
     private const string Switch = "/proc/sys/net/ipv6/conf/all/disable_ipv6";
 
-    /// <summary>Longer than any start that Docker itself does not give up.</summary>
+    /// <summary>Longer than any container start that Docker itself does not time out.</summary>
     private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(30);
 
     private readonly ContainerSide _container;
@@ -26,26 +26,26 @@ internal sealed class Ipv6Enabler : IDisposable
         _monitor = NetworkMonitor.Open(container.Namespace, watchAddresses: true);
     }
 
-    /// <summary>Attaches a container, and once more as soon as Docker has switched IPv6 off.</summary>
-    /// <param name="attach">Switches IPv6 on and gives the interface its addresses. May be repeated.</param>
-    /// <param name="refused">Called with the reason when that fails once Docker has switched IPv6 off, from any thread.</param>
-    /// <exception cref="IOException">The container has ended, or the kernel refuses.</exception>
-    /// <returns>Ends when Docker will not switch it off any more, and never fails.</returns>
+    /// <summary>Attaches a container, and attaches it again once Docker has disabled IPv6.</summary>
+    /// <param name="attach">Enables IPv6 and assigns the interface's addresses. Idempotent.</param>
+    /// <param name="refused">Called with the reason if the second attempt fails, from any thread.</param>
+    /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
+    /// <returns>A task that completes once Docker can no longer disable IPv6. It never faults.</returns>
     public static Task Run(int processId, Action attach, Action<string> refused)
     {
-        // It listens from before the interface has addresses, so that their loss is not missed.
-        Ipv6Enabler keeper = new(ContainerSide.Open(processId), refused);
+        // Subscribe before the interface has addresses, so that their removal is not missed.
+        Ipv6Enabler enabler = new(ContainerSide.Open(processId), refused);
         try
         {
             attach();
         }
         catch
         {
-            keeper.Dispose();
+            enabler.Dispose();
             throw;
         }
 
-        return keeper.KeepAsync(processId, attach);
+        return enabler.KeepAsync(processId, attach);
     }
 
     public void Dispose()
@@ -72,7 +72,7 @@ internal sealed class Ipv6Enabler : IDisposable
         }
         catch (Exception end) when (end is IOException or UnauthorizedAccessException or OperationCanceledException or ChannelClosedException)
         {
-            // The container has ended, or Docker leaves IPv6 on in it: there is nothing to restore.
+            // The container has exited, or Docker left IPv6 enabled: there is nothing to restore.
         }
         finally
         {

@@ -10,10 +10,10 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>One overlay of this host, and a watch on its namespace while there is one.</summary>
+/// <summary>One overlay on this host, and the watch on its namespace while that exists.</summary>
 internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Action deleted) : IDisposable
 {
-    /// <summary>The MACs of other hosts' containers. The watch looks here for each entry that goes, ours too.</summary>
+    /// <summary>The MACs of remote containers. The watch checks every removed FDB entry against it, including those that we remove.</summary>
     private readonly ConcurrentDictionary<MacAddress, EndpointId> _remoteMacs = new();
     private NetworkMonitor? _monitor;
     private NftablesMonitor? _rules;
@@ -21,7 +21,7 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
 
     public OverlayNetwork Network => network;
 
-    /// <summary>What the kernel must hold about other hosts, from the moment it is told; not what we remove ourselves.</summary>
+    /// <summary>The desired state for remote hosts. Set before it is applied, so that our own removals are not taken for drift.</summary>
     public NetworkPlan? Wanted { get; private set; }
 
     public void Want(NetworkPlan plan)
@@ -30,16 +30,16 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         Want(plan, plan.Remotes.Values, []);
     }
 
-    /// <summary>The same, for a plan that differs from the last one only in these.</summary>
-    public void Want(NetworkPlan plan, IEnumerable<RemoteEndpoint> came, IEnumerable<RemoteEndpoint> went)
+    /// <summary>Sets the desired state incrementally, for a plan that differs from the last one only in these endpoints.</summary>
+    public void Want(NetworkPlan plan, IEnumerable<RemoteEndpoint> added, IEnumerable<RemoteEndpoint> dropped)
     {
         Wanted = plan;
-        foreach (RemoteEndpoint remote in went)
+        foreach (RemoteEndpoint remote in dropped)
         {
             _remoteMacs.TryRemove(remote.Mac, out _);
         }
 
-        foreach (RemoteEndpoint remote in came)
+        foreach (RemoteEndpoint remote in added)
         {
             _remoteMacs[remote.Mac] = remote.Endpoint;
         }
@@ -48,8 +48,8 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
     public bool Exists => NamespaceFile.IsNamespace(network.NamespacePath);
 
     /// <summary>
-    /// The veths of ours in the overlay's namespace, in the order of their names. The end that waits for Docker bears the port's name in
-    /// the host's namespace; once a container has it, it has another name, in another namespace.
+    /// Our veths in the overlay's namespace, sorted by name. A peer that is still waiting for Docker has the port's name in the host's namespace; once it is
+    /// moved into a container, it is renamed.
     /// </summary>
     public ImmutableArray<OverlayPort> Ports()
     {
@@ -73,7 +73,7 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         bool IsWaiting(Link end) => end.PeerNamespaceId == hostId && host.Netlink.Links.Find(end.Name) is { Kind: "veth" };
     }
 
-    /// <summary>Begins to watch the namespace, anew if a watch has broken or it is another namespace than before.</summary>
+    /// <summary>Starts watching the namespace; restarts if a watch has broken or the namespace was replaced.</summary>
     public void Watch()
     {
         using NetworkNamespace hidden = NetworkNamespace.Open(network.NamespacePath);
@@ -106,7 +106,7 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         {
             while (await monitor.Events.WaitToReadAsync().ConfigureAwait(false))
             {
-                // Thousands of entries may go at once: one report for many is enough.
+                // Coalesce events: thousands of entries may be removed at once.
                 bool isLoss = false;
                 HashSet<int> changed = [];
                 while (monitor.Events.TryRead(out NetworkEvent? happened))
@@ -118,7 +118,7 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
                     }
                 }
 
-                // What an event said about a link may be over by now: we make it in steps, and each of them is reported.
+                // Check the link's current state: we configure it in steps, and an event may describe an intermediate one.
                 if (isLoss || changed.Any(network.IsAstray))
                 {
                     deleted();
@@ -127,13 +127,13 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
         }
         catch (IOException)
         {
-            // The socket broke: a comparison finds what it would have reported, and begins a new watch.
+            // The socket failed: a resync finds any missed changes and starts a new watch.
             _watched = 0;
             deleted();
         }
     }
 
-    /// <summary>Also when others are to be told of something: a comparison finds out what.</summary>
+    /// <summary>Also true for changes that other hosts must learn of, such as multicast groups; the resync determines what changed.</summary>
     private bool IsLoss(NetworkEvent happened) => happened switch
     {
         NetworkEvent.LinkDeleted or NetworkEvent.EventsLost or NetworkEvent.GroupsChanged => true,

@@ -5,7 +5,7 @@ using MeshNet.Node.Configuration;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>This host's side of all overlays, as the settings have it.</summary>
+/// <summary>Opens the host side of all overlays according to the settings.</summary>
 internal static class OverlayHosts
 {
     public static OverlayHost Open(MeshNetSettings settings) => new(

@@ -6,10 +6,10 @@ using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>The overlays of this host, over rtnetlink. A network's namespace is mounted on a file of its id's name.</summary>
-/// <param name="host">This object takes it over.</param>
-/// <param name="settings">What is the same for all of them.</param>
-/// <param name="warn">Hears, from any thread, what went wrong after an operation had returned.</param>
+/// <summary>Programs this host's overlays over rtnetlink. A network's namespace is mounted on a file named after its id.</summary>
+/// <param name="host">Owned and disposed by this object.</param>
+/// <param name="settings">Settings shared by all overlays.</param>
+/// <param name="warn">Called, from any thread, with errors that occur after an operation has returned.</param>
 public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Action<string> warn) : IOverlayKernel, IDisposable
 {
     private readonly UnderlayTable _guard = new(host, settings.UdpPort, Path.Combine(Path.GetDirectoryName(host.NamespaceDirectory)!, "vxlan-table"));
@@ -32,7 +32,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         ImmutableArray<OverlayPort> ports = handle.Ports();
         OverlayOutcome report = handle.Network.Apply(OverlayPlans.From(plan, ports, settings));
         handle.Watch();
-        // A namespace whose file was gone has been mounted again, and its ports with it.
+        // The namespace's file was missing and has been remounted, so its ports are visible again.
         if (ports.IsEmpty && handle.Ports() is { IsEmpty: false } found)
         {
             ports = found;
@@ -78,7 +78,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         else
         {
             _ = Ipv6Enabler.Run(processId, Attach, reason => warn(
-                $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name} has lost IPv6 while it started: {reason}; start it again"));
+                $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name} lost IPv6 while starting: {reason}; restart it"));
         }
 
         void Attach()
@@ -95,7 +95,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         {
             using ContainerSide container = ContainerSide.Open(processId);
             Handle(plan.Network).Network.FitContainerLink(OverlayPlans.Veth(plan, link), container.Namespace);
-            return OverlayReports.One(string.Create(CultureInfo.InvariantCulture, $"fitted {name} to {plan.Mtu} bytes"));
+            return OverlayReports.One(string.Create(CultureInfo.InvariantCulture, $"set the MTU of {name} to {plan.Mtu}"));
         });
     }
 
@@ -103,7 +103,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     {
         OverlayHandle handle = Handle(network);
         bool wasThere = handle.Network.HasLink(name);
-        // A link that has ended with its container is still in the rules.
+        // A link that disappeared with its container still has entries in the rules.
         handle.Network.DeleteEndpointLinks([name]);
         return wasThere ? OverlayReports.One($"removed {name}") : OverlayReport.Nothing;
     });
@@ -130,8 +130,8 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
 
     public RefusedPackets CountRefused()
     {
-        (long strangers, long containers) = _guard.CountRefused();
-        return new(strangers, containers, _handles.Values.Sum(handle => handle.Network.SpoofedFrames));
+        (long nonMembers, long containers) = _guard.CountRefused();
+        return new(nonMembers, containers, _handles.Values.Sum(handle => handle.Network.SpoofedFrames));
     }
 
     public IDisposable Watch(Action<NetworkId> deleted, Action unguarded)
@@ -151,7 +151,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         host.Dispose();
     }
 
-    /// <summary>Has the networks looked at whose packets may take another way now.</summary>
+    /// <summary>Triggers a resync of the direct-mode networks, whose paths may have changed.</summary>
     private void Reroute()
     {
         foreach (KeyValuePair<NetworkId, OverlayHandle> pair in _handles.Where(pair => pair.Value.Wanted?.Direct is not null))
@@ -168,7 +168,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
             OverlayHandle handle = Handle(plan.Network);
             if (!handle.Network.IsCreated)
             {
-                return OverlayReport.Failed(new(KernelObject.Link, name, "there is no overlay to put it on"));
+                return OverlayReport.Failed(new(KernelObject.Link, name, "the overlay does not exist"));
             }
 
             bool wasThere = handle.Network.HasLink(name);
@@ -178,8 +178,8 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
                 return OverlayReport.Failed(new(
                     KernelObject.Link,
                     name,
-                    $"IPv6 needs an MTU of {Ipv6Subnets.MtuMin}, and the way between the hosts leaves network {plan.Name} only {plan.Mtu}: raise the hosts' MTU by "
-                    + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or make the network without --ipv6"));
+                    $"IPv6 needs an MTU of {Ipv6Subnets.MtuMin}, but the path between the hosts leaves network {plan.Name} only {plan.Mtu}: raise the hosts' MTU by "
+                    + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or create the network without --ipv6"));
             }
 
             make(handle.Network);
@@ -190,7 +190,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     private OverlayHandle Handle(NetworkId network) => _handles.GetOrAdd(
         network, id => new OverlayHandle(host, host.Open(id.ToString()), () => _deleted?.Invoke(id)));
 
-    /// <summary>Every refusal by the kernel is an IOException: NetlinkException, SystemCallException or one about a file.</summary>
+    /// <summary>Turns kernel errors into a failed report. All are IOExceptions: NetlinkException, SystemCallException or file errors.</summary>
     private static OverlayReport Try(KernelObject kind, string key, Func<OverlayReport> operation)
     {
         try

@@ -4,17 +4,17 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>The driver's plans in the words of src/Linux.</summary>
+/// <summary>Converts the driver's plans to the types of src/Linux.</summary>
 internal static class OverlayPlans
 {
-    /// <param name="ports">Kept on the bridge: the driver alone decides which veths come and go. Only their names count here.</param>
-    /// <param name="settings">What holds for all overlays of this host.</param>
+    /// <param name="ports">Ports to keep on the bridge: only the driver adds and removes veths. Only their names are used.</param>
+    /// <param name="settings">Settings shared by all overlays on this host.</param>
     public static OverlayPlan From(NetworkPlan plan, ImmutableArray<OverlayPort> ports, OverlaySettings settings) => new()
     {
         Vni = plan.Vni,
         UdpPort = settings.UdpPort,
         CountsOnly = settings.IsPolicyDryRun,
-        // In the tunnels hosts have the addresses that the others know. Outside, packets come from the one that the host's routes choose.
+        // Inside the tunnel a host has its advertised address. Otherwise, behind NAT, the routing table chooses the source address.
         LocalVtep = plan.IsEncrypted || !plan.Vtep.Equals(settings.External) ? plan.Vtep : IPAddress.Any,
         Mtu = plan.Mtu,
         Gateway = plan.Gateways.IsEmpty ? null : new(plan.GatewayMac, [.. plan.Gateways.SelectMany(gateway => Addresses(plan, gateway))]),
@@ -23,7 +23,7 @@ internal static class OverlayPlans
         Veths = [.. ports.Select(port => new EndpointVeth { LinkName = port.Name, Mac = MacAddress.Zero })],
         AllowsSpoofing = plan.AllowsSpoofing,
         HasFastPath = FastPathError(plan, settings) is null,
-        Stations = [.. plan.Stations.Values.Select(station => Veth(plan, station))],
+        Stations = [.. plan.Stations.Values.Select(link => Veth(plan, link))],
         Remotes = [.. From(plan, plan.Remotes)],
         FloodVteps = plan.FloodVteps,
         Direct = plan.Direct is { } direct ? From(direct) : null,
@@ -33,10 +33,10 @@ internal static class OverlayPlans
         KeepUnknownEntries = plan.KeepsUnknownRemotes,
     };
 
-    /// <summary>Why all packets of a network are to take the bridge, whatever the kernel can do; null when they need not.</summary>
+    /// <summary>Why the eBPF fast path is disabled for a network regardless of kernel support; null if it is allowed.</summary>
     public static string? FastPathError(NetworkPlan plan, OverlaySettings settings) =>
-        !settings.HasFastPath ? "meshnet.driver.fast-path says so"
-        : plan.AllowsSpoofing ? "containers may speak for others"
+        !settings.HasFastPath ? "meshnet.driver.fast-path disables it"
+        : plan.AllowsSpoofing ? "address spoofing is allowed"
         : null;
 
     public static IReadOnlyCollection<RemotePort> From(NetworkPlan plan, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> endpoints) =>

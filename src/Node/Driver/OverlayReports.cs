@@ -3,7 +3,7 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>What src/Linux did, in the words of the driver.</summary>
+/// <summary>Converts outcomes from src/Linux to the driver's reports.</summary>
 internal static class OverlayReports
 {
     public static OverlayReport One(string edit) => OverlayReport.Nothing with { Edits = 1, Details = [edit] };
@@ -27,17 +27,17 @@ internal static class OverlayReports
             Details = details.Length <= OverlayReport.DetailsMax
                 ? details
                 : [.. details.Take(OverlayReport.DetailsMax - 1), $"and {details.Length - OverlayReport.DetailsMax + 1} more"],
-            Faults = [.. report.Errors.Concat(report.Conflicts).Select(words => new KernelFault(KernelObject.Entry, KeyOf(words), words))],
+            Faults = [.. report.Errors.Concat(report.Conflicts).Select(message => new KernelFault(KernelObject.Entry, KeyOf(message), message))],
         };
     }
 
     /// <summary>
-    /// Which entry a refusal is about. Its words begin with the edit, "replace neighbour 10.0.0.2 02:42:…: No buffer space …", so the
-    /// first address or MAC is the entry's own; words about anything else are their own key.
+    /// The entry that an error refers to. A message starts with the edit, "replace neighbour 10.0.0.2 02:42:…: No buffer space …", so its first address or MAC
+    /// identifies the entry. Any other message is its own key.
     /// </summary>
-    private static string KeyOf(string words)
+    private static string KeyOf(string message)
     {
-        foreach (string word in words.Split(' '))
+        foreach (string word in message.Split(' '))
         {
             if (MacAddress.TryParse(word, out MacAddress mac))
             {
@@ -50,7 +50,7 @@ internal static class OverlayReports
             }
         }
 
-        return words;
+        return message;
     }
 
     private static string Entries(int count) => count == 1 ? "1 entry" : $"{count} entries";

@@ -1,11 +1,11 @@
 namespace MeshNet.Node.Driver;
 
-/// <summary>What is the same for all overlays of this host.</summary>
-/// <param name="UdpPort">Of VXLAN, the same on all hosts.</param>
-/// <param name="IsPolicyDryRun">What containers do not let in is counted, and let in.</param>
-/// <param name="HasFastPath">What needs no look from an overlay's bridge goes past it.</param>
+/// <summary>Settings shared by all overlays on this host.</summary>
+/// <param name="UdpPort">The VXLAN port, the same on all hosts.</param>
+/// <param name="IsPolicyDryRun">Packets that policy would deny are counted but not dropped.</param>
+/// <param name="HasFastPath">Whether the eBPF fast path forwards traffic without using the overlay's bridge.</param>
 public sealed record OverlaySettings(ushort UdpPort, bool IsPolicyDryRun, bool HasFastPath)
 {
-    /// <summary>Where the others reach this host, if that is no address of its own; else null.</summary>
+    /// <summary>This host's advertised address if it is behind NAT; otherwise null.</summary>
     public IPAddress? External { get; init; }
 }

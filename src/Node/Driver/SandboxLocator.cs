@@ -3,7 +3,7 @@ using MeshNet.Actors.Driver;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>Asks the local engine where a container runs.</summary>
+/// <summary>Asks the local engine for a container's PID.</summary>
 public sealed class SandboxLocator(IEngine engine) : ISandboxLocator
 {
     public async Task<int?> FindProcessAsync(string containerId) =>

@@ -5,7 +5,7 @@ using MeshNet.Linux.Routes;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>Finds out which hosts are on this one's segment: those to which the kernel sends without a router between.</summary>
+/// <summary>Determines which hosts are on this host's L2 segment, that is, reachable without a router.</summary>
 internal static class SegmentReader
 {
     public static Segment Read(RoutingNetlink netlink, NodeRecord self, ImmutableArray<NodeRecord> hosts)
@@ -15,7 +15,7 @@ internal static class SegmentReader
             int? index = netlink.Addresses.List().FirstOrDefault(address => address.Address.Equals(self.Vtep))?.LinkIndex;
             if (index is null || netlink.Links.Find(index.Value) is not { Mac: { } mac, IsLoopback: false } link)
             {
-                return Segment.None($"this host's underlay address {self.Vtep} is on no Ethernet interface", hosts.Length);
+                return Segment.None($"this host's underlay address {self.Vtep} is not on an Ethernet interface", hosts.Length);
             }
 
             Dictionary<IPAddress, MacAddress> seen = netlink.Neighbours.List(link.Index)
@@ -24,7 +24,7 @@ internal static class SegmentReader
         }
         catch (NetlinkException refusal)
         {
-            return Segment.None($"the kernel does not say how it is reached: {refusal.Message}", hosts.Length);
+            return Segment.None($"the route to it cannot be determined: {refusal.Message}", hosts.Length);
         }
     }
 
@@ -42,10 +42,10 @@ internal static class SegmentReader
 
         return route switch
         {
-            { Gateway: { } gateway } => $"the router {gateway} is between",
-            _ when route.LinkIndex != link.Index => $"packets to it do not leave by {link.Name}, which has this host's underlay address",
+            { Gateway: { } gateway } => $"it is behind the router {gateway}",
+            _ when route.LinkIndex != link.Index => $"packets to it do not leave through {link.Name}, which has this host's underlay address",
             _ when seen.TryGetValue(host.Vtep, out MacAddress mac) && host.Mac is { } own && mac != own =>
-                $"something with the MAC {mac} answers for it, whose own is {own}",
+                $"its address resolves to the MAC {mac} instead of its own, {own}",
             _ => "",
         };
     }

@@ -6,11 +6,11 @@ using MeshNet.Node.Driver;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>Gives a container's way out its IPv6 address and default route, where they are missing.</summary>
+/// <summary>Adds the IPv6 address and default route of a container's egress interface, if they are missing.</summary>
 internal static class ContainerIpv6
 {
-    /// <param name="name">Of the interface on the gateway bridge.</param>
-    /// <exception cref="IOException">The container has ended, or the kernel refuses.</exception>
+    /// <param name="name">The name of the container's interface on the gateway bridge.</param>
+    /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
     public static bool Ensure(int processId, GatewayPlan plan, GatewayLease lease, string name)
     {
         using ContainerSide container = ContainerSide.Open(processId);

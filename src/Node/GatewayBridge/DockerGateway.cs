@@ -5,7 +5,7 @@ using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>Docker's own gateway bridge through the engine's API.</summary>
+/// <summary>Manages docker_gwbridge through the engine's API.</summary>
 public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
 {
     private const string Name = EngineGateway.NetworkName;
@@ -13,7 +13,7 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
     private const string MasqueradeOption = "com.docker.network.bridge.enable_ip_masquerade";
     private const string NameOption = "com.docker.network.bridge.name";
 
-    /// <summary>Marks the network as made by MeshNet, for the repair and for <c>meshnet reset</c>.</summary>
+    /// <summary>Marks the network as created by MeshNet, for repair and for <c>meshnet reset</c>.</summary>
     public const string OwnerLabel = "meshnet.gateway";
 
     public async Task<EngineGateway?> FindAsync()

@@ -5,18 +5,18 @@ using MeshNet.Linux.Processes;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>
-/// The two rules that make Docker's gateway bridge what it is: its containers go out under the host's address, and do not reach each
-/// other. Docker writes them when the network is made or dockerd starts, and never looks again.
+/// Repairs the two iptables rules of docker_gwbridge: masquerade for egress, and isolation between its containers. Docker writes them when the network is
+/// created or dockerd starts, and never checks them again.
 /// </summary>
 internal sealed class EngineGatewayRules(IptablesCommand iptables)
 {
     private const string Bridge = EngineGateway.NetworkName;
     private const string Isolation = $"-i {Bridge} -o {Bridge} -j DROP";
 
-    /// <returns>What was restored, in words; empty if nothing was missing.</returns>
+    /// <returns>A description of each restored rule; empty if nothing was missing.</returns>
     public IEnumerable<string> Repair(Block subnet)
     {
-        // Without its own chain, Docker does not use iptables here or has lost everything, which only a restart of Docker repairs.
+        // Without the DOCKER chain, either Docker does not use iptables or all its rules are gone, which only a Docker restart repairs.
         if (!iptables.Run("-t", "filter", "-S", "DOCKER").IsSuccess)
         {
             yield break;
@@ -27,7 +27,7 @@ internal sealed class EngineGatewayRules(IptablesCommand iptables)
             yield return $"masquerade of {subnet} in POSTROUTING";
         }
 
-        // In any chain: Docker's versions differ here.
+        // Search all chains: the rule's location depends on the Docker version.
         if (!iptables.Run("-t", "filter", "-S").Output.Contains(Isolation, StringComparison.Ordinal))
         {
             CommandResult result = iptables.Run(["-t", "filter", "-A", "FORWARD", .. Isolation.Split(' ')]);

@@ -4,19 +4,18 @@ using MeshNet.Linux.Processes;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>
-/// Lets packets of ours through Docker's FORWARD chain, whose policy is DROP wherever Docker has switched forwarding on. An accept in a
-/// table of our own would not do: a packet has to pass every table. Docker leaves the chain DOCKER-USER to others; the rules there are
-/// written by iptables, as Docker reads them.
+/// Accepts our traffic in the FORWARD chain, whose policy is DROP wherever Docker has enabled forwarding. An accept in our own table is not enough, because a
+/// packet must pass every table. Docker reserves DOCKER-USER for such rules; they are written with iptables, which Docker uses to read them.
 /// </summary>
-/// <param name="chain">A chain of ours, to which DOCKER-USER jumps.</param>
+/// <param name="chain">Our own chain, to which DOCKER-USER jumps.</param>
 internal sealed class ForwardRules(IptablesCommand iptables, string chain)
 {
     private const string Filter = "filter";
     private const string UserChain = "DOCKER-USER";
     private const string ForwardChain = "FORWARD";
 
-    /// <param name="rules">In the words in which iptables lists them.</param>
-    /// <returns>What was done, in words; null if nothing was missing.</returns>
+    /// <param name="rules">Written exactly as <c>iptables -S</c> prints them.</param>
+    /// <returns>A description of the change; null if nothing was missing.</returns>
     public string? Ensure(IReadOnlyCollection<string> rules)
     {
         bool isChanged = false;
@@ -31,7 +30,7 @@ internal sealed class ForwardRules(IptablesCommand iptables, string chain)
                 Require(["-t", Filter, "-N", chain]);
             }
 
-            // The former rules hold until the new ones are there: no open connection loses a packet.
+            // Append the new rules before deleting the old ones, so that no open connection loses a packet.
             foreach (string rule in rules)
             {
                 Require(["-t", Filter, "-A", chain, .. rule.Split(' ')]);
@@ -43,7 +42,7 @@ internal sealed class ForwardRules(IptablesCommand iptables, string chain)
             }
         }
 
-        // Docker may come later than we do: until then the rules hang in FORWARD itself.
+        // Docker may start after us; until DOCKER-USER exists, the jump goes into FORWARD itself.
         bool hasUserChain = iptables.Run("-t", Filter, "-S", UserChain).IsSuccess;
         isChanged |= iptables.EnsureRule(Filter, hasUserChain ? UserChain : ForwardChain, "-j", chain);
         if (hasUserChain)
@@ -54,7 +53,7 @@ internal sealed class ForwardRules(IptablesCommand iptables, string chain)
         return isChanged ? $"wrote iptables chain {chain}" : null;
     }
 
-    /// <returns>True when there was a chain.</returns>
+    /// <returns>True if the chain existed.</returns>
     public bool Delete()
     {
         if (!iptables.Run("-t", Filter, "-S", chain).IsSuccess)

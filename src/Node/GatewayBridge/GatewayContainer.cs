@@ -6,7 +6,7 @@ using MeshNet.Node.Driver;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>Connects one container: veth, address, default route, each only where it is missing.</summary>
+/// <summary>Connects one container to the gateway bridge: adds its veth, address and default route if they are missing.</summary>
 internal static class GatewayContainer
 {
     private const int FirstInterface = 1;
@@ -25,7 +25,7 @@ internal static class GatewayContainer
         }
         else
         {
-            // It leads to an earlier sandbox of the container.
+            // An existing port belongs to a previous sandbox of the container.
             if (port is not null)
             {
                 devices.Delete(name);
@@ -45,7 +45,7 @@ internal static class GatewayContainer
         }
     }
 
-    /// <param name="isNew">The container may be starting, and Docker switch IPv6 off in it.</param>
+    /// <param name="isNew">The container may still be starting, so Docker may yet disable IPv6 in it.</param>
     private static void EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string interfaceName, bool isNew, GatewayJournal journal)
     {
         if (isNew)
@@ -53,11 +53,11 @@ internal static class GatewayContainer
             _ = Ipv6Enabler.Run(
                 lease.ProcessId,
                 () => ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName),
-                reason => devices.Warn($"container {ShortId(lease)} has lost its way out by IPv6 while it started: {reason}; start it again"));
+                reason => devices.Warn($"container {ShortId(lease)} lost IPv6 egress while starting: {reason}; restart it"));
         }
         else if (ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName))
         {
-            journal.Edited($"gave {interfaceName} its way out by IPv6");
+            journal.Edited($"configured IPv6 egress on {interfaceName}");
         }
     }
 

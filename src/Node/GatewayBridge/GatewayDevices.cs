@@ -13,7 +13,7 @@ internal sealed class GatewayDevices(GatewayHost host)
 
     private LinkOperations Links => host.Netlink.Links;
 
-    /// <summary>The subnet that the bridge in the kernel has; null when there is no bridge, or it has none.</summary>
+    /// <summary>The bridge's subnet in the kernel; null if there is no bridge or it has no IPv4 address.</summary>
     public Block? Subnet()
     {
         if (Links.Find(GatewayLinks.Bridge) is not { } bridge)
@@ -26,7 +26,7 @@ internal sealed class GatewayDevices(GatewayHost host)
         return address is null ? null : Block.Containing(Ipv4.ToUnit(address.Address), (byte)address.PrefixLength);
     }
 
-    /// <summary>Makes or repairs the bridge.</summary>
+    /// <summary>Creates or repairs the bridge.</summary>
     /// <returns>Its index.</returns>
     public int EnsureBridge(GatewayPlan plan, GatewayJournal journal)
     {
@@ -36,7 +36,7 @@ internal sealed class GatewayDevices(GatewayHost host)
             Links.CreateBridge(new NewLink
             {
                 Name = GatewayLinks.Bridge,
-                // A bridge without a MAC of its own takes that of some port, and another one when that port goes.
+                // Without a fixed MAC, a bridge adopts a port's MAC and changes it when that port is removed.
                 Mac = MacOf(plan.Gateway),
                 Group = OverlayNames.LinkGroup,
                 Up = true,
@@ -70,7 +70,7 @@ internal sealed class GatewayDevices(GatewayHost host)
         }
     }
 
-    /// <summary>The veths' ends on this side, by name.</summary>
+    /// <summary>The host ends of the veths, by name.</summary>
     public IReadOnlyDictionary<string, Link> Ports() =>
         Links.List().Where(link => link.Kind == "veth" && GatewayLinks.IsName(link.Name)).ToDictionary(link => link.Name);
 
@@ -91,7 +91,7 @@ internal sealed class GatewayDevices(GatewayHost host)
         }
     }
 
-    /// <summary>Makes the veth of a lease, with the container's end down and without an address yet.</summary>
+    /// <summary>Creates a lease's veth, with the container's end down and without an address.</summary>
     public void CreateVeth(GatewayLease lease, int bridge, string interfaceName, Linux.Namespaces.NetworkNamespace container)
     {
         string name = GatewayLinks.NameOf(lease.Endpoint);
@@ -112,7 +112,7 @@ internal sealed class GatewayDevices(GatewayHost host)
         Links.Set(Links.Get(name).Index, new LinkChange { Isolated = true });
     }
 
-    /// <summary>Repairs what somebody changed on our end.</summary>
+    /// <summary>Repairs drift on the host end of a veth.</summary>
     public void RepairPort(Link port, int bridge, GatewayJournal journal)
     {
         LinkChange change = new()
@@ -134,9 +134,9 @@ internal sealed class GatewayDevices(GatewayHost host)
         }
     }
 
-    /// <returns>True when there was one.</returns>
+    /// <returns>True if the link existed.</returns>
     public bool Delete(string name) => Links.Delete(name);
 
-    /// <summary>Made from the address: its next holder has the same MAC, so no neighbour table on this host is ever wrong.</summary>
+    /// <summary>Derived from the address, so a reused address has the same MAC and no neighbour entry on this host goes stale.</summary>
     public static MacAddress MacOf(uint address) => MacAddress.LocallyAdministered(0x42_0000_0000UL | address);
 }

@@ -5,9 +5,9 @@ using MeshNet.Linux.Nftables;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>The host side of the gateway bridges: its network namespace and the tools that work on it.</summary>
-/// <param name="hostNamespace">The host's network namespace; this object takes it over.</param>
+/// <param name="hostNamespace">The host's network namespace; owned and disposed by this object.</param>
 /// <param name="iptables">Works on the same namespace.</param>
-/// <param name="directory">For the leases: on a file system that a reboot empties, since a reboot ends the containers.</param>
+/// <param name="directory">Where leases are stored: on a file system that a reboot clears, since a reboot stops the containers.</param>
 public sealed class GatewayHost(NetworkNamespace hostNamespace, IptablesCommand iptables, string directory) : IDisposable
 {
     public NetworkNamespace Namespace { get; } = hostNamespace;
@@ -18,10 +18,10 @@ public sealed class GatewayHost(NetworkNamespace hostNamespace, IptablesCommand 
 
     public string Directory { get; } = directory;
 
-    /// <summary>Hears, from any thread, what went wrong after an operation had returned.</summary>
+    /// <summary>Called, from any thread, with errors that occur after an operation has returned.</summary>
     public Action<string> Warn { get; init; } = _ => { };
 
-    /// <summary>The host that the calling thread is on.</summary>
+    /// <summary>Opens the calling thread's network namespace as the host.</summary>
     /// <param name="runDirectory">Such as /run/meshnet.</param>
     public static GatewayHost OpenCurrent(string runDirectory) =>
         new(NetworkNamespace.OpenCurrent(), new IptablesCommand(), Path.Combine(runDirectory, "egress"));

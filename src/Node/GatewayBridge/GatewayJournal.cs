@@ -3,7 +3,7 @@ using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>Collects what one operation does and what the kernel refuses.</summary>
+/// <summary>Collects the changes and errors of one operation.</summary>
 internal sealed class GatewayJournal
 {
     private readonly ImmutableArray<string>.Builder _edits = ImmutableArray.CreateBuilder<string>();
@@ -13,11 +13,11 @@ internal sealed class GatewayJournal
 
     public void Edited(string what) => _edits.Add(what);
 
-    public void Failed(KernelObject kind, string key, string words) => _faults.Add(new(kind, key, words));
+    public void Failed(KernelObject kind, string key, string message) => _faults.Add(new(kind, key, message));
 
     /// <summary>
-    /// Tries a step; a refusal is noted and the next step may still be tried. Netlink, nftables, iptables and files all refuse by
-    /// an IOException, except that a program which hangs is a timeout and a read-only file an unauthorized access.
+    /// Runs a step and records a failure, so that later steps can still run. Netlink, nftables, iptables and files all fail with IOException, except for a hung
+    /// program (TimeoutException) and a read-only file (UnauthorizedAccessException).
     /// </summary>
     public bool Try(KernelObject kind, string key, Action step)
     {
@@ -33,7 +33,7 @@ internal sealed class GatewayJournal
         }
     }
 
-    /// <summary>Tries a step that says in words what it changed, or null where all was well.</summary>
+    /// <summary>Runs a step that returns a description of its change, or null if it changed nothing.</summary>
     public bool TryEdit(KernelObject kind, string key, Func<string?> step) => Try(kind, key, () =>
     {
         if (step() is { } edit)

@@ -19,7 +19,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly PublishedConnections _connections = new(host);
     private GatewayPlan? _last;
-    private bool _isStanding;
+    private bool _isInstalled;
 
     public InheritedGateway Read()
     {
@@ -63,16 +63,16 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         }
         catch (IOException)
         {
-            // Of a process that is gone NamespaceOf tells.
+            // The process is gone, which NamespaceOf reports.
             return false;
         }
     }
 
     public string? PortError(PublishedPort port) => HostPorts.Error(_host.Namespace, port);
 
-    public GatewayReport Apply(GatewayPlan plan) => Stand(plan, isTrusting: true);
+    public GatewayReport Apply(GatewayPlan plan) => Converge(plan, isIncremental: true);
 
-    public GatewayReport Reconcile(GatewayPlan plan) => Stand(plan, isTrusting: false);
+    public GatewayReport Reconcile(GatewayPlan plan) => Converge(plan, isIncremental: false);
 
     public GatewayReport Remove()
     {
@@ -87,12 +87,12 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 
         if (journal.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, () => _tables.Delete() ? $"removed table {OwnGatewayRules.Table}" : null))
         {
-            Follow([], journal);
+            DeleteStaleFlows([], journal);
         }
 
         journal.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Delete() ? $"removed iptables chain {GatewayLinks.FullName}" : null);
         _last = null;
-        _isStanding = false;
+        _isInstalled = false;
         if (!journal.HasFaults)
         {
             journal.Try(KernelObject.File, _host.Directory, _leases.Delete);
@@ -114,8 +114,8 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         return journal.ToReport();
     }
 
-    /// <summary>Leases go to disk first: after a crash, the next daemon knows of everything that was made.</summary>
-    private GatewayReport Stand(GatewayPlan plan, bool isTrusting)
+    /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
+    private GatewayReport Converge(GatewayPlan plan, bool isIncremental)
     {
         GatewayJournal journal = new();
         List<EndpointId> ended = [];
@@ -123,17 +123,17 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         int bridge = 0;
         if (journal.Try(KernelObject.Bridge, GatewayLinks.Bridge, () => bridge = _devices.EnsureBridge(plan, journal)))
         {
-            GatewayPlan? trusted = isTrusting ? _last : null;
+            GatewayPlan? trusted = isIncremental ? _last : null;
             journal.Try(KernelObject.Link, GatewayLinks.Bridge, () => EnsureContainers(plan, trusted, bridge, ended, journal));
         }
 
         _last = plan;
 
-        EnsureRules(plan, isTrusting, journal);
+        EnsureRules(plan, isIncremental, journal);
         return journal.ToReport() with { Ended = [.. ended] };
     }
 
-    /// <param name="trusted">The plan whose containers are taken to be as they were put, so that a start costs one container's work.</param>
+    /// <param name="trusted">A plan whose containers are assumed to be set up already, so that a start costs only one container's work.</param>
     private void EnsureContainers(GatewayPlan plan, GatewayPlan? trusted, int bridge, List<EndpointId> ended, GatewayJournal journal)
     {
         IReadOnlyDictionary<string, Link> ports = _devices.Ports();
@@ -160,15 +160,15 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         }
     }
 
-    private void EnsureRules(GatewayPlan plan, bool isTrusting, GatewayJournal journal)
+    private void EnsureRules(GatewayPlan plan, bool isIncremental, GatewayJournal journal)
     {
-        if (journal.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, () => _tables.Ensure(OwnGatewayRules.Render(plan), isTrusting)))
+        if (journal.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, () => _tables.Ensure(OwnGatewayRules.Render(plan), isIncremental)))
         {
-            Follow(plan.Leases.Values, journal);
+            DeleteStaleFlows(plan.Leases.Values, journal);
         }
 
-        // The rules below are the same for every plan: a trusting call need not look at them while the table is there from before.
-        if (isTrusting && _isStanding)
+        // The rules below are the same for every plan, so an incremental apply skips them once they are installed.
+        if (isIncremental && _isInstalled)
         {
             return;
         }
@@ -180,7 +180,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         }
 
         journal.Try(KernelObject.Setting, "/proc/sys/net", () => EnsureSwitches(carriesIpv6: plan.Ipv6 is not null, journal));
-        _isStanding = !journal.HasFaults;
+        _isInstalled = !journal.HasFaults;
     }
 
     private void EnsureSwitches(bool carriesIpv6, GatewayJournal journal)
@@ -195,8 +195,8 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
             journal.Failed(
                 KernelObject.Setting,
                 "net.ipv4.ip_forward",
-                "net.ipv4.ip_forward is 0, so no container can reach the outside. Docker switches it on unless daemon.json has "
-                    + "\"ip-forward\": false; to switch it on, run 'sysctl -w net.ipv4.ip_forward=1'");
+                "net.ipv4.ip_forward is 0, so no container can reach the outside. Docker enables it unless daemon.json has "
+                    + "\"ip-forward\": false; to enable it, run 'sysctl -w net.ipv4.ip_forward=1'");
         }
 
         if (carriesIpv6 && !GatewaySwitches.IsForwardingIpv6(_host.Namespace))
@@ -204,13 +204,13 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
             journal.Failed(
                 KernelObject.Setting,
                 "net.ipv6.conf.all.forwarding",
-                "net.ipv6.conf.all.forwarding is 0, so no container can reach the outside by IPv6. To switch it on, run 'sysctl -w "
-                    + "net.ipv6.conf.all.forwarding=1'; if this host learns its own IPv6 route from a router, set accept_ra=2 for that interface first");
+                "net.ipv6.conf.all.forwarding is 0, so no container can reach the outside over IPv6. To enable it, run 'sysctl -w "
+                    + "net.ipv6.conf.all.forwarding=1'; if this host relies on router advertisements, set accept_ra=2 for that interface first");
         }
     }
 
-    /// <summary>Only once the rules are in place: a connection that is forgotten earlier is judged by the former ones, and for good.</summary>
-    private void Follow(IEnumerable<GatewayLease> leases, GatewayJournal journal) =>
+    /// <summary>Deletes stale conntrack entries. Must run after the rules are in place, or a flow would be recreated under the old rules and keep them.</summary>
+    private void DeleteStaleFlows(IEnumerable<GatewayLease> leases, GatewayJournal journal) =>
         journal.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(leases));
 
     private static bool IsIPv4(Route route) => route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork;

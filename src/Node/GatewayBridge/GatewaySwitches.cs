@@ -3,19 +3,19 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>The switches under /proc/sys that our gateway bridge depends on.</summary>
+/// <summary>The sysctls that our gateway bridge depends on.</summary>
 internal static class GatewaySwitches
 {
     private const string Forwarding = "/proc/sys/net/ipv4/ip_forward";
     private const string Ipv6Forwarding = "/proc/sys/net/ipv6/conf/all/forwarding";
 
-    /// <summary>Replies to a published port that was asked for on 127.0.0.1 come in here for 127.0.0.1; the table of ours guards it.</summary>
+    /// <summary>Lets replies reach a client that connected to a published port on 127.0.0.1. Our nftables table blocks other traffic to the loopback.</summary>
     private const string RouteLocalnet = $"/proc/sys/net/ipv4/conf/{GatewayLinks.Bridge}/route_localnet";
 
-    /// <summary>Where the bridge carries only IPv4: without addresses of their own nobody on it can speak IPv6 to the host.</summary>
+    /// <summary>Set if the bridge is IPv4 only, so that containers cannot reach the host over IPv6 link-local addresses.</summary>
     private const string DisableIPv6 = $"/proc/sys/net/ipv6/conf/{GatewayLinks.Bridge}/disable_ipv6";
 
-    /// <returns>What was switched, in words.</returns>
+    /// <returns>A description of each change.</returns>
     public static IEnumerable<string> Ensure(NetworkNamespace host, bool carriesIpv6) => host.Run(() =>
     {
         List<string> edits = [];
@@ -32,12 +32,11 @@ internal static class GatewaySwitches
     });
 
     /// <summary>
-    /// Whether the host passes packets on at all. That is Docker's to switch, which sets the FORWARD policy to DROP in the same step and
-    /// only then: whoever switches it first takes that protection from the host. Our containers run under a dockerd, so it is on,
-    /// unless the operator told Docker to leave it.
+    /// Whether IP forwarding is enabled. Enabling it is left to Docker, which sets the FORWARD policy to DROP only if it enables forwarding itself; doing it
+    /// first would cost the host that protection. Our containers run under dockerd, so it is on unless the operator configured Docker otherwise.
     /// </summary>
     public static bool IsForwarding(NetworkNamespace host) => host.Run(() => File.ReadAllText(Forwarding).Trim() != "0");
 
-    /// <summary>The same for IPv6. A host that forwards no longer takes its own default route from a router, unless told to (accept_ra).</summary>
+    /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
     public static bool IsForwardingIpv6(NetworkNamespace host) => host.Run(() => File.ReadAllText(Ipv6Forwarding).Trim() != "0");
 }

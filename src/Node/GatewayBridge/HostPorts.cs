@@ -2,10 +2,10 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>Whether a port of the host is free, tested as a server would find out.</summary>
+/// <summary>Checks whether a host port is free by binding to it.</summary>
 internal static class HostPorts
 {
-    /// <returns>Null if it is; otherwise the end of a sentence about the port.</returns>
+    /// <returns>Null if the port is free; otherwise the rest of a sentence that starts with the port.</returns>
     public static string? Error(NetworkNamespace host, PublishedPort port)
     {
         if (port.Protocol == "sctp")

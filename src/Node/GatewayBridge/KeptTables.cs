@@ -4,35 +4,35 @@ using MeshNet.Linux.Nftables;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>
-/// Tables of ours in the kernel that are written as a whole. nftables prints a table in words of its own, so that what was put in is not
-/// what comes out: what came out right afterwards is kept on disk, and any later difference means that somebody else changed it.
+/// nftables tables that are replaced as a whole. nftables normalises rules, so a listing cannot be compared with the input. Instead, the listing taken right
+/// after a write is saved to disk, and any later difference is drift.
 /// </summary>
-/// <param name="names">nftables' family and name of each. The first is always there, the others while the rules have them.</param>
-/// <param name="directory">Which a reboot empties.</param>
+/// <param name="names">Each table's nftables family and name. The first always exists, the others only while the rules define them.</param>
+/// <param name="directory">A directory that a reboot clears.</param>
 internal sealed class KeptTables(ImmutableArray<string> names, NetworkNamespace host, string directory)
 {
     private readonly string _rulesFile = Path.Combine(directory, "rules.nft");
     private readonly string _listingFile = Path.Combine(directory, "rules.listing");
 
-    /// <summary>Makes sure that there is no such table, whether there was one or not.</summary>
+    /// <summary>Commands that delete a table whether or not it exists.</summary>
     public static string Removal(string name) => $"add table {name}\ndelete table {name}\n";
 
-    /// <summary>Whether what is written down has the table.</summary>
+    /// <summary>Whether the saved rules define the table.</summary>
     public bool Have(string name) => Contains(ReadOrEmpty(_rulesFile), name);
 
-    /// <param name="rules">One transaction, in which each table begins with its <see cref="Removal"/>: no packet meets the old rules half removed.</param>
-    /// <param name="isTrusting">Do not look whether the tables are still as they were put in.</param>
-    /// <returns>What was done, in words, or null when nothing had to be.</returns>
-    public string? Ensure(string rules, bool isTrusting)
+    /// <param name="rules">One transaction, in which each table begins with its <see cref="Removal"/>, so that the replacement is atomic.</param>
+    /// <param name="isIncremental">Skips the drift check.</param>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    public string? Ensure(string rules, bool isIncremental)
     {
         string former = ReadOrEmpty(_rulesFile);
         bool isSame = former == rules;
-        if (isSame && (isTrusting || List() == ReadOrEmpty(_listingFile)))
+        if (isSame && (isIncremental || List() == ReadOrEmpty(_listingFile)))
         {
             return null;
         }
 
-        // A kernel without IPv6 knows no table of it, so none is touched that was never made.
+        // A kernel without IPv6 rejects ip6 tables, so only tables that were created are deleted.
         IEnumerable<string> gone = names.Where(name => Contains(former, name) && !Contains(rules, name));
         NftablesRunner.Run(string.Concat(gone.Select(Removal)) + rules, host);
         Directory.CreateDirectory(directory);
@@ -41,7 +41,7 @@ internal sealed class KeptTables(ImmutableArray<string> names, NetworkNamespace 
         return isSame ? $"restored table {names[0]}" : $"wrote table {names[0]}";
     }
 
-    /// <returns>True when there was one.</returns>
+    /// <returns>True if a table existed.</returns>
     public bool Delete()
     {
         bool wasThere = List().Length > 0;
@@ -66,7 +66,7 @@ internal sealed class KeptTables(ImmutableArray<string> names, NetworkNamespace 
         }
         catch (NftablesException)
         {
-            // There is no such table: an empty listing, which never equals a kept one.
+            // The table does not exist; an empty listing never equals a saved one.
             return "";
         }
     }

@@ -5,8 +5,8 @@ using MeshNet.Actors.GatewayBridge;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>
-/// The leases of our gateway bridge, one file each, for the next life of the daemon: the kernel keeps links and addresses, but not
-/// whose they are nor which ports were asked for when somebody flushes the rules.
+/// Persists the gateway bridge's leases, one file each, across daemon restarts. The kernel keeps links and addresses, but not their owners, nor the published
+/// ports if the rules are flushed.
 /// </summary>
 internal sealed class LeaseDirectory(string path)
 {
@@ -98,7 +98,7 @@ internal sealed class LeaseDirectory(string path)
     };
 }
 
-/// <summary>A lease of the gateway bridge as it is written down, with the subnet that it is in.</summary>
+/// <summary>The on-disk form of a gateway bridge lease, with its subnet.</summary>
 internal sealed record LeaseFile(
     string Endpoint, string Container, string Subnet, string Address, int Process, ulong Namespace, LeaseFile.Port[] Ports,
     bool IsBeside = false)

@@ -3,23 +3,23 @@ using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Node.GatewayBridge;
 
-/// <summary>The packet filter of our gateway bridge as nftables commands: a table of our own for each family, replaced as a whole.</summary>
+/// <summary>Renders the gateway bridge's nftables rules: one table per address family, replaced as a whole.</summary>
 internal static class OwnGatewayRules
 {
     /// <summary>nftables' family and name of the table.</summary>
     public const string Table = $"ip {GatewayLinks.FullName}";
 
-    /// <summary>The same for IPv6; there is one while the bridge carries it.</summary>
+    /// <summary>The IPv6 table, which exists only while the bridge has IPv6.</summary>
     public const string Ipv6Table = $"ip6 {GatewayLinks.FullName}";
 
     private const string Bridge = GatewayLinks.Bridge;
 
-    /// <summary>Before Docker's -100: a port that we publish is not Docker's.</summary>
+    /// <summary>Runs before Docker's DNAT at -100, so that our published ports take precedence.</summary>
     private const int BeforeDocker = -105;
 
     /// <summary>
-    /// For Docker's FORWARD chain. RETURN leaves packets to Docker's own bridges to Docker, so that what it isolates stays isolated. Packets
-    /// towards our containers come back from outside or go to a published port; the table of ours drops all others.
+    /// Rules for Docker's FORWARD chain. RETURN leaves traffic to Docker's bridges to Docker, which preserves its isolation. Traffic to our containers is
+    /// accepted if it is a reply or for a published port; our nftables table drops the rest.
     /// </summary>
     public static readonly ImmutableArray<string> Forward =
     [
@@ -30,7 +30,7 @@ internal static class OwnGatewayRules
         $"-o {Bridge} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT",
     ];
 
-    /// <summary>One transaction: no packet meets the old rules half removed.</summary>
+    /// <summary>Renders one transaction, so that the rules are replaced atomically.</summary>
     public static string Render(GatewayPlan plan)
     {
         string rules = Render(new Family(Table, "ip", plan.Subnet.ToString(), "127.0.0.0/8", "", lease => Ipv4.ToAddress(lease.Address)), plan);
@@ -77,7 +77,7 @@ internal static class OwnGatewayRules
         return text.ToString();
     }
 
-    /// <summary>Their answers come back here only if the caller is in the bridge's own subnet.</summary>
+    /// <summary>Masquerades DNAT traffic to containers with another default route: their replies return here only for a source in the bridge's subnet.</summary>
     private static string Beside(Family family, GatewayPlan plan) => string.Concat(plan.Leases.Values.Where(lease => lease.IsBeside).Select(lease =>
         $"        {family.Word} daddr {family.AddressOf(lease)} oifname \"{Bridge}\" ct status dnat masquerade\n"));
 
@@ -98,6 +98,6 @@ internal static class OwnGatewayRules
     }
 
     /// <param name="Word">What nftables calls the family in a rule.</param>
-    /// <param name="Elsewhere">Leaves out the host's own loopback: IPv6 has no route_localnet by which an answer could come back to it.</param>
+    /// <param name="Elsewhere">Excludes the host's loopback: IPv6 has no route_localnet, so replies could not return to it.</param>
     private sealed record Family(string Table, string Word, string Subnet, string Loopback, string Elsewhere, Func<GatewayLease, IPAddress> AddressOf);
 }

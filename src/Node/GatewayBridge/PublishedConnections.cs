@@ -4,18 +4,18 @@ using MeshNet.Linux.Conntrack;
 namespace MeshNet.Node.GatewayBridge;
 
 /// <summary>
-/// Has the kernel forget the connections of a port that is published, withdrawn or led to another container. It judges a connection once,
-/// and for UDP a client that goes on sending from one port is one connection: without this it would never reach a later container.
+/// Deletes the conntrack entries of a port that is published, withdrawn or moved to another container. NAT is decided once per flow, and a UDP client that
+/// keeps sending from one port is one flow, so it would otherwise never reach the new container.
 /// </summary>
 internal sealed class PublishedConnections(GatewayHost host)
 {
     private ImmutableHashSet<(PublishedPort Port, uint Address)> _known = [];
 
-    /// <summary>What an earlier life of the daemon had published.</summary>
+    /// <summary>Starts from the ports that the previous daemon had published.</summary>
     public void Inherit(IEnumerable<GatewayLease> leases) => _known = PortsOf(leases);
 
     /// <summary>Called when the rules are in place. After a failure the next call tries again.</summary>
-    /// <returns>How many connections were forgotten.</returns>
+    /// <returns>The number of conntrack entries deleted.</returns>
     public int Follow(IEnumerable<GatewayLease> leases)
     {
         ImmutableHashSet<(PublishedPort Port, uint Address)> present = PortsOf(leases);
@@ -25,7 +25,7 @@ internal sealed class PublishedConnections(GatewayHost host)
         return forgotten;
     }
 
-    /// <summary>Only what came to this host: that somebody here asks another host on such a port has nothing to do with it.</summary>
+    /// <summary>Deletes only flows addressed to this host, not outgoing ones to the same port on another host.</summary>
     private int Forget(PublishedPort[] moved)
     {
         HashSet<IPAddress> own = [.. host.Netlink.Addresses.List().Select(address => address.Address)];

@@ -7,7 +7,7 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.HostSubnets;
 
-/// <summary>The kernel's routes by netlink, those of all tables: a VPN's are often in one of its own.</summary>
+/// <summary>Lists the routes of all routing tables over netlink, because VPNs often use a table of their own.</summary>
 public sealed class HostRoutes : IHostRoutes
 {
     public Task<HostSubnetsRecord> ListAsync() => Task.Run(List);

@@ -3,28 +3,28 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Node.Import;
 
 /// <summary>
-/// How a network moves to MeshNet. The new one is made beside the old one, with another name and subnet, so that nobody is cut off: first all
-/// containers of all hosts are on both, then they leave the old one.
+/// The steps that migrate a network to MeshNet. The new network is created alongside the old one, with another name and subnet, so that no container is cut
+/// off: first all containers on all hosts join both, then they leave the old one.
 /// </summary>
-/// <param name="Remarks">What does not come along, in sentences.</param>
+/// <param name="Remarks">Messages about what is not migrated.</param>
 public sealed record ImportPlan(ImmutableArray<ImportStep> Steps, ImmutableArray<string> Remarks)
 {
-    /// <summary>Docker's overlay keeps this number among the options; nobody typed it.</summary>
+    /// <summary>Docker's overlay driver adds this option itself; the user did not set it.</summary>
     private const string Vni = "com.docker.network.driver.overlay.vxlanid_list";
 
     private const string EncryptedOption = "encrypted";
 
-    /// <summary>Labels by which Docker's own tools find what they have made.</summary>
+    /// <summary>The prefix of labels by which Docker's tools find the objects that they created.</summary>
     private const string ToolLabels = "com.docker.";
 
     private const int AutomaticPrefix = 24;
 
     private static readonly string[] MtuOptions = ["mtu", "com.docker.network.driver.mtu"];
 
-    /// <summary>The first half: the new network, and every container of this host on it.</summary>
-    /// <param name="name">The new network's.</param>
+    /// <summary>Phase one: creates the new network and connects this host's containers to it.</summary>
+    /// <param name="name">The new network's name.</param>
     /// <param name="subnet">Empty: one from the automatic pool.</param>
-    /// <param name="exists">Another host has made it, or an earlier run.</param>
+    /// <param name="exists">Another host or an earlier run has already created the new network.</param>
     public static ImportPlan ToConnect(OldOverlay old, string name, string subnet, bool exists)
     {
         EngineNetwork network = old.Network;
@@ -43,7 +43,7 @@ public sealed record ImportPlan(ImmutableArray<ImportStep> Steps, ImmutableArray
         return new(steps.ToImmutable(), [.. exists ? [] : RemarksOn(network, subnet), .. RemarksOn(old.Containers)]);
     }
 
-    /// <summary>The second half, once the first was done on every host: the containers of this one leave the old network.</summary>
+    /// <summary>Phase two, after phase one has run on every host: disconnects this host's containers from the old network.</summary>
     public static ImportPlan ToDisconnect(OldOverlay old, string name) => new(
         [.. old.Containers.Where(container => container.Moved).Select(container => new DisconnectStep(old.Network.Name, container.Name))],
         [
@@ -56,18 +56,18 @@ public sealed record ImportPlan(ImmutableArray<ImportStep> Steps, ImmutableArray
     {
         foreach ((string key, string value) in network.Options.Where(option => option.Key != Vni && !IsKept(network, option.Key)))
         {
-            yield return $"option {key}={value}, which is of the overlay driver alone";
+            yield return $"option {key}={value}, which only the overlay driver supports";
         }
 
         foreach (string label in network.Labels.Keys.Where(label => !IsOwn(label)))
         {
-            yield return $"label {label}: by it Docker's tools would remove the new network together with the old one";
+            yield return $"label {label}: it would make Docker's tools remove the new network together with the old one";
         }
 
         IPNetwork[] subnets = [.. network.Subnets.Where(text => IPNetwork.TryParse(text, out _)).Select(IPNetwork.Parse)];
         foreach ((string name, string address) in network.Auxiliary)
         {
-            yield return $"address {address}, which was set aside for {name}: make the new network yourself, with --aux-address, then import again";
+            yield return $"address {address}, which was reserved for {name}: create the new network yourself, with --aux-address, then import again";
         }
 
         if (subnet.Length == 0 && subnets.Any(pool => pool.BaseAddress.AddressFamily == AddressFamily.InterNetwork && pool.PrefixLength < AutomaticPrefix))
@@ -85,7 +85,7 @@ public sealed record ImportPlan(ImmutableArray<ImportStep> Steps, ImmutableArray
 
     private static IEnumerable<string> RemarksOnServices(ImmutableArray<OldContainer> containers) =>
         containers.Where(container => container.Service.Length > 0).Select(container => container.Service).Distinct()
-            .Select(service => $"service {service} and its virtual address: Swarm puts services on its own networks only. Start its image with 'docker run' instead");
+            .Select(service => $"service {service} and its virtual IP: Swarm puts services on its own networks only. Start its image with 'docker run' instead");
 
     private static bool IsKept(EngineNetwork network, string option) => network.Driver == EngineNames.Driver || option == EncryptedOption || MtuOptions.Contains(option);
 

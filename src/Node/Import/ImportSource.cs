@@ -2,17 +2,17 @@ using MeshNet.Actors.Docker;
 
 namespace MeshNet.Node.Import;
 
-/// <summary>Who shares the old network between the hosts.</summary>
-/// <param name="Word">As one types it.</param>
-/// <param name="Driver">Of the network, as the engine says it.</param>
-/// <param name="Scope">As the engine says it.</param>
-/// <param name="Owner">In a sentence.</param>
+/// <summary>The system that shares the old network between hosts.</summary>
+/// <param name="Word">Its name on the command line.</param>
+/// <param name="Driver">The network's driver, as the engine reports it.</param>
+/// <param name="Scope">The network's scope, as the engine reports it.</param>
+/// <param name="Owner">Its name in messages.</param>
 public sealed record ImportSource(string Word, string Driver, string Scope, string Owner)
 {
     /// <summary>Docker's own driver.</summary>
     private const string Overlay = "overlay";
 
-    /// <summary>What a network is called while the one that it replaces still has its name.</summary>
+    /// <summary>Appended to the new network's name while the old network still exists.</summary>
     private const string Suffix = "-mesh";
 
     public static ImportSource Swarm { get; } = new("swarm", Overlay, "swarm", "Swarm");
@@ -27,6 +27,6 @@ public sealed record ImportSource(string Word, string Driver, string Scope, stri
 
     public static ImmutableArray<ImportSource> All { get; } = [Swarm, KeyValueStore, Mesh];
 
-    /// <summary>The new network's name if nobody gives one.</summary>
+    /// <summary>The default name of the new network.</summary>
     public string NewName(string old) => this == Mesh && old.EndsWith(Suffix, StringComparison.Ordinal) ? old[..^Suffix.Length] : old + Suffix;
 }

@@ -4,7 +4,7 @@ using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.Import;
 
-/// <summary>One thing to do in the local engine, and the command by which anybody could do the same.</summary>
+/// <summary>One operation on the local engine, and the equivalent shell command.</summary>
 public abstract record ImportStep
 {
     public abstract string Command { get; }
@@ -12,20 +12,20 @@ public abstract record ImportStep
     public abstract Task RunAsync(EngineAdapter engine, CancellationToken cancellation);
 }
 
-/// <summary>Makes the new network, on all hosts.</summary>
+/// <summary>Creates the new network on all hosts.</summary>
 public sealed record CreateStep(EngineNetworkSpec Network) : ImportStep
 {
     public override string Command
     {
         get
         {
-            StringBuilder words = new($"docker network create -d {EngineNames.Driver} --ipam-driver {EngineNames.Driver}");
-            words.Append(Network.Internal ? " --internal" : "");
-            words.Append(Network.EnablesIpv6 ? " --ipv6" : "");
-            words.Append(Network.Subnet.Length > 0 ? $" --subnet {ShellCommand.Word(Network.Subnet)}" : "");
-            words.AppendJoin("", Network.Options.Select(option => $" -o {ShellCommand.Word($"{option.Key}={option.Value}")}"));
-            words.AppendJoin("", Network.Labels.Select(label => $" --label {ShellCommand.Word($"{label.Key}={label.Value}")}"));
-            return words.Append(' ').Append(ShellCommand.Word(Network.Name)).ToString();
+            StringBuilder command = new($"docker network create -d {EngineNames.Driver} --ipam-driver {EngineNames.Driver}");
+            command.Append(Network.Internal ? " --internal" : "");
+            command.Append(Network.EnablesIpv6 ? " --ipv6" : "");
+            command.Append(Network.Subnet.Length > 0 ? $" --subnet {ShellCommand.Word(Network.Subnet)}" : "");
+            command.AppendJoin("", Network.Options.Select(option => $" -o {ShellCommand.Word($"{option.Key}={option.Value}")}"));
+            command.AppendJoin("", Network.Labels.Select(label => $" --label {ShellCommand.Word($"{label.Key}={label.Value}")}"));
+            return command.Append(' ').Append(ShellCommand.Word(Network.Name)).ToString();
         }
     }
 
@@ -42,7 +42,7 @@ public sealed record ConnectStep(string Network, string Container, ImmutableArra
         engine.ConnectAsync(Network, Container, Aliases, cancellation);
 }
 
-/// <summary>Takes a container off the old network.</summary>
+/// <summary>Disconnects a container from the old network.</summary>
 public sealed record DisconnectStep(string Network, string Container) : ImportStep
 {
     public override string Command => ShellCommand.Of($"docker network disconnect {Network} {Container}");

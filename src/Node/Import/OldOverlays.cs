@@ -17,7 +17,7 @@ internal sealed class OldOverlays(EngineAdapter engine)
     {
         if (newName.Equals(name, StringComparison.OrdinalIgnoreCase))
         {
-            throw new CliException("the new network needs another name than the old one: choose one with --as");
+            throw new CliException("the new network needs a different name from the old one: choose one with --as");
         }
 
         ImmutableArray<EngineNetwork> all = await engine.ListNetworksAsync(cancellation).ConfigureAwait(false);
@@ -39,7 +39,7 @@ internal sealed class OldOverlays(EngineAdapter engine)
                 container.Name,
                 container.Labels.GetValueOrDefault(ServiceLabel, ""),
                 [.. (endpoint?.Aliases ?? []).Where(alias => alias != container.Id[..ShortIdLength])],
-                // Swarm writes every address there, whether somebody asked for it or not.
+                // Swarm fills in the requested address even if the user did not ask for one.
                 source == ImportSource.Swarm ? "" : endpoint?.RequestedAddress ?? "",
                 container.References.Any(reference => reference.NetworkName == newName)));
         }
@@ -63,8 +63,8 @@ internal sealed class OldOverlays(EngineAdapter engine)
     private static string Reason(EngineNetwork? other, ImportSource source) => other switch
     {
         { Ingress: true } => "Swarm keeps it for the ports of its services, and no container needs it",
-        not null => $"that name is of a network with driver {other.Driver} and scope {other.Scope}",
-        null when source == ImportSource.Swarm => "a worker shows a network of Swarm's only while it has a container on it, a manager always",
+        not null => $"that name belongs to a network with driver {other.Driver} and scope {other.Scope}",
+        null when source == ImportSource.Swarm => "a worker lists a Swarm network only while it has a container on it; a manager always does",
         null when source == ImportSource.Mesh => "'meshnet network ls' shows those of all hosts",
         _ => "Docker 23 and later have no such networks any more: see /usr/share/doc/meshnet/docs/guides/moving-from-etcd-or-consul.md",
     };

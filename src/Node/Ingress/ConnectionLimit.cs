@@ -2,7 +2,7 @@ using MeshNet.Node.Daemon;
 
 namespace MeshNet.Node.Ingress;
 
-/// <summary>How many connections, and senders of UDP, the daemon carries for all ports together.</summary>
+/// <summary>Limits the TCP connections and UDP sessions that the daemon proxies, across all ports.</summary>
 internal static class ConnectionLimit
 {
     private static int s_taken;
@@ -24,6 +24,6 @@ internal static class ConnectionLimit
 
     public static void Leave() => Interlocked.Decrement(ref s_taken);
 
-    /// <summary>How many found no room since this was asked last.</summary>
+    /// <summary>The number refused since the last call.</summary>
     public static long TakeRefused() => Interlocked.Exchange(ref s_refused, 0);
 }

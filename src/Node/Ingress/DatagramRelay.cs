@@ -6,29 +6,29 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
 
-/// <summary>Carries what clients send over UDP, each to one container or host for as long as he goes on, and the answers back.</summary>
+/// <summary>A UDP proxy. Each client stays with one container or host for as long as its session is active.</summary>
 /// <param name="listener">Bound to the port.</param>
-/// <param name="route">Where it leads now.</param>
+/// <param name="route">Returns the port's current targets.</param>
 internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func<IngressRoute> route)
 {
     private const int DatagramBytes = 64 * 1024;
 
-    /// <summary>As long as the kernel remembers a sender of UDP who got answers.</summary>
-    private static readonly TimeSpan s_silenceMax = TimeSpan.FromMinutes(2);
+    /// <summary>Matches the conntrack timeout for a UDP flow that has seen replies.</summary>
+    private static readonly TimeSpan s_idleTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>By the client, and by which of this host's addresses he asked.</summary>
-    private readonly ConcurrentDictionary<(IPEndPoint Client, IPAddress Asked), Session> _sessions = new();
+    /// <summary>Keyed by the client and by the local address that it sent to.</summary>
+    private readonly ConcurrentDictionary<(IPEndPoint Client, IPAddress Local), Session> _sessions = new();
 
-    /// <summary>Until the door is closed.</summary>
+    /// <summary>Runs until the listener is closed.</summary>
     public async Task RunAsync()
     {
         byte[] datagram = new byte[DatagramBytes];
-        IPEndPoint anybody = new(listener.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
+        IPEndPoint anySource = new(listener.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
         while (true)
         {
             try
             {
-                SocketReceiveMessageFromResult got = await listener.ReceiveMessageFromAsync(datagram, SocketFlags.None, anybody).ConfigureAwait(false);
+                SocketReceiveMessageFromResult got = await listener.ReceiveMessageFromAsync(datagram, SocketFlags.None, anySource).ConfigureAwait(false);
                 Relay((IPEndPoint)got.RemoteEndPoint, got.PacketInformation.Address, datagram.AsSpan(0, got.ReceivedBytes));
             }
             catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
@@ -42,17 +42,17 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func
             }
             catch (SocketException)
             {
-                // A client has gone, or a container does not listen: the next datagram is another one's.
+                // The error concerns one client or container; continue with the next datagram.
             }
         }
     }
 
-    /// <summary>What goes wrong here costs one datagram. Only the listening socket's own errors may end the loop.</summary>
-    private void Relay(IPEndPoint client, IPAddress asked, ReadOnlySpan<byte> datagram)
+    /// <summary>An error here drops one datagram. Only the listening socket's own errors may end the loop.</summary>
+    private void Relay(IPEndPoint client, IPAddress local, ReadOnlySpan<byte> datagram)
     {
         try
         {
-            Find(client, asked)?.Send(datagram);
+            Find(client, local)?.Send(datagram);
         }
         catch (Exception lost) when (lost is ObjectDisposedException or SocketException or SystemCallException)
         {
@@ -60,11 +60,11 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func
         }
     }
 
-    /// <summary>Null where nobody can be reached, or too many are served.</summary>
-    private Session? Find(IPEndPoint client, IPAddress asked)
+    /// <summary>Finds or opens the client's session; null if there is no target or the connection limit is reached.</summary>
+    private Session? Find(IPEndPoint client, IPAddress local)
     {
         IngressTarget[] targets = [.. route().Targets];
-        if (_sessions.TryGetValue((client, asked), out Session? known))
+        if (_sessions.TryGetValue((client, local), out Session? known))
         {
             if (targets.Contains(known.Target))
             {
@@ -81,8 +81,8 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func
 
         IngressTarget target = Random.Shared.GetItems([.. targets.SelectMany(one => Enumerable.Repeat(one, one.Members))], 1)[0];
         Session session = Open(target);
-        _sessions[(client, asked)] = session;
-        AnswerAsync(session, client, asked).Observe("an ingress UDP session");
+        _sessions[(client, local)] = session;
+        AnswerAsync(session, client, local).Observe("an ingress UDP session");
         return session;
     }
 
@@ -106,7 +106,7 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func
         }
     }
 
-    private async Task AnswerAsync(Session session, IPEndPoint client, IPAddress asked)
+    private async Task AnswerAsync(Session session, IPEndPoint client, IPAddress local)
     {
         byte[] answer = new byte[DatagramBytes];
         try
@@ -120,47 +120,47 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func
                 }
                 else
                 {
-                    SourcedDatagram.Send(listener, answer.AsSpan(0, length), client, asked);
+                    SourcedDatagram.Send(listener, answer.AsSpan(0, length), client, local);
                 }
             }
         }
         catch (Exception over) when (over is OperationCanceledException or SocketException or SystemCallException or ObjectDisposedException)
         {
-            // He is silent, or one of the two has gone: if he goes on, he begins anew.
+            // The session timed out or one side is gone; the client's next datagram opens a new one.
         }
         finally
         {
-            _sessions.TryRemove(KeyValuePair.Create((client, asked), session));
+            _sessions.TryRemove(KeyValuePair.Create((client, local), session));
             session.Dispose();
             ConnectionLimit.Leave();
         }
     }
 
-    /// <summary>One client's way to one target.</summary>
+    /// <summary>One client's session with one target.</summary>
     private sealed class Session(IngressTarget target, Socket socket) : IDisposable
     {
         private readonly Socket _socket = socket;
-        private readonly CancellationTokenSource _silence = new(s_silenceMax);
+        private readonly CancellationTokenSource _idle = new(s_idleTimeout);
 
         public IngressTarget Target { get; } = target;
 
         public void Send(ReadOnlySpan<byte> datagram)
         {
-            _silence.CancelAfter(s_silenceMax);
+            _idle.CancelAfter(s_idleTimeout);
             _socket.Send(datagram);
         }
 
         public async ValueTask<int> ReceiveAsync(Memory<byte> answer)
         {
-            int length = await _socket.ReceiveAsync(answer, _silence.Token).ConfigureAwait(false);
-            _silence.CancelAfter(s_silenceMax);
+            int length = await _socket.ReceiveAsync(answer, _idle.Token).ConfigureAwait(false);
+            _idle.CancelAfter(s_idleTimeout);
             return length;
         }
 
         public void Dispose()
         {
             _socket.Dispose();
-            _silence.Dispose();
+            _idle.Dispose();
         }
     }
 }

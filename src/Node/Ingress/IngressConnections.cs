@@ -5,8 +5,8 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Node.Ingress;
 
 /// <summary>
-/// Has the kernel forget senders of UDP whose container or host has left their port: to the kernel one that goes on is one connection, and
-/// would never reach another.
+/// Deletes the conntrack entries of UDP flows whose target container or host no longer serves the port. A client that keeps sending is one flow, and would
+/// otherwise never reach another target.
 /// </summary>
 internal sealed class IngressConnections(NetworkNamespace host)
 {
@@ -14,7 +14,7 @@ internal sealed class IngressConnections(NetworkNamespace host)
 
     private ImmutableArray<IngressRoute> _known = [];
 
-    /// <summary>Called when the rules are in place: what is forgotten earlier is judged by the former ones.</summary>
+    /// <summary>Call after the rules are in place, or a deleted flow would be recreated under the old rules.</summary>
     public void Follow(ImmutableArray<IngressRoute> routes)
     {
         ImmutableArray<IngressRoute> present = [.. routes.Where(route => route.Protocol == "udp")];

@@ -10,8 +10,8 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
 
-/// <summary>Leads ports of this host to services, by nftables and, where that cannot, by sockets.</summary>
-/// <param name="directory">On a file system that a reboot empties.</param>
+/// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
+/// <param name="directory">A directory that a reboot clears.</param>
 public sealed class IngressKernel(GatewayHost host, string directory) : IIngressKernel, IDisposable
 {
     private readonly KeptTables _tables = new([IngressRules.Table], host.Namespace, directory);
@@ -29,32 +29,32 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
             Route? path = container.Netlink.Routes.List().FirstOrDefault(route => route is { IsDefault: true, Gateway.AddressFamily: AddressFamily.InterNetwork });
             if (path is null)
             {
-                return new(null, "has no way out: put it on a network without --internal as well");
+                return new(null, "has no default route: also connect it to a network without --internal");
             }
 
             if (!host.Netlink.Addresses.List().Any(address => address.Address.Equals(path.Gateway)))
             {
-                return new(null, $"goes out through {path.Gateway}, which is not this host: put it on a network of another driver");
+                return new(null, $"has the default gateway {path.Gateway}, which is not this host: connect it to a network with another driver");
             }
 
             InterfaceAddress? own = container.Netlink.Addresses.List().FirstOrDefault(address =>
                 address.LinkIndex == path.LinkIndex && address.Address.AddressFamily == AddressFamily.InterNetwork);
-            return own is null ? new(null, "has no IPv4 address on its way out") : new(Ipv4.ToUnit(own.Address));
+            return own is null ? new(null, "has no IPv4 address on its egress interface") : new(Ipv4.ToUnit(own.Address));
         }
         catch (IOException gone)
         {
-            return new(null, $"cannot be looked into: {gone.Message}");
+            return new(null, $"cannot be inspected: {gone.Message}");
         }
     }
 
-    public IngressReport Apply(ImmutableArray<IngressRoute> routes) => Stand(routes, isTrusting: true);
+    public IngressReport Apply(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: true);
 
-    public IngressReport Reconcile(ImmutableArray<IngressRoute> routes) => Stand(routes, isTrusting: false);
+    public IngressReport Reconcile(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: false);
 
-    /// <summary>Removes all that leads to services from this host.</summary>
-    public IngressReport Remove() => Stand([], isTrusting: false);
+    /// <summary>Removes all ingress rules and listeners from this host.</summary>
+    public IngressReport Remove() => Converge([], isIncremental: false);
 
-    /// <summary>The ports are free again; what the packet filter does stays (I3).</summary>
+    /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
     public void Dispose()
     {
         foreach (ProxyListener listener in _listeners.Values)
@@ -65,19 +65,19 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         _listeners.Clear();
     }
 
-    private IngressReport Stand(ImmutableArray<IngressRoute> routes, bool isTrusting)
+    private IngressReport Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
     {
         GatewayJournal journal = new();
-        ImmutableArray<IngressRoute> open = Hold(routes, journal);
+        ImmutableArray<IngressRoute> open = BindPorts(routes, journal);
         if (open.IsEmpty)
         {
             Clear(journal);
         }
         else
         {
-            journal.TryEdit(KernelObject.Rules, IngressRules.Table, () => _tables.Ensure(IngressRules.Render(open), isTrusting));
+            journal.TryEdit(KernelObject.Rules, IngressRules.Table, () => _tables.Ensure(IngressRules.Render(open), isIncremental));
             ImmutableArray<string> forward = IngressRules.Forward(open);
-            if (!isTrusting || !forward.SequenceEqual(_forwarded))
+            if (!isIncremental || !forward.SequenceEqual(_forwarded))
             {
                 journal.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _forward.Ensure(forward));
                 _forwarded = forward;
@@ -85,13 +85,13 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         }
 
         journal.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
-        if (!isTrusting && ConnectionLimit.TakeRefused() is > 0 and var refused)
+        if (!isIncremental && ConnectionLimit.TakeRefused() is > 0 and var refused)
         {
-            string count = string.Create(CultureInfo.InvariantCulture, $"{refused} connections, of which the daemon carries {ConnectionLimit.Max} at most, were");
+            string count = string.Create(CultureInfo.InvariantCulture, $"the proxy's limit of {ConnectionLimit.Max} connections was reached, and {refused} were");
             journal.Failed(
                 KernelObject.Port,
                 "daemon",
-                $"{count} refused just now: have containers ask for the service by its name, and others by IPv4");
+                $"{count} refused just now: have containers connect to the service by name, and other clients over IPv4");
         }
 
         GatewayReport report = journal.ToReport();
@@ -105,9 +105,9 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         _forwarded = [];
     }
 
-    /// <summary>Takes the ports that are free, and gives back those that no service has any more.</summary>
+    /// <summary>Binds the ports that are free, and releases those that no service uses any more.</summary>
     /// <returns>The routes whose ports this host holds.</returns>
-    private ImmutableArray<IngressRoute> Hold(ImmutableArray<IngressRoute> routes, GatewayJournal journal)
+    private ImmutableArray<IngressRoute> BindPorts(ImmutableArray<IngressRoute> routes, GatewayJournal journal)
     {
         foreach (string gone in _listeners.Keys.Except(routes.Select(PlaceOf)).ToArray())
         {
@@ -125,7 +125,7 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
                 listener.Route = route;
                 open.Add(route);
             }
-            else if (Error(route, leases) is { } error)
+            else if (Bind(route, leases) is { } error)
             {
                 journal.Failed(KernelObject.Port, place, error);
             }
@@ -138,8 +138,8 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         return [.. open];
     }
 
-    /// <returns>Null when the port is held from now on; otherwise the end of a sentence about it.</returns>
-    private string? Error(IngressRoute route, GatewayLease[] leases)
+    /// <returns>Null if the port is now bound; otherwise the rest of a sentence that starts with the port.</returns>
+    private string? Bind(IngressRoute route, GatewayLease[] leases)
     {
         GatewayLease? rival = leases.FirstOrDefault(lease => lease.Ports.Any(port => port.Protocol == route.Protocol && port.HostPort == route.Port));
         if (rival is not null)

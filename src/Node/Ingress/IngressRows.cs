@@ -5,14 +5,14 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
 
-/// <summary>The services' ports as people see them.</summary>
+/// <summary>Builds the CLI's rows for service ports.</summary>
 public static class IngressRows
 {
     public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view) => status.Ports.Select(port => new IngressRow(
         port.Service.Place,
         port.Service.Name,
         [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
-        port.Error.Length > 0 ? port.Error : port.Route.Targets.IsEmpty ? "has no container that can be reached" : ""));
+        port.Error.Length > 0 ? port.Error : port.Route.Targets.IsEmpty ? "has no reachable container" : ""));
 
     private static string Describe(IngressMember member, MeshView view)
     {

@@ -4,7 +4,7 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
 
-/// <summary>The packet filter's part of a service's port: a table of our own, replaced as a whole, and Docker's leave to pass.</summary>
+/// <summary>Firewall rules for service ports: our own nftables table, replaced as a whole, and accept rules for Docker's FORWARD chain.</summary>
 internal static class IngressRules
 {
     /// <summary>nftables' family and name of the table.</summary>
@@ -13,7 +13,7 @@ internal static class IngressRules
     /// <summary>The iptables chain that DOCKER-USER jumps to.</summary>
     public const string Chain = "meshnet_ingress";
 
-    /// <summary>What is sent on, both ways: Docker's FORWARD chain knows nothing of it.</summary>
+    /// <summary>Accepts the DNAT traffic in both directions, which Docker's FORWARD chain would drop.</summary>
     public static ImmutableArray<string> Forward(IEnumerable<IngressRoute> routes) =>
     [
         .. routes.Select(route => string.Create(
@@ -21,8 +21,8 @@ internal static class IngressRules
     ];
 
     /// <summary>
-    /// Containers of this host come back to where they asked by a way of their own, and 127.0.0.1 and IPv6 cannot be translated to where the
-    /// services are: these arrive at the port itself, where <see cref="ProxyListener"/> takes them.
+    /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1 and IPv6. That traffic reaches the port
+    /// itself, where <see cref="ProxyListener"/> handles it.
     /// </summary>
     public static string Render(IReadOnlyCollection<IngressRoute> routes)
     {
@@ -61,7 +61,7 @@ internal static class IngressRules
         CultureInfo.InvariantCulture,
         $"    chain {ChainOf(route, index)} {{\n        meta l4proto {route.Protocol} dnat to {target.Address}:{target.Port}\n    }}\n"));
 
-    /// <summary>Each connection is drawn for by itself; a host with several containers has as many numbers.</summary>
+    /// <summary>Picks a random target for each connection, weighting each host by its number of containers.</summary>
     private static string Port(IngressRoute route)
     {
         IngressTarget[] targets = Translated(route);

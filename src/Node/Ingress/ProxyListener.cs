@@ -6,8 +6,8 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Node.Ingress;
 
 /// <summary>
-/// Holds a service's port on this host, so that no other program takes it meanwhile, and carries the connections that the packet filter leaves
-/// to it: from 127.0.0.1, over IPv6, from containers of this host, and to hosts that are reached by IPv6. They end with the daemon.
+/// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, over IPv6,
+/// from local containers, and to hosts with an IPv6 underlay. These connections close when the daemon stops.
 /// </summary>
 internal sealed class ProxyListener : IDisposable
 {
@@ -61,7 +61,7 @@ internal sealed class ProxyListener : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>For both families where the kernel has both.</summary>
+    /// <summary>Opens a dual-stack socket, or an IPv4 one if the kernel has no IPv6.</summary>
     private static Socket OpenSocket(NetworkNamespace host, SocketType type)
     {
         try
@@ -91,14 +91,14 @@ internal sealed class ProxyListener : IDisposable
             }
             catch (SocketException)
             {
-                // That client is gone already, or there are no descriptors left for a moment.
+                // The client has already disconnected, or file descriptors are temporarily exhausted.
                 await Task.Delay(TimeSpan.FromMilliseconds(10)).ConfigureAwait(false);
                 continue;
             }
 
             if (ConnectionLimit.TryEnter())
             {
-                CarryAsync(client).Observe("an ingress connection");
+                ProxyAsync(client).Observe("an ingress connection");
             }
             else
             {
@@ -107,7 +107,7 @@ internal sealed class ProxyListener : IDisposable
         }
     }
 
-    private async Task CarryAsync(Socket client)
+    private async Task ProxyAsync(Socket client)
     {
         try
         {
@@ -129,14 +129,14 @@ internal sealed class ProxyListener : IDisposable
         }
     }
 
-    /// <summary>The client hears at once that nobody serves it.</summary>
+    /// <summary>Resets the connection, so that the client fails immediately.</summary>
     private static void Refuse(Socket client)
     {
         client.LingerState = new LingerOption(enable: true, seconds: 0);
         client.Dispose();
     }
 
-    /// <summary>Draws one, and another if that one does not answer; null when none does.</summary>
+    /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
     private async Task<Socket?> ConnectAsync()
     {
         List<IngressTarget> left = [.. _route.Targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];

@@ -4,15 +4,15 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Node.Ingress;
 
-/// <summary>Carries bytes between two connections until both sides have ended, or one breaks.</summary>
+/// <summary>Copies bytes between two connections until both sides have closed, or one fails.</summary>
 internal static class SocketRelay
 {
     private const int BufferBytes = 64 * 1024;
 
-    /// <summary>A lost first packet is repeated after a second.</summary>
+    /// <summary>Allows for a lost SYN, which is retransmitted after a second.</summary>
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(2.5);
 
-    /// <returns>Null where nobody answers.</returns>
+    /// <returns>Null if the connection fails or times out.</returns>
     public static async Task<Socket?> ConnectAsync(NetworkNamespace host, IPEndPoint target)
     {
         Socket? socket = null;
@@ -45,7 +45,7 @@ internal static class SocketRelay
         }
         catch (Exception broken) when (broken is SocketException or ObjectDisposedException)
         {
-            // The other end learns it by the close.
+            // Closing both sockets propagates the failure to the other end.
             from.Dispose();
             to.Dispose();
         }
@@ -55,7 +55,7 @@ internal static class SocketRelay
     {
         while (true)
         {
-            // A connection that is quiet holds no buffer.
+            // A zero-byte read, so that an idle connection holds no buffer.
             await from.ReceiveAsync(Memory<byte>.Empty).ConfigureAwait(false);
             byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
             try

@@ -12,7 +12,7 @@ public sealed record NetworkCapabilities
     /// <summary>How far the network reaches: <c>local</c> or <c>global</c>.</summary>
     public string ConnectivityScope { get; init; } = PluginScope.Global;
 
-    /// <summary>Docker 28 and later is to call <c>GwAllocCheck</c>.</summary>
+    /// <summary>Asks Docker 28 and later to call <c>GwAllocCheck</c>.</summary>
     public bool GwAllocChecker { get; init; }
 }
 
@@ -26,10 +26,10 @@ public static class PluginScope
 /// <summary>Answer to <c>IpamDriver.GetCapabilities</c>.</summary>
 public sealed record IpamCapabilities
 {
-    /// <summary>Docker chooses an endpoint's MAC address before it asks for the IP address, and tells it.</summary>
+    /// <summary>Makes Docker choose an endpoint's MAC address first and include it in the address request.</summary>
     public bool RequiresMACAddress { get; init; }
 
-    /// <summary>At its start Docker repeats the requests for every pool and address that it holds.</summary>
+    /// <summary>Makes Docker replay, at startup, the requests for every pool and address that it holds.</summary>
     public bool RequiresRequestReplay { get; init; }
 }
 
@@ -38,11 +38,11 @@ public sealed record AddressSpacesResponse(string LocalDefaultAddressSpace, stri
 
 internal sealed record ActivateResponse(IReadOnlyList<string> Implements);
 
-/// <summary>Success with nothing to tell: Docker takes an empty body for an error, so it is <c>{}</c>.</summary>
+/// <summary>Success without data. Docker treats an empty body as an error, so this is <c>{}</c>.</summary>
 internal sealed record EmptyResponse;
 
-/// <summary>A failure as the network driver's protocol tells it.</summary>
+/// <summary>An error in the network driver protocol.</summary>
 internal sealed record NetworkDriverError(string Err);
 
-/// <summary>A failure as the IPAM driver's protocol tells it; there <c>Err</c> would be taken for success.</summary>
+/// <summary>An error in the IPAM driver protocol, where <c>Err</c> would be treated as success.</summary>
 internal sealed record IpamDriverError(string Error);

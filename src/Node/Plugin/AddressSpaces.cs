@@ -1,9 +1,9 @@
 namespace MeshNet.Node.Plugin;
 
-/// <summary>The two address spaces that Docker wants of an IPAM driver.</summary>
+/// <summary>The two address spaces that Docker requires of an IPAM driver.</summary>
 internal static class AddressSpaces
 {
-    /// <summary>Networks of scope local, which all of ours are, take this one.</summary>
+    /// <summary>Used by networks with local scope, which includes all of ours.</summary>
     public const string Local = "meshnet-local";
 
     public const string Global = "meshnet-global";

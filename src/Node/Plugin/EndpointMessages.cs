@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace MeshNet.Node.Plugin;
 
-/// <summary>Request of <c>NetworkDriver.CreateEndpoint</c>. The container's id and name are not told.</summary>
+/// <summary>Request of <c>NetworkDriver.CreateEndpoint</c>. It does not include the container's id or name.</summary>
 public sealed record CreateEndpointRequest : EndpointReference
 {
     /// <summary>The addresses that IPAM gave or the user chose.</summary>
@@ -16,11 +16,11 @@ public sealed record CreateEndpointRequest : EndpointReference
 /// <summary>Answer to <c>NetworkDriver.CreateEndpoint</c>.</summary>
 public sealed record CreateEndpointResponse
 {
-    /// <summary>Only what the request had left open and the driver chose.</summary>
+    /// <summary>Only the fields that the request left empty and the driver chose.</summary>
     public EndpointInterface Interface { get; init; } = new();
 }
 
-/// <summary>In a request: what is fixed already. In the answer: only what the driver chose, as Docker refuses the rest.</summary>
+/// <summary>In a request, the values already chosen. In a response, only those that the driver chose; Docker rejects any others.</summary>
 public sealed record EndpointInterface
 {
     /// <summary>IPv4 with prefix length.</summary>
@@ -48,7 +48,7 @@ public record EndpointReference : NetworkReference
 /// <summary>Answer to <c>NetworkDriver.EndpointOperInfo</c>.</summary>
 public sealed record EndpointOperInfoResponse
 {
-    /// <summary>Whatever the driver wants to tell.</summary>
+    /// <summary>Arbitrary driver-specific data.</summary>
     public IReadOnlyDictionary<string, string> Value { get; init; } = Tolerant.NoStrings;
 }
 

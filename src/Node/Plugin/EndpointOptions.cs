@@ -13,7 +13,7 @@ public sealed record EndpointOptions
     private const string MacAddressKey = DockerPrefix + "endpoint.macaddress";
     private const string DnsServersKey = DockerPrefix + "endpoint.dnsservers";
 
-    /// <summary>A user's choice that Docker leaves to the driver, and its protocol for plugins has no place for it.</summary>
+    /// <summary>A user option that Docker leaves to the driver, although the plugin protocol has no field to apply it.</summary>
     private const string InterfaceNameKey = DockerPrefix + "endpoint.ifname";
     private const int MacAddressBytes = 6;
 
@@ -32,7 +32,7 @@ public sealed record EndpointOptions
     /// <summary><c>--network name=…,driver-opt=key=value</c>.</summary>
     public required IReadOnlyDictionary<string, string> DriverOptions { get; init; }
 
-    /// <summary>Reads the options; none at all are the defaults.</summary>
+    /// <summary>Parses the options; missing ones get their defaults.</summary>
     /// <exception cref="PluginRequestException">An option has a value of the wrong kind.</exception>
     public static EndpointOptions From(JsonElement options) =>
         OptionReader.Read(options, reader => new EndpointOptions

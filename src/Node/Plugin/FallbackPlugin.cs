@@ -10,7 +10,7 @@ public static class FallbackPlugin
 {
     public const string Refusal = "MeshNet's daemon is not running: see 'systemctl status meshnet' and 'journalctl -u meshnet' for the cause";
 
-    /// <exception cref="PluginSocketException">The socket cannot be had.</exception>
+    /// <exception cref="PluginSocketException">The socket cannot be bound.</exception>
     public static Task<PluginServer> StartAsync(PluginServerOptions options, Action<string, Exception> onDefect, CancellationToken cancellation) =>
         PluginServer.StartAsync(options, new PluginHandler(new RefusedCalls(), AddressProbe.FindHereAsync), onDefect, cancellation);
 

@@ -3,13 +3,13 @@ namespace MeshNet.Node.Plugin;
 /// <summary>Docker's remote network driver: a method for each <c>NetworkDriver.*</c> call.</summary>
 public interface INetworkDriver
 {
-    /// <summary>Asked once after activation.</summary>
+    /// <summary>Called once after activation.</summary>
     Task<NetworkCapabilities> GetNetworkCapabilitiesAsync(CancellationToken cancellationToken);
 
-    /// <summary>From Docker 28 on, and only when the capabilities ask for it: before <see cref="CreateNetworkAsync"/>.</summary>
+    /// <summary>Called before <see cref="CreateNetworkAsync"/> by Docker 28 and later, if the capabilities request it.</summary>
     Task<GatewayAllocationResponse> GwAllocCheckAsync(GatewayAllocationRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Asked of Swarm managers only, and only for scope global.</summary>
+    /// <summary>Called only on Swarm managers, and only for global scope.</summary>
     Task<AllocateNetworkResponse> AllocateNetworkAsync(AllocateNetworkRequest request, CancellationToken cancellationToken);
 
     /// <summary>The reverse of <see cref="AllocateNetworkAsync"/>.</summary>
@@ -24,7 +24,7 @@ public interface INetworkDriver
     /// <summary>A failure makes Docker release the addresses and fail the command.</summary>
     Task<CreateEndpointResponse> CreateEndpointAsync(CreateEndpointRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Docker only logs a failure and removes the endpoint all the same.</summary>
+    /// <summary>Docker only logs a failure and removes the endpoint anyway.</summary>
     Task DeleteEndpointAsync(EndpointReference request, CancellationToken cancellationToken);
 
     Task<EndpointOperInfoResponse> EndpointOperInfoAsync(EndpointReference request, CancellationToken cancellationToken);
@@ -32,10 +32,10 @@ public interface INetworkDriver
     /// <summary>A failure makes Docker call leave and delete for the endpoint and fail the command.</summary>
     Task<JoinEndpointResponse> JoinAsync(JoinEndpointRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Docker only logs a failure and goes on.</summary>
+    /// <summary>Docker only logs a failure and continues.</summary>
     Task LeaveAsync(EndpointReference request, CancellationToken cancellationToken);
 
-    /// <summary>Asked only when <see cref="JoinAsync"/> gave a gateway: publish the ports.</summary>
+    /// <summary>Publishes the ports. Called only if <see cref="JoinAsync"/> returned a gateway.</summary>
     Task ProgramExternalConnectivityAsync(ExternalConnectivityRequest request, CancellationToken cancellationToken);
 
     /// <summary>The reverse of <see cref="ProgramExternalConnectivityAsync"/>.</summary>
@@ -51,13 +51,13 @@ public interface INetworkDriver
 /// <summary>Docker's remote IPAM driver: a method for each <c>IpamDriver.*</c> call.</summary>
 public interface IIpamDriver
 {
-    /// <summary>Asked once after activation.</summary>
+    /// <summary>Called once after activation.</summary>
     Task<IpamCapabilities> GetIpamCapabilitiesAsync(CancellationToken cancellationToken);
 
-    /// <summary>Asked after activation and again before every <see cref="RequestPoolAsync"/>.</summary>
+    /// <summary>Called after activation and again before every <see cref="RequestPoolAsync"/>.</summary>
     Task<AddressSpacesResponse> GetDefaultAddressSpacesAsync(CancellationToken cancellationToken);
 
-    /// <summary>With an empty pool Docker asks until a subnet collides with nothing, so repeated answers must all differ.</summary>
+    /// <summary>With an empty pool, Docker retries until it gets a subnet that overlaps nothing, so each response must differ.</summary>
     Task<RequestPoolResponse> RequestPoolAsync(RequestPoolRequest request, CancellationToken cancellationToken);
 
     Task ReleasePoolAsync(ReleasePoolRequest request, CancellationToken cancellationToken);
@@ -67,10 +67,10 @@ public interface IIpamDriver
     Task ReleaseAddressAsync(ReleaseAddressRequest request, CancellationToken cancellationToken);
 }
 
-/// <summary>Both halves of the plugin. A <see cref="PluginException"/> holds the user's sentence; any other is a defect.</summary>
+/// <summary>Both halves of the plugin. A <see cref="PluginException"/> carries a message for the user; any other exception is a bug.</summary>
 /// <remarks>
-/// dockerd repeats calls after a broken connection and forgets them when it dies, so every method is idempotent. A handler
-/// never calls the Docker Engine for the object that it is asked about: dockerd holds its lock until the answer.
-/// dockerd sets no time limit; the token is cancelled when dockerd hangs up or the plugin stops.
+/// dockerd retries calls after a broken connection and forgets them when it dies, so every method is idempotent. A handler never calls the Docker Engine about
+/// the object in the request, because dockerd holds its lock until the response. dockerd sets no timeout; the token is cancelled when dockerd disconnects or
+/// the plugin stops.
 /// </remarks>
 public interface IPluginHandler : INetworkDriver, IIpamDriver;

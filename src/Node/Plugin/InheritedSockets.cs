@@ -4,16 +4,15 @@ using Tmds.Linux;
 namespace MeshNet.Node.Plugin;
 
 /// <summary>
-/// Listening sockets that the parent process made and keeps, as sd_listen_fds(3) hands them over: descriptors from 3 on, as
-/// many as LISTEN_FDS says, meant for the process LISTEN_PID. While the daemon is away dockerd's calls then wait in the
-/// socket's queue instead of failing after 15 s.
+/// Listening sockets from socket activation, as in sd_listen_fds(3): LISTEN_FDS descriptors starting at 3, meant for the process LISTEN_PID. The parent keeps
+/// them open, so while the daemon is down dockerd's calls wait in the backlog instead of failing after 15 s.
 /// </summary>
 public static class InheritedSockets
 {
     private const int FirstDescriptor = 3;
     private const int MaxDescriptors = 16_384;
 
-    /// <summary>Of sockaddr_un, before the path.</summary>
+    /// <summary>The size of sun_family, which precedes the path in sockaddr_un.</summary>
     private const int FamilyBytes = 2;
 
     /// <summary>The descriptor that listens on <paramref name="path"/>, or null when none was handed over.</summary>
@@ -39,7 +38,7 @@ public static class InheritedSockets
     private static int Number(string? text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
-    /// <summary>Asks the kernel and touches nothing: a framework socket around the descriptor would shut it down on dispose.</summary>
+    /// <summary>Calls getsockname directly: a .NET Socket wrapped around the descriptor would shut it down on dispose.</summary>
     private static unsafe string? PathOf(int descriptor)
     {
         sockaddr_un address;

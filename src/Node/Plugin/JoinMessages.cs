@@ -22,8 +22,8 @@ public sealed record JoinEndpointResponse
     public required InterfaceName InterfaceName { get; init; }
 
     /// <summary>
-    /// The container's default gateway. Null: Docker adds eth1 on docker_gwbridge for the way out, unless
-    /// <see cref="DisableGatewayService"/> or the network is internal.
+    /// The container's default gateway. If null, Docker adds eth1 on docker_gwbridge for egress, unless <see cref="DisableGatewayService"/> is set or the
+    /// network is internal.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Gateway { get; init; }
@@ -33,7 +33,7 @@ public sealed record JoinEndpointResponse
 
     public IReadOnlyList<StaticRoute> StaticRoutes { get; init; } = [];
 
-    /// <summary>Docker leaves the way out to the driver: no docker_gwbridge, no default route, no published ports.</summary>
+    /// <summary>Makes Docker leave egress to the driver: no docker_gwbridge, no default route, no published ports.</summary>
     public bool DisableGatewayService { get; init; }
 }
 

@@ -4,8 +4,8 @@ using MeshNet.Actors.Plugin;
 namespace MeshNet.Node.Plugin;
 
 /// <summary>
-/// Logs what Docker is refused and what it ends. What it gets is logged by the actors, which know more of it. Such a line begins with the short id of the
-/// endpoint, by which the lines of other parts and of other hosts about it are found.
+/// Logs refused calls and endpoint deletions. The actors log successful calls, because they know more about them. Each line starts with the endpoint's short
+/// id, for correlation with other components and hosts.
 /// </summary>
 internal sealed class LoggedCalls(IPluginCalls calls, ILoggingAdapter log) : IPluginCalls
 {
@@ -24,7 +24,7 @@ internal sealed class LoggedCalls(IPluginCalls calls, ILoggingAdapter log) : IPl
         }
         catch (PluginException refusal)
         {
-            log.Warning("{0}: Docker is refused {1}: {2}", Subject(question), question.GetType().Name, refusal.Message);
+            log.Warning("{0}: refused Docker's {1} request: {2}", Subject(question), question.GetType().Name, refusal.Message);
             throw;
         }
     }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace MeshNet.Node.Plugin;
 
-/// <summary>What every request about a network begins with.</summary>
+/// <summary>The base of all requests about a network.</summary>
 public abstract record NetworkReference : IPluginRequest
 {
     /// <summary>This engine's own id for the network.</summary>
@@ -12,11 +12,11 @@ public abstract record NetworkReference : IPluginRequest
 
     string? IPluginRequest.MissingField => NetworkId.Length == 0 ? "NetworkID" : Missing;
 
-    /// <summary>The same of the fields beyond the network's id.</summary>
+    /// <summary>The first missing required field other than the network's id.</summary>
     private protected virtual string? Missing => null;
 }
 
-/// <summary>Request of <c>NetworkDriver.CreateNetwork</c>. The network's name and labels are not told.</summary>
+/// <summary>Request of <c>NetworkDriver.CreateNetwork</c>. It does not include the network's name or labels.</summary>
 public sealed record CreateNetworkRequest : NetworkReference
 {
     /// <summary>Read with <see cref="NetworkOptions.From"/>.</summary>
@@ -27,7 +27,7 @@ public sealed record CreateNetworkRequest : NetworkReference
     public IReadOnlyList<IpamData> IPv6Data { get; init => field = Tolerant.Items(value); } = [];
 }
 
-/// <summary>One subnet of a network, as Docker tells it to the network driver.</summary>
+/// <summary>One subnet of a network, as Docker passes it to the network driver.</summary>
 public sealed record IpamData
 {
     /// <summary>The IPAM driver's address space; Docker's own IPAM has <c>LocalDefault</c>.</summary>
@@ -39,7 +39,7 @@ public sealed record IpamData
     /// <summary>The gateway's address with the pool's prefix length; empty when there is none.</summary>
     public string Gateway { get; init => field = value ?? ""; } = "";
 
-    /// <summary>Addresses that are taken, with prefix length, by the name the user gave them.</summary>
+    /// <summary>Reserved addresses, with prefix length, by the name the user gave them.</summary>
     public IReadOnlyDictionary<string, string> AuxAddresses { get; init => field = Tolerant.Values(value); } = Tolerant.NoStrings;
 }
 

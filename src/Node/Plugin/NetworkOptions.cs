@@ -13,15 +13,15 @@ public sealed record NetworkOptions
     /// <summary><c>-o key=value</c>.</summary>
     public required IReadOnlyDictionary<string, string> Generic { get; init; }
 
-    /// <summary>Told from Docker 28 on; before that always true.</summary>
+    /// <summary>Sent by Docker 28 and later; always true before that.</summary>
     public bool EnableIPv4 { get; init; } = true;
 
     public bool EnableIPv6 { get; init; }
 
-    /// <summary>Without a way to the outside world.</summary>
+    /// <summary>The network has no egress.</summary>
     public bool Internal { get; init; }
 
-    /// <summary>Reads the options; none at all are the defaults.</summary>
+    /// <summary>Parses the options; missing ones get their defaults.</summary>
     /// <exception cref="PluginRequestException">An option has a value of the wrong kind.</exception>
     public static NetworkOptions From(JsonElement options) =>
         OptionReader.Read(options, reader => new NetworkOptions

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace MeshNet.Node.Plugin;
 
-/// <summary>Reads single options of the free-form object that Docker hands through. What is absent or null is the default.</summary>
+/// <summary>Reads individual options from the free-form object that Docker passes through. A missing or null option gets its default.</summary>
 internal readonly struct OptionReader
 {
     private readonly JsonElement _options;
@@ -90,7 +90,7 @@ internal readonly struct OptionReader
         return texts.ToImmutable();
     }
 
-    /// <summary>All scalar options, as text, whose names do not begin with <paramref name="prefix"/>, and the one that is <paramref name="besides"/>.</summary>
+    /// <summary>All scalar options, as text, whose names do not begin with <paramref name="prefix"/>, plus the one named <paramref name="besides"/>.</summary>
     public IReadOnlyDictionary<string, string> StringsExcept(string prefix, string besides)
     {
         ImmutableSortedDictionary<string, string>.Builder texts = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);

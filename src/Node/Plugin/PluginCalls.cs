@@ -4,10 +4,10 @@ namespace MeshNet.Node.Plugin;
 
 /// <summary>Asks the plugin's actor.</summary>
 /// <param name="plugin">The actor.</param>
-/// <param name="timeout">For one answer. dockerd itself would wait for ever.</param>
+/// <param name="timeout">The timeout for one reply. dockerd itself would wait forever.</param>
 public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCalls
 {
-    /// <summary>How much longer an answer is awaited that nobody wants any more: a pool that is granted later still ends by itself.</summary>
+    /// <summary>How long past the timeout a late reply is still awaited. A pool granted even later expires by itself.</summary>
     private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(1);
 
     public async Task<T> AskAsync<T>(object question, CancellationToken cancellationToken)
@@ -21,13 +21,13 @@ public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCal
         }
         catch (TimeoutException failure)
         {
-            GiveBack(answering);
+            ReleaseLatePool(answering);
             throw new PluginException(
                 $"meshnet did not answer {question.GetType().Name} within {timeout.TotalSeconds:0.#} s: see 'meshnet status' and its log", failure);
         }
         catch (OperationCanceledException)
         {
-            GiveBack(answering);
+            ReleaseLatePool(answering);
             throw;
         }
         return answer switch
@@ -38,8 +38,8 @@ public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCal
         };
     }
 
-    /// <summary>Docker releases no pool that it has not heard of, and until then its subnet could not be used.</summary>
-    private void GiveBack(Task<object> late) => late.ContinueWith(
+    /// <summary>Releases a pool that was granted too late. Docker never learns of it, so its subnet would stay unusable until it expires.</summary>
+    private void ReleaseLatePool(Task<object> late) => late.ContinueWith(
         answered =>
         {
             if (answered.Result is PoolGranted granted)
@@ -55,8 +55,8 @@ public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCal
 /// <summary>How the plugin's handler reaches the actors.</summary>
 public interface IPluginCalls
 {
-    /// <summary>Asks and waits, within a limit, for the one answer.</summary>
-    /// <exception cref="PluginException">A refusal, or no answer in time: a sentence for the user.</exception>
+    /// <summary>Sends a request and waits for its reply, with a timeout.</summary>
+    /// <exception cref="PluginException">The request was refused or timed out; the message is for the user.</exception>
     Task<T> AskAsync<T>(object question, CancellationToken cancellationToken)
         where T : class;
 }

@@ -6,8 +6,8 @@ namespace MeshNet.Node.Plugin;
 
 /// <summary>The protocol without its transport: path and body in, status and body out. Never fails unless cancelled.</summary>
 /// <param name="handler">Does the work.</param>
-/// <param name="onDefect">Told the method and the exception when the handler fails by a defect: its trace belongs in the log.</param>
-/// <param name="onRefusal">Told the method and the sentence that Docker gets when something cannot be done.</param>
+/// <param name="onDefect">Called with the method and the exception when the handler fails because of a bug, so that the stack trace can be logged.</param>
+/// <param name="onRefusal">Called with the method and the error message that Docker gets when a call is refused.</param>
 public sealed class PluginDispatcher(IPluginHandler handler, Action<string, Exception> onDefect, Action<string, string>? onRefusal = null)
 {
     private const int Ok = 200;
@@ -20,7 +20,7 @@ public sealed class PluginDispatcher(IPluginHandler handler, Action<string, Exce
 
     /// <param name="path">The request's path: a slash and the method.</param>
     /// <param name="body">The request's body as it came.</param>
-    /// <param name="cancellationToken">Cancelled when nobody waits for the answer any more.</param>
+    /// <param name="cancellationToken">Cancelled when the caller no longer waits for the response.</param>
     public async Task<PluginReply> DispatchAsync(string path, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
     {
         string name = path.TrimStart('/');

@@ -3,10 +3,10 @@ namespace MeshNet.Node.Plugin;
 /// <content>Docker's IPAM driver; other network drivers may use it too.</content>
 public sealed partial class PluginHandler
 {
-    /// <summary>Each costs a start a few milliseconds; a subnet with more such machines in a row needs an <c>--ip-range</c>.</summary>
+    /// <summary>How many addresses in use are skipped. Each delays a start by a few milliseconds; a subnet with more in a row needs <c>--ip-range</c>.</summary>
     private const int ClaimedMax = 32;
 
-    /// <summary>No replay: the node's own store has what is handed out, and is compared with Docker's lists later.</summary>
+    /// <summary>No replay: allocations are in this host's own store, and are reconciled with Docker's lists later.</summary>
     public Task<IpamCapabilities> GetIpamCapabilitiesAsync(CancellationToken cancellationToken) =>
         Task.FromResult(new IpamCapabilities());
 
@@ -49,7 +49,7 @@ public sealed partial class PluginHandler
         return new() { Address = WithPrefix(granted.Address, granted.Subnet) };
     }
 
-    /// <summary>On other drivers' networks an address may belong to a machine that the mesh does not know: then another one is taken.</summary>
+    /// <summary>On IPAM-only networks a machine outside the mesh may already use an address; then another one is allocated.</summary>
     private async Task<AddressGranted> RequestUnclaimedAsync(RequestAddress request, CancellationToken cancellationToken)
     {
         List<uint> claimed = [];
@@ -68,13 +68,13 @@ public sealed partial class PluginHandler
                 {
                     throw new PluginException(
                         $"address {Ipv4.ToText(granted.Address)} is in use by a machine outside of Docker with the MAC {holder}: choose another --ip, and keep "
-                        + "such addresses out with --aux-address or --ip-range when the network is made");
+                        + "such addresses out with --aux-address or --ip-range when you create the network");
                 }
             }
         }
         finally
         {
-            // Only now, or the next request would get the same.
+            // Released only at the end, or the next request would get the same address.
             foreach (uint address in claimed)
             {
                 await calls.AskAsync<Acknowledged>(new ReleaseAddress(request.PoolId, address), cancellationToken);
@@ -88,9 +88,9 @@ public sealed partial class PluginHandler
         {
             await calls.AskAsync<Acknowledged>(new ReleaseAddress(request.PoolId, Address(request.Address, "address")), cancellationToken);
         }
-        else if (await PlacesAsync(ipv6, cancellationToken) is { } places && ipv6.TryFind(Ipv6Address(request.Address, "address"), ipv6.ConcurrencyLimit, out uint place))
+        else if (await OffsetPoolAsync(ipv6, cancellationToken) is { } offsets && ipv6.TryFind(Ipv6Address(request.Address, "address"), ipv6.ConcurrencyLimit, out uint offset))
         {
-            await calls.AskAsync<Acknowledged>(new ReleaseAddress(places, place), cancellationToken);
+            await calls.AskAsync<Acknowledged>(new ReleaseAddress(offsets, offset), cancellationToken);
         }
     }
 
@@ -102,31 +102,31 @@ public sealed partial class PluginHandler
             return wanted ?? Ipv6Gateway(subnet);
         }
 
-        if (await PlacesAsync(subnet, cancellationToken) is not { } places)
+        if (await OffsetPoolAsync(subnet, cancellationToken) is not { } offsets)
         {
             return (await calls.AskAsync<Ipv6AddressGranted>(new RequestIpv6Address(subnet, wanted), cancellationToken)).Address;
         }
 
-        uint place = 0;
-        if (wanted is not null && !subnet.TryFind(wanted, subnet.ConcurrencyLimit, out place))
+        uint offset = 0;
+        if (wanted is not null && !subnet.TryFind(wanted, subnet.ConcurrencyLimit, out offset))
         {
             throw new PluginException($"address {wanted} is not among the first {subnet.ConcurrencyLimit.Size} of {subnet}: choose a lower --ip6, or leave it out");
         }
 
         AddressGranted granted = await calls.AskAsync<AddressGranted>(
-            new RequestAddress(places, wanted is null ? null : place, ForGateway: false) { Name = request.EndpointName ?? "" }, cancellationToken);
+            new RequestAddress(offsets, wanted is null ? null : offset, ForGateway: false) { Name = request.EndpointName ?? "" }, cancellationToken);
         return subnet.Counterpart(granted.Address, granted.Subnet);
     }
 
-    /// <summary>The pool of an IPv6 subnet's places where a network carries only IPv6; null where each address goes with an IPv4 address.</summary>
-    private async Task<string?> PlacesAsync(Ipv6Subnet subnet, CancellationToken cancellationToken) =>
+    /// <summary>The pool of host offsets for an IPv6-only network's subnet; null if each IPv6 address is derived from an IPv4 address.</summary>
+    private async Task<string?> OffsetPoolAsync(Ipv6Subnet subnet, CancellationToken cancellationToken) =>
         (await calls.AskAsync<Ipv6Places>(new GetIpv6Places(subnet), cancellationToken)).PoolId is { Length: > 0 } pool ? pool : null;
 
-    /// <summary>One gateway for all hosts: with it named in a pool's data Docker does not ask for another address on each.</summary>
+    /// <summary>One gateway for all hosts: naming it in the pool's data keeps Docker from requesting another address on each host.</summary>
     private static ImmutableSortedDictionary<string, string> Gateway(string address) =>
         ImmutableSortedDictionary<string, string>.Empty.Add(RequestPoolResponse.GatewayKey, address);
 
-    /// <summary>At the place that the gateway has in an IPv4 subnet.</summary>
+    /// <summary>The gateway has the same offset as in an IPv4 subnet.</summary>
     private static IPAddress Ipv6Gateway(Ipv6Subnet subnet) => subnet.Counterpart(1, default(Block));
 
     private static string WithPrefix(IPAddress address, Ipv6Subnet subnet) =>

@@ -2,25 +2,25 @@ using MeshNet.Actors.Plugin;
 
 namespace MeshNet.Node.Plugin;
 
-/// <summary>Docker's network driver: checks, asks the plugin's actor, answers. It remembers nothing, so a repeat is harmless.</summary>
-/// <param name="calls">Where the questions go.</param>
+/// <summary>Docker's network driver: validates each call and passes it to the plugin actor. Stateless, so retries are harmless.</summary>
+/// <param name="calls">Sends requests to the plugin actor.</param>
 /// <param name="findForeign">Finds the machine outside of Docker that has an address.</param>
 public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findForeign) : IPluginHandler
 {
     /// <summary>Docker appends a number: <c>eth0</c>, and the next free one for each further network.</summary>
     private const string InterfacePrefix = "eth";
 
-    /// <summary>Without it what a program sends to a group leaves by the default route, and is lost.</summary>
+    /// <summary>Without this route, multicast traffic would follow the default route and be lost.</summary>
     private static readonly StaticRoute s_multicast = new("224.0.0.0/4", StaticRouteType.Connected, "");
 
-    /// <summary>All global and unique local addresses. A default route would keep Docker from adding one of a network of its own.</summary>
+    /// <summary>All global and unique local addresses. A default route would keep Docker from adding one for its own networks.</summary>
     private static readonly ImmutableArray<string> s_outside = ["2000::/3", "fc00::/7"];
 
-    /// <summary>Answered in a mesh or not: dockerd asks once, and a refusal would last until dockerd is restarted.</summary>
+    /// <summary>Succeeds even outside a mesh: dockerd asks once, and a failure would last until dockerd is restarted.</summary>
     public Task<NetworkCapabilities> GetNetworkCapabilitiesAsync(CancellationToken cancellationToken) =>
         Task.FromResult(new NetworkCapabilities { Scope = PluginScope.Local, ConnectivityScope = PluginScope.Global });
 
-    /// <summary>The pool's answer names the gateway already, so that Docker asks for none; this says the same.</summary>
+    /// <summary>The pool response already names the gateway, so Docker need not request one.</summary>
     public Task<GatewayAllocationResponse> GwAllocCheckAsync(GatewayAllocationRequest request, CancellationToken cancellationToken) =>
         Task.FromResult(new GatewayAllocationResponse { SkipIPv4 = true, SkipIPv6 = true });
 
@@ -36,7 +36,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         NetworkOptions options = NetworkOptions.From(request.Options);
         if (request.IPv6Data.Count > 1)
         {
-            throw new PluginException("network driver meshnet takes one subnet of IPv6, and it serves all subnets of IPv4: leave out the others");
+            throw new PluginException("network driver meshnet takes one IPv6 subnet, which covers all IPv4 subnets: leave out the others");
         }
 
         IpamData? ipv6 = request.IPv6Data.SingleOrDefault();
@@ -54,11 +54,11 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         {
             (string name, string address) = ipv6.AuxAddresses.First();
             throw new PluginException($"--aux-address {name}={address} is not possible: " + (request.IPv4Data.Count == 0
-                ? "a network without IPv4 keeps no addresses, leave it out"
-                : "keep an IPv4 address, and the IPv6 address at the same place in its subnet is kept as well"));
+                ? "a network without IPv4 cannot reserve addresses; leave it out"
+                : "reserve an IPv4 address, which also reserves the IPv6 address at the same offset"));
         }
 
-        // docker network create passes several on in any order, and everybody should get the same network of one command.
+        // docker network create passes subnets in arbitrary order; sort them so that the same command always gives the same network.
         ImmutableArray<NetworkSubnet> subnets = [.. request.IPv4Data.Select(Subnet).OrderBy(part => part.Subnet)];
         if (subnets.Zip(subnets.Skip(1)).FirstOrDefault(pair => pair.First.Subnet.Overlaps(pair.Second.Subnet)) is { First.Subnet.PrefixLength: > 0 } overlap)
         {
@@ -96,7 +96,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         uint? address = string.IsNullOrEmpty(request.Interface.Address) && ipv6 is not null ? null : Address(request.Interface.Address ?? "", "endpoint's address");
         BindAddress bind = new(request.NetworkId, Endpoint(request.EndpointId), address, mac) { Ipv6 = ipv6 };
         EndpointBound created = await calls.AskAsync<EndpointBound>(bind, cancellationToken);
-        // Docker takes it for an error when the answer repeats what the request had fixed.
+        // Docker treats it as an error if the response repeats a value from the request.
         return new()
         {
             Interface = new()
@@ -125,7 +125,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
             new JoinSandbox(
                 request.NetworkId, Endpoint(request.EndpointId), request.EndpointId, request.SandboxKey, [.. ports.Select(Published)]),
             cancellationToken);
-        // Internal networks included: Docker itself gives those no way out.
+        // Also for internal networks: Docker itself gives those no egress.
         return new()
         {
             InterfaceName = new(joined.InterfaceName, InterfacePrefix),
@@ -142,13 +142,13 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
     public Task LeaveAsync(EndpointReference request, CancellationToken cancellationToken) =>
         calls.AskAsync<Acknowledged>(new LeaveSandbox(request.NetworkId, Endpoint(request.EndpointId)), cancellationToken);
 
-    /// <summary>Asked of drivers that give the sandbox its gateway, and we never do: Docker's gateway service or our own bridge publishes.</summary>
+    /// <summary>Only called on drivers that provide the sandbox's gateway, which we never do: docker_gwbridge or our own bridge publishes ports.</summary>
     public Task ProgramExternalConnectivityAsync(ExternalConnectivityRequest request, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 
     public Task RevokeExternalConnectivityAsync(EndpointReference request, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Swarm's nodes are not the mesh's: ours find each other by gossip.</summary>
+    /// <summary>Swarm node discovery is ignored: mesh hosts find each other by gossip.</summary>
     public Task DiscoverNewAsync(DiscoveryNotification request, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task DiscoverDeleteAsync(DiscoveryNotification request, CancellationToken cancellationToken) => Task.CompletedTask;
@@ -176,7 +176,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         ? new(subnet, string.IsNullOrEmpty(pool.Gateway) ? subnet.Start + 1 : Address(pool.Gateway, "gateway"))
         : throw new PluginRequestException($"the pool '{pool.Pool}' is not an IPv4 subnet in CIDR notation");
 
-    /// <summary>A compose file can have one name in two subnets, and names lead to one address.</summary>
+    /// <summary>Rejects a name used in two subnets, which a compose file allows: a name must resolve to one address.</summary>
     private static ImmutableSortedDictionary<string, string> Auxiliary(IEnumerable<IpamData> pools)
     {
         ImmutableSortedDictionary<string, string>.Builder addresses = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);

@@ -35,7 +35,7 @@ namespace MeshNet.Node.Plugin;
 [JsonSerializable(typeof(string[]))]
 internal sealed partial class PluginJson : JsonSerializerContext;
 
-/// <summary>Go writes nil as null: here it is empty. The generated reader passes null also for what is absent.</summary>
+/// <summary>Treats null, which Go writes for nil, as empty. The generated deserializer also passes null for missing fields.</summary>
 internal static class Tolerant
 {
     public static IReadOnlyDictionary<string, string> NoStrings { get; } = Values<string>(null);

@@ -10,7 +10,7 @@ namespace MeshNet.Node.Plugin;
 internal sealed record PluginMethod(string Name, Func<ReadOnlyMemory<byte>, CancellationToken, Task<byte[]>> InvokeAsync)
 {
     /// <summary>A method without a request, for which any body is ignored.</summary>
-    public static PluginMethod Asking<TResponse>(
+    public static PluginMethod WithoutRequest<TResponse>(
         string name, JsonTypeInfo<TResponse> response, Func<CancellationToken, Task<TResponse>> call) =>
         new(name, async (_, cancellationToken) => Write(await call(cancellationToken), response));
 
@@ -22,8 +22,8 @@ internal sealed record PluginMethod(string Name, Func<ReadOnlyMemory<byte>, Canc
         where TRequest : class, IPluginRequest =>
         new(name, async (body, cancellationToken) => Write(await call(Read(name, body.Span, request), cancellationToken), response));
 
-    /// <summary>A method whose success has nothing to tell.</summary>
-    public static PluginMethod Telling<TRequest>(
+    /// <summary>A method with an empty response.</summary>
+    public static PluginMethod WithoutResponse<TRequest>(
         string name, JsonTypeInfo<TRequest> request, Func<TRequest, CancellationToken, Task> call)
         where TRequest : class, IPluginRequest =>
         Calling(name, request, PluginJson.Default.EmptyResponse, async (value, cancellationToken) =>
@@ -35,11 +35,11 @@ internal sealed record PluginMethod(string Name, Func<ReadOnlyMemory<byte>, Canc
     private static TRequest Read<TRequest>(string name, ReadOnlySpan<byte> body, JsonTypeInfo<TRequest> type)
         where TRequest : class, IPluginRequest
     {
-        // dockerd repeats a call after a broken connection with the same, by then exhausted, reader.
+        // dockerd retries a call after a broken connection with the same, already consumed, body reader.
         if (body.IsEmpty)
         {
             throw new PluginRequestException(
-                $"{name} came without its request, as Docker's repeated calls do after a broken connection; "
+                $"{name} arrived with an empty body, as Docker's retries do after a broken connection; "
                 + "nothing was done, run the command again.");
         }
 
@@ -66,7 +66,7 @@ internal sealed record PluginMethod(string Name, Func<ReadOnlyMemory<byte>, Canc
 /// <summary>A request that cannot be served without certain fields.</summary>
 internal interface IPluginRequest
 {
-    /// <summary>The first of the indispensable fields that is empty, by its name on the wire; null when none is.</summary>
+    /// <summary>The wire name of the first required field that is empty; null if there is none.</summary>
     string? MissingField { get; }
 }
 
@@ -81,43 +81,43 @@ internal static class PluginMethods
 
     private static IEnumerable<PluginMethod> Activation() =>
     [
-        PluginMethod.Asking("Plugin.Activate", Json.ActivateResponse,
+        PluginMethod.WithoutRequest("Plugin.Activate", Json.ActivateResponse,
             _ => Task.FromResult(new ActivateResponse(["NetworkDriver", "IpamDriver"]))),
     ];
 
     private static IEnumerable<PluginMethod> NetworkDriver(INetworkDriver driver) =>
     [
-        PluginMethod.Asking("NetworkDriver.GetCapabilities", Json.NetworkCapabilities, driver.GetNetworkCapabilitiesAsync),
+        PluginMethod.WithoutRequest("NetworkDriver.GetCapabilities", Json.NetworkCapabilities, driver.GetNetworkCapabilitiesAsync),
         PluginMethod.Calling(
             "NetworkDriver.GwAllocCheck", Json.GatewayAllocationRequest, Json.GatewayAllocationResponse, driver.GwAllocCheckAsync),
         PluginMethod.Calling(
             "NetworkDriver.AllocateNetwork", Json.AllocateNetworkRequest, Json.AllocateNetworkResponse, driver.AllocateNetworkAsync),
-        PluginMethod.Telling("NetworkDriver.FreeNetwork", Json.FreeNetworkRequest, driver.FreeNetworkAsync),
-        PluginMethod.Telling("NetworkDriver.CreateNetwork", Json.CreateNetworkRequest, driver.CreateNetworkAsync),
-        PluginMethod.Telling("NetworkDriver.DeleteNetwork", Json.DeleteNetworkRequest, driver.DeleteNetworkAsync),
+        PluginMethod.WithoutResponse("NetworkDriver.FreeNetwork", Json.FreeNetworkRequest, driver.FreeNetworkAsync),
+        PluginMethod.WithoutResponse("NetworkDriver.CreateNetwork", Json.CreateNetworkRequest, driver.CreateNetworkAsync),
+        PluginMethod.WithoutResponse("NetworkDriver.DeleteNetwork", Json.DeleteNetworkRequest, driver.DeleteNetworkAsync),
         PluginMethod.Calling(
             "NetworkDriver.CreateEndpoint", Json.CreateEndpointRequest, Json.CreateEndpointResponse, driver.CreateEndpointAsync),
-        PluginMethod.Telling("NetworkDriver.DeleteEndpoint", Json.EndpointReference, driver.DeleteEndpointAsync),
+        PluginMethod.WithoutResponse("NetworkDriver.DeleteEndpoint", Json.EndpointReference, driver.DeleteEndpointAsync),
         PluginMethod.Calling(
             "NetworkDriver.EndpointOperInfo", Json.EndpointReference, Json.EndpointOperInfoResponse, driver.EndpointOperInfoAsync),
         PluginMethod.Calling("NetworkDriver.Join", Json.JoinEndpointRequest, Json.JoinEndpointResponse, driver.JoinAsync),
-        PluginMethod.Telling("NetworkDriver.Leave", Json.EndpointReference, driver.LeaveAsync),
-        PluginMethod.Telling(
+        PluginMethod.WithoutResponse("NetworkDriver.Leave", Json.EndpointReference, driver.LeaveAsync),
+        PluginMethod.WithoutResponse(
             "NetworkDriver.ProgramExternalConnectivity", Json.ExternalConnectivityRequest, driver.ProgramExternalConnectivityAsync),
-        PluginMethod.Telling(
+        PluginMethod.WithoutResponse(
             "NetworkDriver.RevokeExternalConnectivity", Json.EndpointReference, driver.RevokeExternalConnectivityAsync),
-        PluginMethod.Telling("NetworkDriver.DiscoverNew", Json.DiscoveryNotification, driver.DiscoverNewAsync),
-        PluginMethod.Telling("NetworkDriver.DiscoverDelete", Json.DiscoveryNotification, driver.DiscoverDeleteAsync),
+        PluginMethod.WithoutResponse("NetworkDriver.DiscoverNew", Json.DiscoveryNotification, driver.DiscoverNewAsync),
+        PluginMethod.WithoutResponse("NetworkDriver.DiscoverDelete", Json.DiscoveryNotification, driver.DiscoverDeleteAsync),
     ];
 
     private static IEnumerable<PluginMethod> IpamDriver(IIpamDriver driver) =>
     [
-        PluginMethod.Asking("IpamDriver.GetCapabilities", Json.IpamCapabilities, driver.GetIpamCapabilitiesAsync),
-        PluginMethod.Asking("IpamDriver.GetDefaultAddressSpaces", Json.AddressSpacesResponse, driver.GetDefaultAddressSpacesAsync),
+        PluginMethod.WithoutRequest("IpamDriver.GetCapabilities", Json.IpamCapabilities, driver.GetIpamCapabilitiesAsync),
+        PluginMethod.WithoutRequest("IpamDriver.GetDefaultAddressSpaces", Json.AddressSpacesResponse, driver.GetDefaultAddressSpacesAsync),
         PluginMethod.Calling("IpamDriver.RequestPool", Json.RequestPoolRequest, Json.RequestPoolResponse, driver.RequestPoolAsync),
-        PluginMethod.Telling("IpamDriver.ReleasePool", Json.ReleasePoolRequest, driver.ReleasePoolAsync),
+        PluginMethod.WithoutResponse("IpamDriver.ReleasePool", Json.ReleasePoolRequest, driver.ReleasePoolAsync),
         PluginMethod.Calling(
             "IpamDriver.RequestAddress", Json.RequestAddressRequest, Json.RequestAddressResponse, driver.RequestAddressAsync),
-        PluginMethod.Telling("IpamDriver.ReleaseAddress", Json.ReleaseAddressRequest, driver.ReleaseAddressAsync),
+        PluginMethod.WithoutResponse("IpamDriver.ReleaseAddress", Json.ReleaseAddressRequest, driver.ReleaseAddressAsync),
     ];
 }

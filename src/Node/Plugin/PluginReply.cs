@@ -10,7 +10,7 @@ public sealed record PluginReply(int Status, ReadOnlyMemory<byte> Body)
     private const int Ok = 200;
     private const string IpamPrefix = "IpamDriver.";
 
-    /// <summary>A call that was understood and not done, in the notation of the method's driver.</summary>
+    /// <summary>A refused call, in the error format of the method's driver.</summary>
     /// <param name="method">For example <c>IpamDriver.RequestPool</c>.</param>
     /// <param name="sentence">What the user reads.</param>
     public static PluginReply Refusal(string method, string sentence) =>
@@ -18,7 +18,7 @@ public sealed record PluginReply(int Status, ReadOnlyMemory<byte> Body)
             ? new(Ok, JsonSerializer.SerializeToUtf8Bytes(new(sentence), PluginJson.Default.IpamDriverError))
             : Failure(Ok, sentence);
 
-    /// <summary>A call that did not reach a driver; with a status other than 200 Docker takes the words from <c>Err</c> for both.</summary>
+    /// <summary>A call that did not reach a driver. With a status other than 200, Docker reads the message from <c>Err</c> for both drivers.</summary>
     public static PluginReply Failure(int status, string sentence) =>
         new(status, JsonSerializer.SerializeToUtf8Bytes(new(sentence), PluginJson.Default.NetworkDriverError));
 }

@@ -22,12 +22,12 @@ public sealed class PluginServer : IAsyncDisposable
 
     private PluginServer(KestrelServer kestrel) => _kestrel = kestrel;
 
-    /// <summary>Listens, and answers once this returns.</summary>
-    /// <param name="options">Where.</param>
+    /// <summary>Starts listening; calls are served once this returns.</summary>
+    /// <param name="options">Where to listen.</param>
     /// <param name="handler">Does the work.</param>
     /// <param name="onDefect">Called with a method and an exception that is not a refusal, for the log.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
-    /// <exception cref="PluginSocketException">The socket cannot be had.</exception>
+    /// <exception cref="PluginSocketException">The socket cannot be bound.</exception>
     public static async Task<PluginServer> StartAsync(
         PluginServerOptions options, IPluginHandler handler, Action<string, Exception> onDefect, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ public sealed class PluginServer : IAsyncDisposable
             SocketFile.MakeFree(options.SocketPath);
         }
 
-        // Kestrel alone: a WebApplication around it takes a third of the time until Docker has its first answer.
+        // Bare Kestrel: a WebApplication around it would account for a third of the time until Docker's first response.
         SocketTransportFactory sockets = new(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
         KestrelServer kestrel = new(Options.Create(Configure(options)), sockets, NullLoggerFactory.Instance);
         try
@@ -51,7 +51,7 @@ public sealed class PluginServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes, and breaks off the calls in progress.</summary>
+    /// <summary>Stops listening and aborts the calls in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         await _kestrel.StopAsync(new CancellationToken(canceled: true));
@@ -64,8 +64,8 @@ public sealed class PluginServer : IAsyncDisposable
         kestrel.Limits.MaxRequestBodySize = MaxRequestBytes;
         kestrel.Limits.MaxConcurrentConnections = MaxConnections;
 
-        // dockerd keeps its connection for ever, and takes its end at the wrong moment for a broken call: 1 s of back-off.
-        // Not the infinite time span, whose deadline overflows in Kestrel: it then closes at its first heartbeat, after 1 s.
+        // dockerd keeps its connection open forever, and treats a badly timed close as a failed call, with 1 s of back-off. An infinite timeout overflows in
+        // Kestrel, which then closes the connection at its first heartbeat, after 1 s.
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromDays(1);
         if (options.InheritedDescriptor is { } descriptor)
         {
@@ -87,7 +87,7 @@ public sealed class PluginServer : IAsyncDisposable
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            // dockerd hung up: nobody is left to be answered.
+            // dockerd disconnected, so there is no response to send.
         }
     }
 
@@ -135,12 +135,12 @@ public sealed record PluginServerOptions
     /// <summary>Docker looks for a plugin's socket under /run/docker/plugins; the file's name is the driver's.</summary>
     public string SocketPath { get; init; } = "/run/docker/plugins/meshnet.sock";
 
-    /// <summary>A listening descriptor from socket activation (<see cref="InheritedSockets"/>); null: make the socket.</summary>
+    /// <summary>A listening descriptor from socket activation (<see cref="InheritedSockets"/>); if null, the socket is created.</summary>
     public int? InheritedDescriptor { get; init; }
 
-    /// <summary>Called with a method and the sentence with which it was refused.</summary>
+    /// <summary>Called with the method and the error message of a refused call.</summary>
     public Action<string, string>? OnRefusal { get; init; }
 }
 
-/// <summary>The plugin's socket cannot be had; the message says why and what to do.</summary>
+/// <summary>The plugin's socket cannot be bound; the message says why and what to do.</summary>
 public sealed class PluginSocketException(string sentence, Exception? inner = null) : Exception(sentence, inner);

@@ -27,7 +27,7 @@ public sealed record RequestPoolResponse
     /// <summary>The key of <see cref="Data"/> that fixes the network's gateway (with prefix length): Docker then asks for none.</summary>
     public const string GatewayKey = "com.docker.network.gateway";
 
-    /// <summary>What the later calls name the pool by.</summary>
+    /// <summary>Identifies the pool in later calls.</summary>
     [JsonPropertyName("PoolID")]
     public required string PoolId { get; init; }
 
@@ -57,7 +57,7 @@ public sealed record RequestAddressRequest : IPluginRequest
     [JsonPropertyName("PoolID")]
     public string PoolId { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The wished address, without prefix length; empty: the driver chooses.</summary>
+    /// <summary>The requested address, without prefix length; empty: the driver chooses.</summary>
     public string Address { get; init => field = value ?? ""; } = "";
 
     public IReadOnlyDictionary<string, string> Options { get; init => field = Tolerant.Values(value); } = Tolerant.NoStrings;
@@ -66,11 +66,11 @@ public sealed record RequestAddressRequest : IPluginRequest
     [JsonIgnore]
     public bool IsGateway => Options.GetValueOrDefault(TypeKey) == GatewayType;
 
-    /// <summary>The container's name; told from Docker 29 on, null before.</summary>
+    /// <summary>The container's name; sent by Docker 29 and later, otherwise null.</summary>
     [JsonIgnore]
     public string? EndpointName => Options.GetValueOrDefault(EndpointNameKey);
 
-    /// <summary>The endpoint's MAC address; told only when the capabilities ask for it, else null.</summary>
+    /// <summary>The endpoint's MAC address; sent only if the capabilities request it, otherwise null.</summary>
     [JsonIgnore]
     public string? MacAddress => Options.GetValueOrDefault(MacAddressKey);
 

@@ -2,10 +2,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace MeshNet.Node.Plugin;
 
-/// <summary>Makes the place of a unix socket free: a file that a dead process left is removed, a living owner is respected.</summary>
+/// <summary>Frees a unix socket's path: removes a stale socket file, but never one that a process is listening on.</summary>
 public static class SocketFile
 {
-    /// <exception cref="PluginSocketException">Another process answers, or the file is not a socket, or access is denied.</exception>
+    /// <exception cref="PluginSocketException">Another process is listening, the file is not a socket, or access is denied.</exception>
     public static void MakeFree(string path)
     {
         try
@@ -20,7 +20,7 @@ public static class SocketFile
             using Socket probe = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             probe.Connect(endPoint);
             throw new PluginSocketException(
-                $"another process answers on {path}: stop it (is another 'meshnet node' running?), or choose another plugin-socket.");
+                $"another process is listening on {path}: stop it (is another 'meshnet node' running?), or choose another plugin-socket.");
         }
         catch (SocketException failure) when (failure.SocketErrorCode == SocketError.ConnectionRefused && IsSocket(path))
         {
@@ -36,7 +36,7 @@ public static class SocketFile
         }
     }
 
-    /// <summary>A socket is the one kind of file that cannot be opened; reading and writing, because that never waits on a pipe.</summary>
+    /// <summary>A socket is the only kind of file that cannot be opened. Opens read-write, because that never blocks on a FIFO.</summary>
     private static bool IsSocket(string path)
     {
         try

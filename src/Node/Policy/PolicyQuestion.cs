@@ -6,7 +6,7 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Node.Policy;
 
-/// <summary>Whether a container may connect to a port of another, and by which rule. Any host can tell: it is in the replica.</summary>
+/// <summary>Checks whether a container may connect to another's port, and by which rule. Any host can answer from its replica.</summary>
 public static class PolicyQuestion
 {
     /// <param name="port">"tcp/5432", "53/udp" or "5432".</param>
@@ -31,15 +31,15 @@ public static class PolicyQuestion
             place,
             isOpen || rule is not null,
             rule is { } found ? $"{name} has the label {EngineNames.AllowLabel} with '{found}'"
-                : isOpen ? $"{name} lets in everything"
-                : $"{Refusal(network, called, name)}. To let it in: 'docker rm -f {name}', then create it again with "
+                : isOpen ? $"{name} allows all traffic"
+                : $"{Refusal(network, called, name)}. To allow it: 'docker rm -f {name}', then create it again with "
                     + $"--label '{EngineNames.AllowLabel}={string.Join(", ", [.. called.Record.Allow ?? [], new(TracePair.NameOf(caller), wanted.Protocol, wanted.Port)])}'");
     }
 
     private static string Refusal(NetworkView network, EndpointView called, string name) => called.Record.Allow switch
     {
         null => $"network {network.Record.Name} has icc=false, and {name} has no label {EngineNames.AllowLabel}",
-        { IsEmpty: true } => $"the label {EngineNames.AllowLabel} of {name} lets in nobody",
-        { } rules => $"the label {EngineNames.AllowLabel} of {name} lets in only {string.Join(", ", rules)}",
+        { IsEmpty: true } => $"the label {EngineNames.AllowLabel} of {name} allows nothing",
+        { } rules => $"the label {EngineNames.AllowLabel} of {name} allows only {string.Join(", ", rules)}",
     };
 }

@@ -7,10 +7,10 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Node.Policy;
 
-/// <summary>What the containers of this host let in, and what they have not let in.</summary>
+/// <summary>Reports the allow rules of this host's containers and the traffic that they denied.</summary>
 public static class PolicyReport
 {
-    /// <param name="refusals">What the kernel has counted on a network.</param>
+    /// <param name="refusals">Returns the kernel's counters of denied packets for a network.</param>
     public static IEnumerable<PolicyRow> Of(MeshView view, bool isDryRun, Func<NetworkId, ImmutableArray<Refusal>> refusals)
     {
         foreach (NetworkView network in view.Networks.Values.OrderBy(network => network.Record.Name, StringComparer.Ordinal))

@@ -11,7 +11,7 @@ using MeshNet.Node.Plugin;
 
 namespace MeshNet.Node.Reset;
 
-/// <summary>Answers in the ended daemon's place: without a plugin dockerd waits 15 s a call and keeps its networks.</summary>
+/// <summary>Serves the plugin socket after the daemon has stopped: without a plugin, dockerd waits 15 s per call and keeps its networks.</summary>
 internal sealed class AbsentPlugin : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -27,7 +27,7 @@ internal sealed class AbsentPlugin : IAsyncDisposable
         _server = server;
     }
 
-    /// <exception cref="CliException">The plugin's socket is somebody else's.</exception>
+    /// <exception cref="CliException">Another process holds the plugin's socket.</exception>
     public static async Task<AbsentPlugin> StartAsync(MeshNetSettings settings, EngineAdapter engine, CancellationToken cancellation)
     {
         DaemonLog log = DaemonLog.OnStandardError(LogLevel.ErrorLevel);

@@ -5,7 +5,7 @@ using MeshNet.Node.Dns;
 
 namespace MeshNet.Node.Reset;
 
-/// <summary>The nftables tables that a daemon leaves in running containers for its successor.</summary>
+/// <summary>The nftables tables that a daemon leaves in running containers for the next daemon.</summary>
 internal static class ContainerTables
 {
     /// <summary>Call it while the containers are still on their networks: that is how they are found.</summary>
@@ -28,7 +28,7 @@ internal static class ContainerTables
         }
         catch (EngineException error)
         {
-            // The removal of the networks reports an engine that does not answer.
+            // An unreachable engine is reported when the networks are removed.
             failures.AddRange(error.Fault == EngineFault.Unreachable ? [] : [$"DNS rules in containers: {error.Message}"]);
         }
 

@@ -13,9 +13,9 @@ internal static class DaemonProcess
 
     public static bool IsRunning(string stateDirectory) => StateLock.Holder(stateDirectory) is not null;
 
-    /// <summary>Asks the daemon to end, as its unit's stop does, and waits until it has let go of the directory.</summary>
-    /// <returns>What was done, in words; null when none ran.</returns>
-    /// <exception cref="CliException">It does not end.</exception>
+    /// <summary>Sends the daemon SIGTERM, as systemd would, and waits until it has released the state directory.</summary>
+    /// <returns>A description of what was done; null if no daemon was running.</returns>
+    /// <exception cref="CliException">The daemon cannot be stopped.</exception>
     public static async Task<string?> EndAsync(string stateDirectory, CancellationToken cancellation)
     {
         if (StateLock.Holder(stateDirectory) is not { } process)

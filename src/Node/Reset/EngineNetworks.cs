@@ -10,7 +10,7 @@ internal sealed class EngineNetworks(EngineAdapter engine)
     private readonly ImmutableArray<string>.Builder _removed = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder _failures = ImmutableArray.CreateBuilder<string>();
 
-    /// <summary>The names of the running containers on these networks, sorted; none when no engine answers.</summary>
+    /// <summary>The sorted names of the running containers on these networks; empty if the engine is unreachable.</summary>
     public async Task<ImmutableArray<string>> AttachedAsync(CancellationToken cancellation)
     {
         try
@@ -20,12 +20,12 @@ internal sealed class EngineNetworks(EngineAdapter engine)
         }
         catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
         {
-            // Without an engine no container runs on it, and RemoveAsync says what remains.
+            // Without an engine no container is running, and RemoveAsync reports what remains.
             return [];
         }
     }
 
-    /// <summary>Removes them, with the gateway network if it is ours, taking the containers that are still there off first.</summary>
+    /// <summary>Disconnects remaining containers and removes the networks, including the gateway network if it is ours.</summary>
     public async Task<ResetReport> RemoveAsync(CancellationToken cancellation)
     {
         try
@@ -39,7 +39,7 @@ internal sealed class EngineNetworks(EngineAdapter engine)
         }
         catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
         {
-            _removed.Add("Docker does not answer: if it still has meshnet networks, start it and run 'meshnet reset' again, or 'docker network rm' if meshnet is gone");
+            _removed.Add("Docker is unreachable: if it still has meshnet networks, start it and run 'meshnet reset' again, or 'docker network rm' if meshnet is gone");
         }
 
         return new(_removed.ToImmutable(), _failures.ToImmutable());
@@ -64,7 +64,7 @@ internal sealed class EngineNetworks(EngineAdapter engine)
     {
         foreach (EngineAttachment attachment in network.Attachments)
         {
-            // An endpoint without a container goes by its name.
+            // An endpoint without a container is identified by its name.
             string target = attachment.ContainerId.Length == 0 ? attachment.ContainerName : attachment.ContainerId;
             await engine.DisconnectAsync(network.Id, target, cancellation).ConfigureAwait(false);
             _removed.Add($"disconnected {attachment.ContainerName} from network {network.Name}");

@@ -12,15 +12,15 @@ using MeshNet.Node.Ingress;
 namespace MeshNet.Node.Reset;
 
 /// <summary>
-/// Removes everything that MeshNet made on a host, and nothing else, by names and marks alone: it needs no state, no running daemon and no
-/// Docker, and may be repeated. Containers that still run lose their mesh interfaces.
+/// Removes everything that MeshNet created on a host, and nothing else, identifying it by names and marks alone. It needs no state, daemon or Docker, and is
+/// idempotent. Running containers lose their mesh interfaces.
 /// </summary>
 public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
 {
     private readonly ImmutableArray<string>.Builder _removed = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder _failures = ImmutableArray.CreateBuilder<string>();
 
-    /// <param name="paths">Files and directories of ours: state, run directory, sockets.</param>
+    /// <param name="paths">Our files and directories: state, run directory, sockets.</param>
     public ResetReport Run(params IEnumerable<string> paths)
     {
         GatewayReport bridges = new GatewayKernel(gateway).Remove();
@@ -49,7 +49,7 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
         return new(_removed.ToImmutable(), _failures.ToImmutable());
     }
 
-    /// <summary>Tables that a later version made and this one does not know are ours too, by their names.</summary>
+    /// <summary>Matches tables by name, so that those created by a later version are removed too.</summary>
     private void RemoveTables()
     {
         using JsonDocument listing = JsonDocument.Parse(NftablesRunner.ListJson("list tables", gateway.Namespace));
@@ -73,7 +73,7 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
         }
     }
 
-    /// <summary>"meshnet", and "meshnet" with a word of ours behind it; a name that only begins with these letters is somebody's.</summary>
+    /// <summary>Matches "meshnet", alone or followed by '_' or '-'; other names that merely start with these letters are not ours.</summary>
     private static bool IsOurs(string table) =>
         table.Split('_', '-')[0] == GatewayLinks.FullName.Split('_', '-')[0];
 
@@ -90,7 +90,7 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
         }
     }
 
-    /// <summary>A directory that a file system is mounted on stays, empty: the mount is the operator's.</summary>
+    /// <summary>A mount point is emptied but kept: the mount belongs to the operator.</summary>
     private void RemoveDirectory(string path)
     {
         foreach (string directory in Directory.GetDirectories(path))
@@ -129,6 +129,6 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
 }
 
 /// <summary>What a reset did to a host.</summary>
-/// <param name="Removed">In words, one for each object.</param>
+/// <param name="Removed">A description of each removed object.</param>
 /// <param name="Failures">What could not be removed, and why.</param>
 public sealed record ResetReport(ImmutableArray<string> Removed, ImmutableArray<string> Failures);

@@ -7,7 +7,7 @@ using MeshNet.Node.Storage;
 
 namespace MeshNet.Node.Reset;
 
-/// <summary>Whether this host can be reset without harm to others; the reasons against it are sentences.</summary>
+/// <summary>Checks whether this host can be reset without harming other hosts or running containers.</summary>
 internal static class ResetPermission
 {
     /// <returns>Null, or why <c>--force</c> is needed.</returns>
@@ -16,7 +16,7 @@ internal static class ResetPermission
         if (await MemberOfAsync(settings, cancellation).ConfigureAwait(false) is { } membership)
         {
             return $"{membership}: run 'meshnet leave' first, which hands this host's addresses to the others. "
-                + "With --force it is reset anyway, and nobody uses its addresses until 'meshnet node rm'";
+                + "With --force it is reset anyway, and its addresses stay unusable until 'meshnet node rm'";
         }
 
         string[] attached = [.. await networks.AttachedAsync(cancellation).ConfigureAwait(false)];
@@ -31,7 +31,7 @@ internal static class ResetPermission
         {
             using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, CliContext.SocketName));
             StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
-            return status.NodeId.Length == 0 ? null : $"this host is node {status.Node} of mesh {status.ClusterId}";
+            return status.NodeId.Length == 0 ? null : $"this host is {status.Node} in mesh {status.ClusterId}";
         }
 
         if (!File.Exists(Path.Combine(settings.StateDirectory, SqliteStore.FileName)))
@@ -43,7 +43,7 @@ internal static class ResetPermission
         {
             using SqliteStore store = new(settings.StateDirectory);
             NodeIdentity? identity = new NodeIdentityStore(store, new StartWitnessFile(settings.StateDirectory)).Read();
-            return identity is null ? null : $"this host is node {identity.Name} of mesh {identity.Cluster}";
+            return identity is null ? null : $"this host is {identity.Name} in mesh {identity.Cluster}";
         }
         catch (StoreException unreadable)
         {

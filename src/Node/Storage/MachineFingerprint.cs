@@ -2,15 +2,15 @@ using MeshNet.Actors.Identity;
 
 namespace MeshNet.Node.Storage;
 
-/// <summary>Reads what tells this machine from a copy (R9): the installation's id, the board's or VM's id, and the disks' serials.</summary>
+/// <summary>Reads the identifiers that distinguish this machine from a clone (R9): machine-id, the DMI product UUID and disk serials.</summary>
 public static class MachineFingerprint
 {
-    /// <param name="root">"/", or a directory that stands for it in tests.</param>
+    /// <param name="root">"/", or a substitute directory in tests.</param>
     public static MachineIdentity Read(string root = "/")
     {
         string disks = Path.Combine(root, "sys/block");
 
-        // Only disks with an identity of their own: loop devices, RAM disks and removable media come and go.
+        // Only fixed disks with a serial number: loop devices, RAM disks and removable media come and go.
         IEnumerable<string> serials = (Directory.Exists(disks) ? Directory.GetDirectories(disks) : [])
             .Where(disk => ReadText(Path.Combine(disk, "removable")) == "0")
             .Select(disk => ReadText(Path.Combine(disk, "serial")) + ReadText(Path.Combine(disk, "device/serial")))
@@ -27,7 +27,7 @@ public static class MachineFingerprint
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // Some boards refuse; the other parts still tell machines apart.
+            // Some boards deny the read; the other identifiers still distinguish machines.
             return "";
         }
     }

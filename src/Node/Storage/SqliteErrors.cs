@@ -4,7 +4,7 @@ using static SQLitePCL.raw;
 
 namespace MeshNet.Node.Storage;
 
-/// <summary>SQLite's result codes as sentences that say what to do.</summary>
+/// <summary>Turns SQLite's result codes into error messages with a remedy.</summary>
 internal static class SqliteErrors
 {
     private const int ENOSPC = 28;
@@ -17,7 +17,7 @@ internal static class SqliteErrors
         int code = error.SqliteErrorCode;
         string said = sqlite3_errstr(error.SqliteExtendedErrorCode).utf8_to_string();
         int errno = code is SQLITE_IOERR or SQLITE_CANTOPEN ? ErrnoOf(directory) : 0;
-        string sentence = code switch
+        string message = code switch
         {
             SQLITE_FULL => Full(directory),
             SQLITE_READONLY => ReadOnly(path),
@@ -26,14 +26,14 @@ internal static class SqliteErrors
             SQLITE_CORRUPT or SQLITE_NOTADB => Damaged(path, said),
             SQLITE_BUSY => $"the store {path} is in use by another program: stop it, then start meshnet again",
             SQLITE_PERM or SQLITE_CANTOPEN => $"the store {path} cannot be opened ({said}): run meshnet as root, and let it write in {directory}",
-            SQLITE_IOERR => $"the disk under {directory} fails ({said}, SQLite {error.SqliteExtendedErrorCode}): nothing was written; look at the kernel's log",
+            SQLITE_IOERR => $"the disk under {directory} is failing ({said}, SQLite {error.SqliteExtendedErrorCode}): nothing was written; check the kernel log",
             _ => $"the store {path} failed: {error.Message}",
         };
-        return new StoreException(sentence, error);
+        return new StoreException(message, error);
     }
 
     public static string Damaged(string path, string said) =>
-        $"the store {path} is damaged ({said}); the other members still have the networks. Keep a copy of it and make this a new node: "
+        $"the store {path} is damaged ({said}); the other hosts still have the networks. Keep a copy of it and rejoin as a new host: "
         + "run 'meshnet reset --force', start the daemon, then run 'meshnet join'";
 
     private static string Full(string directory) =>
@@ -42,7 +42,7 @@ internal static class SqliteErrors
     private static string ReadOnly(string path) =>
         $"the store {path} is read-only: nothing was written; remount its file system read-write, or correct its permissions";
 
-    /// <summary>The library does not pass on why the kernel refused a call, so the kernel is asked again: by a file of one page beside the store.</summary>
+    /// <summary>SQLite does not expose errno, so this reproduces the failure by writing a one-page file next to the database.</summary>
     private static int ErrnoOf(string directory)
     {
         try

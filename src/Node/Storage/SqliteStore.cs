@@ -7,16 +7,16 @@ using SQLitePCL;
 namespace MeshNet.Node.Storage;
 
 /// <summary>
-/// The node's disk as one SQLite table. A commit is one transaction in the write-ahead log, synced before it returns (R6). The file is
-/// held exclusively, so the log's index lives in memory and a full disk cannot hit a mapped file. Safe for several threads.
+/// The host's durable state in one SQLite table. A commit is one WAL transaction, fsynced before it returns (R6). The file is locked exclusively, so the WAL
+/// index is in memory and a full disk cannot fault a mapped file. Thread-safe.
 /// </summary>
 public sealed class SqliteStore : IDurableStore, IDisposable
 {
     public const string FileName = "meshnet.db";
 
     /// <summary>
-    /// What makes each layout of the file out of the one before, the first out of nothing. They are only ever added to: a program that finds
-    /// a layout which it does not know leaves the file alone.
+    /// Schema migrations, in order; the first creates the schema. The list is append-only, and a version that finds an unknown layout leaves the file
+    /// untouched.
     /// </summary>
     internal static readonly ImmutableArray<string> KnownLayouts =
         ["CREATE TABLE kv (bucket TEXT, key BLOB, value BLOB, PRIMARY KEY (bucket, key)) WITHOUT ROWID"];
@@ -33,14 +33,14 @@ public sealed class SqliteStore : IDurableStore, IDisposable
 
     static SqliteStore()
     {
-        // Hosts have the library under its versioned name; the plain one comes with the packages of developers.
+        // Hosts have the library under its versioned name; the unversioned one comes only with development packages.
         NativeLibrary.SetDllImportResolver(
             typeof(SQLite3Provider_sqlite3).Assembly, (name, _, _) => name == "sqlite3" ? NativeLibrary.Load("libsqlite3.so.0") : 0);
         raw.SetProvider(new SQLite3Provider_sqlite3());
     }
 
-    /// <summary>Opens the store of a state directory, making both if they are not there.</summary>
-    /// <exception cref="StoreException">Another daemon holds it, or it is damaged, read-only, of a later version, on a full disk.</exception>
+    /// <summary>Opens the store in a state directory, creating both if necessary.</summary>
+    /// <exception cref="StoreException">Another daemon holds it, it is damaged, read-only or from a later version, or the disk is full.</exception>
     public SqliteStore(string directory)
         : this(directory, KnownLayouts)
     {
@@ -56,14 +56,14 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         {
             DataSource = FilePath,
             Mode = SqliteOpenMode.ReadWrite,
-            // A pooled connection would keep its lock on the file after its end.
+            // A pooled connection would keep the file locked after it is closed.
             Pooling = false,
             // How long to wait for a file that another process holds, in seconds.
             DefaultTimeout = 1,
         }.ToString());
         _begin = Command("BEGIN IMMEDIATE");
         _end = Command("COMMIT");
-        // SQLite before 3.35 needs the conflict's columns.
+        // SQLite before 3.35 requires an explicit conflict target.
         _put = Command("INSERT INTO kv (bucket, key, value) VALUES ($bucket, $key, $value) ON CONFLICT (bucket, key) DO UPDATE SET value = $value");
         _put.Parameters.AddRange([Text(), Blob("$key"), Blob("$value")]);
         _delete = Command("DELETE FROM kv WHERE bucket = $bucket AND key = $key");
@@ -101,7 +101,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
 
     public void Write(IReadOnlyCollection<StoreWrite> writes) => Explained(() =>
     {
-        // The log is written and not synced; the next commit that is synced syncs it from its beginning.
+        // Writes the WAL without fsync; the next synced commit makes these writes durable too.
         Execute("PRAGMA synchronous = NORMAL");
         try
         {
@@ -148,7 +148,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         }
         catch (SqliteException)
         {
-            // After a full disk or a failing one SQLite has rolled back by itself, and there is nothing left to undo.
+            // After a full disk or an I/O error, SQLite may already have rolled back.
             if (raw.sqlite3_get_autocommit(_connection.Handle) == 0)
             {
                 Execute("ROLLBACK");
@@ -211,7 +211,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         return true;
     }
 
-    /// <summary>Brings the file to the last layout, in one transaction. What it was before stays beside it.</summary>
+    /// <summary>Migrates the file to the latest layout in one transaction, after saving a copy next to it.</summary>
     private void Convert(int layout)
     {
         if (layout > 0)
@@ -229,7 +229,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         Execute("COMMIT");
     }
 
-    /// <summary>For one thread at a time, and with every error as a sentence that names the file.</summary>
+    /// <summary>Serialises access, and turns every SQLite error into a message that names the file.</summary>
     private T Explained<T>(Func<T> use)
     {
         lock (_gate)
@@ -245,7 +245,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         }
     }
 
-    /// <summary>SQLite would make the file readable by others; its log takes over the file's mode.</summary>
+    /// <summary>SQLite would create the file world-readable; the WAL inherits the file's mode.</summary>
     private static bool EnsureFile(string path)
     {
         bool isNew = !File.Exists(path);

@@ -4,7 +4,7 @@ using MeshNet.Linux.Files;
 
 namespace MeshNet.Node.Storage;
 
-/// <summary>The number of the last start as text in a file beside the store, replaced as a whole.</summary>
+/// <summary>Keeps the number of the last start in a text file next to the store, replaced atomically.</summary>
 public sealed class StartWitnessFile(string directory) : IStartWitness
 {
     private readonly string _path = Path.Combine(directory, "last-start");
@@ -19,7 +19,7 @@ public sealed class StartWitnessFile(string directory) : IStartWitness
         string text = File.ReadAllText(_path).Trim();
         return uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint epoch)
             ? epoch
-            : throw new StoreException($"{_path} should hold the number of this node's last start, but holds '{text}': it was changed or the disk is failing");
+            : throw new StoreException($"{_path} should hold the number of this host's last start, but holds '{text}': it was changed or the disk is failing");
     }
 
     public void Write(uint epoch)

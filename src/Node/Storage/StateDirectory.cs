@@ -3,13 +3,13 @@ using MeshNet.Linux.Files;
 
 namespace MeshNet.Node.Storage;
 
-/// <summary>The directory that holds what the node must not forget. Readable by root alone: the cluster's secret is in it.</summary>
+/// <summary>The directory for this host's durable state. Readable only by root, because it contains the mesh secret.</summary>
 internal static class StateDirectory
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Makes it, with its parents, and makes its name durable.</summary>
-    /// <exception cref="StoreException">It cannot be made.</exception>
+    /// <summary>Creates the directory and its parents, and fsyncs the parent directory.</summary>
+    /// <exception cref="StoreException">It cannot be created.</exception>
     public static void Ensure(string path)
     {
         if (Directory.Exists(path))

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace MeshNet.Node.Storage;
 
-/// <summary>Holds a state directory for one process: a lock that the kernel drops with the process, on a file that names its holder.</summary>
+/// <summary>Locks a state directory for one process. The lock file contains the holder's pid, and the kernel releases the lock on exit.</summary>
 internal sealed class StateLock : IDisposable
 {
     private readonly SafeFileHandle _file;
@@ -46,7 +46,7 @@ internal sealed class StateLock : IDisposable
 
         byte[] bytes = new byte[16];
         string text = Encoding.ASCII.GetString(bytes, 0, RandomAccess.Read(file, bytes, 0));
-        // A daemon that has locked the file and not yet written its pid is just starting, and cannot be named.
+        // A daemon that has locked the file but not yet written its pid is still starting; 0 stands for it.
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int pid) ? pid : 0;
     }
 

@@ -3,8 +3,7 @@ using Microsoft.Data.Sqlite;
 namespace MeshNet.Node.Storage;
 
 /// <summary>
-/// A copy of the store as it was before a later version changed its layout: for whoever has to find out what that version did to it. A
-/// host must not go on with it, as with any old copy.
+/// A copy of the store from before a schema migration, kept for diagnosis. As with any old copy, a host must never be run from it.
 /// </summary>
 internal static class StoreCopy
 {
@@ -12,10 +11,10 @@ internal static class StoreCopy
 
     public static string PathOf(string store, int layout) => string.Create(CultureInfo.InvariantCulture, $"{store}{Mark}{layout}");
 
-    /// <exception cref="SqliteException">The disk is full or fails; the store is as it was.</exception>
+    /// <exception cref="SqliteException">The disk is full or failing; the store is unchanged.</exception>
     public static void Make(SqliteConnection store, string path)
     {
-        // SQLite takes an empty file, and would make a new one readable by others.
+        // VACUUM INTO accepts an empty file, and would create a new one world-readable.
         FileStreamOptions forOwner = new()
         {
             Mode = FileMode.Create,
@@ -29,7 +28,7 @@ internal static class StoreCopy
         copy.ExecuteNonQuery();
     }
 
-    /// <summary>Deletes all of a state directory: each holds the secret of the mesh.</summary>
+    /// <summary>Deletes all copies in a state directory, because each contains the mesh secret.</summary>
     public static void DeleteAll(string directory)
     {
         foreach (string copy in Directory.GetFiles(directory, $"{SqliteStore.FileName}{Mark}*"))

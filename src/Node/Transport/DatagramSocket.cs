@@ -3,7 +3,7 @@ using Tmds.Linux;
 
 namespace MeshNet.Node.Transport;
 
-/// <summary>One UDP socket and the loop that reads it, into one buffer that is used again for every datagram.</summary>
+/// <summary>One UDP socket and its receive loop, which reuses a single buffer.</summary>
 internal sealed class DatagramSocket : IDisposable
 {
     private const int DatagramBytesMax = 65_535;
@@ -34,7 +34,7 @@ internal sealed class DatagramSocket : IDisposable
     {
         try
         {
-            // Never waits: a full send buffer drops the datagram here instead of somewhere on the way.
+            // Never blocks: if the send buffer is full, the datagram is dropped, as it might be in the network.
             _socket.SendTo(packet, SocketFlags.None, to);
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
@@ -56,7 +56,7 @@ internal sealed class DatagramSocket : IDisposable
             }
             catch (SocketException)
             {
-                // A peer's ICMP "port unreachable" for an earlier datagram surfaces here: a dead peer is membership's business.
+                // An ICMP "port unreachable" for an earlier datagram surfaces here. Detecting dead peers is left to membership.
             }
             catch (Exception stopped) when (stop.IsCancellationRequested && stopped is OperationCanceledException or ObjectDisposedException)
             {

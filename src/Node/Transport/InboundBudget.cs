@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Transport;
 
-/// <summary>Memory that all arriving messages share. Nobody has proved anything yet at that point, so it is bounded as a whole.</summary>
+/// <summary>A memory budget shared by all inbound messages. Their senders are not authenticated yet, so the total is bounded.</summary>
 internal sealed class InboundBudget(long bytesMax)
 {
     private long _used;

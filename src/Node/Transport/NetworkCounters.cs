@@ -2,7 +2,7 @@ using MeshNet.Actors.Transport;
 
 namespace MeshNet.Node.Transport;
 
-/// <summary>What the sockets' threads count together.</summary>
+/// <summary>Thread-safe counters shared by the sockets.</summary>
 internal sealed class NetworkCounters
 {
     private long _datagramsRefused;

@@ -15,7 +15,7 @@ public sealed class SocketPacketNetwork : IPacketNetwork, IAsyncDisposable
     private readonly StreamSenders _senders;
     private readonly List<Task> _loops = [];
 
-    /// <summary>Takes the port, so that a conflict is found before anything starts.</summary>
+    /// <summary>Binds the port, so that a conflict is found before anything starts.</summary>
     /// <exception cref="PortException">The port is in use, or the address is not this machine's.</exception>
     public SocketPacketNetwork(PacketNetworkOptions options)
     {
@@ -30,7 +30,7 @@ public sealed class SocketPacketNetwork : IPacketNetwork, IAsyncDisposable
             }
             catch (PortException) when (options.Listen.Port == 0 && tries < AnyPortTriesMax)
             {
-                // Any port will do, and this one is free for datagrams only.
+                // Any port will do, and this one is free for UDP but not for TCP.
                 _datagrams.Dispose();
             }
             catch
@@ -43,7 +43,7 @@ public sealed class SocketPacketNetwork : IPacketNetwork, IAsyncDisposable
         _senders = new StreamSenders(options, _counters, _stop.Token);
     }
 
-    /// <summary>With the real port when port 0 was asked for.</summary>
+    /// <summary>The bound address, with the actual port if port 0 was requested.</summary>
     public IPEndPoint LocalEndPoint { get; }
 
     public PacketNetworkStatus Status => _counters.Snapshot();
@@ -73,7 +73,7 @@ public sealed class SocketPacketNetwork : IPacketNetwork, IAsyncDisposable
     }
 }
 
-/// <summary>The daemon cannot listen where it should. The message is a sentence for the operator.</summary>
+/// <summary>The daemon cannot listen on its configured address and port. The message is for the operator.</summary>
 public sealed class PortException(string message, Exception cause) : Exception(message, cause)
 {
     internal static PortException Explain(IPEndPoint wanted, string protocol, SocketException error) => new(

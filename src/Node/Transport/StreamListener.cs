@@ -44,7 +44,7 @@ internal sealed class StreamListener : IDisposable
             }
             catch (SocketException) when (!stop.IsCancellationRequested)
             {
-                // The peer was gone before it was accepted, or file descriptors are short: the pause keeps that from spinning.
+                // The peer disconnected before the accept, or file descriptors are exhausted; the delay prevents a busy loop.
                 await Task.Delay(TimeSpan.FromMilliseconds(100), CancellationToken.None).ConfigureAwait(false);
             }
             catch (Exception stopped) when (stopped is OperationCanceledException or ObjectDisposedException or SocketException)

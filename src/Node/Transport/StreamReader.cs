@@ -4,13 +4,13 @@ using MeshNet.Actors.Transport;
 
 namespace MeshNet.Node.Transport;
 
-/// <summary>Reads length-prefixed messages from one connection. Memory grows with what arrived, not with what is promised.</summary>
+/// <summary>Reads length-prefixed messages from one connection. Memory grows with the bytes received, not with the declared length.</summary>
 internal sealed class StreamReader(
     Socket connection, IPEndPoint source, PacketNetworkOptions options, InboundBudget budget, NetworkCounters counters)
 {
     private const int FirstBufferBytes = 64 * 1024;
 
-    /// <summary>The sender ends an idle connection; this side only does it when the sender is gone without a word.</summary>
+    /// <summary>The sender closes idle connections; this longer timeout only catches a sender that has vanished.</summary>
     private TimeSpan IdleTimeout => options.IdleTimeout * 2;
 
     public async Task RunAsync(IPacketHandler handler, CancellationToken stop)
@@ -29,12 +29,12 @@ internal sealed class StreamReader(
             }
             catch (Exception ended) when (ended is SocketException or OperationCanceledException or ObjectDisposedException)
             {
-                // The peer closed or vanished, or the daemon stops: what had arrived whole was delivered.
+                // The peer closed or vanished, or the daemon is stopping; all complete messages were delivered.
             }
         }
     }
 
-    /// <summary>False when the connection is at its end or has to end.</summary>
+    /// <summary>False if the connection has been closed or must be closed.</summary>
     private async Task<bool> ReadMessageAsync(IPacketHandler handler, CancellationToken stop)
     {
         byte[] prefix = new byte[4];
@@ -135,7 +135,7 @@ internal sealed class StreamReader(
         return true;
     }
 
-    /// <summary>An idle connection is not cut but closed: 0 bytes, as if the peer had ended it.</summary>
+    /// <summary>Returns 0 bytes on timeout, so that an idle connection counts as closed by the peer, not as cut.</summary>
     private static async Task<int> WithinAsync(TimeSpan time, Func<CancellationToken, ValueTask<int>> read, CancellationToken stop)
     {
         using CancellationTokenSource idle = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -4,18 +4,18 @@ using System.Threading.Channels;
 namespace MeshNet.Node.Transport;
 
 /// <summary>
-/// The queue and the connection to one peer: connects for the first message, keeps the connection while messages come, ends when none has come
-/// for a while. What cannot be delivered is dropped and counted; the protocols above repeat what matters.
+/// The queue and connection for one peer: connects on the first message and closes after the idle timeout. Undeliverable messages are dropped and counted; the
+/// protocols above retry what matters.
 /// </summary>
 internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options, NetworkCounters counters, CancellationToken stop)
 {
     private const int TCP_USER_TIMEOUT = 18;
 
     /// <summary>
-    /// How long the peer may acknowledge nothing. When a way opens again, TCP would wait about as long as it was shut before it tries: a new
-    /// connection gets through at once.
+    /// How long sent data may stay unacknowledged. After an outage, TCP's back-off would delay the next retransmission by about the length of the outage,
+    /// whereas a new connection works at once.
     /// </summary>
-    private const int SilenceMillisecondsMax = 5_000;
+    private const int UserTimeoutMilliseconds = 5_000;
 
     private readonly Channel<ReadOnlyMemory<byte>> _queue = Channel.CreateBounded<ReadOnlyMemory<byte>>(
         new BoundedChannelOptions(options.QueuedMessagesMax) { SingleReader = true });
@@ -28,7 +28,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
 
     public Task Completion { get; set; } = Task.CompletedTask;
 
-    /// <summary>False when this sender has ended: the message needs another.</summary>
+    /// <summary>False if this sender has stopped, so that the message needs a new one.</summary>
     public bool TryEnqueue(ReadOnlyMemory<byte> packet, out bool isFull)
     {
         isFull = false;
@@ -58,7 +58,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         }
         catch (Exception broken) when (broken is SocketException or OperationCanceledException)
         {
-            // The message in hand is lost with the connection.
+            // The message being sent is lost with the connection.
             counters.StreamsFailed(1);
         }
         finally
@@ -68,7 +68,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         }
     }
 
-    /// <summary>False when nothing has come for the idle time, and nothing slipped in at the end of it.</summary>
+    /// <summary>False if the idle timeout expired and no message arrived at the last moment.</summary>
     private async Task<bool> WaitAsync()
     {
         using CancellationTokenSource idle = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -85,7 +85,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         }
     }
 
-    /// <summary>Sends on the connection at hand; one that the peer has closed meanwhile, by a restart, is replaced once.</summary>
+    /// <summary>Sends on the existing connection, and reconnects once if the peer has closed it, for example by restarting.</summary>
     private async Task DeliverAsync(ReadOnlyMemory<byte> packet)
     {
         if (_connection is not null && !IsClosedByPeer(_connection))
@@ -97,7 +97,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
             }
             catch (SocketException)
             {
-                // Tried again below: the peer drops what it has had before.
+                // Retried below; the peer discards duplicates.
             }
         }
 
@@ -109,7 +109,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
     private async Task<Socket> ConnectAsync()
     {
         Socket connection = new(peer.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        connection.SetRawSocketOption((int)SocketOptionLevel.Tcp, TCP_USER_TIMEOUT, BitConverter.GetBytes(SilenceMillisecondsMax));
+        connection.SetRawSocketOption((int)SocketOptionLevel.Tcp, TCP_USER_TIMEOUT, BitConverter.GetBytes(UserTimeoutMilliseconds));
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         deadline.CancelAfter(options.ConnectTimeout);
         try
@@ -143,7 +143,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         }
     }
 
-    /// <summary>Nobody ever sends on an outgoing connection but its end.</summary>
+    /// <summary>The peer never sends data on an outgoing connection, so a readable socket means that it was closed.</summary>
     private static bool IsClosedByPeer(Socket connection) => connection.Poll(0, SelectMode.SelectRead);
 
     private void Close()

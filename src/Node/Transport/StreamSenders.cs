@@ -20,7 +20,7 @@ internal sealed class StreamSenders(PacketNetworkOptions options, NetworkCounter
                     return;
                 }
 
-                // The former one has just gone idle and closes: a new one takes over.
+                // There is no sender yet, or the previous one has gone idle and is closing.
                 sender = new StreamSender(to, options, counters, stop);
                 _ = sender.TryEnqueue(packet, out isFull);
                 _senders[to] = sender;

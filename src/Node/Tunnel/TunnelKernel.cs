@@ -5,10 +5,10 @@ using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Node.Tunnel;
 
-/// <summary>The tunnels to other hosts on this host's kernel, or by a program in its place.</summary>
-/// <param name="tunnel">Its owner disposes of it.</param>
+/// <summary>The WireGuard tunnels to other hosts, in the kernel or in a userspace implementation.</summary>
+/// <param name="tunnel">Disposed by the caller.</param>
 /// <param name="port">The device's UDP port.</param>
-/// <param name="isTranslated">The others know this host by an address that is not its own. Only packets from within open a way through a translator.</param>
+/// <param name="isTranslated">This host is behind NAT, where only outgoing packets keep a mapping open, so keepalives are needed.</param>
 public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslated) : ITunnelKernel
 {
     private static readonly byte[] s_purpose = "meshnet tunnel 1"u8.ToArray();
@@ -23,7 +23,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         }
         catch (IOException)
         {
-            // Whoever goes on meets it again, and reports it as a fault.
+            // The next operation hits the same error and reports it as a fault.
             return null;
         }
     }
@@ -53,7 +53,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         Keepalive = isTranslated ? WireGuardPeer.TranslatorTimeout : TimeSpan.Zero,
     };
 
-    /// <summary>Whoever lacks the mesh's secret, such as a host that was removed before it changed, opens no tunnel even with a key that is known.</summary>
+    /// <summary>Derives the preshared key, so that a host without the current mesh secret, such as a removed one, cannot connect even with a known key.</summary>
     private static WireGuardSecret Shared(ClusterSecret secret) =>
         new(HKDF.DeriveKey(HashAlgorithmName.SHA256, secret.Bytes.ToArray(), WireGuardKey.Length, salt: [], info: s_purpose));
 
