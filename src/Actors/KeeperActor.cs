@@ -1,9 +1,6 @@
 namespace MeshNet.Actors;
 
-/// <summary>
-/// Keeps something on this host as the mesh's view wants it: follows each view, and looks again in rounds, so that what somebody has changed is
-/// repaired.
-/// </summary>
+/// <summary>Base class of reconcilers: applies each mesh view to this host, and resyncs periodically to repair drift.</summary>
 public abstract class KeeperActor : TaskActor, IWithTimers, IBlocks
 {
     private const string RoundTimer = "round";
@@ -11,13 +8,13 @@ public abstract class KeeperActor : TaskActor, IWithTimers, IBlocks
     private readonly TimeSpan _round;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
-    /// <param name="round">How long drift may last.</param>
+    /// <param name="round">The resync interval.</param>
     protected KeeperActor(IActorRef mesh, TimeSpan round)
     {
         (Mesh, _round) = (mesh, round);
         Receive<MeshView>(view =>
         {
-            // The answer to our question may come after a later view.
+            // The reply to GetMeshView may arrive after a newer view.
             if (!(view.Revision < View?.Revision))
             {
                 MeshView? former = View;

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors;
 
-/// <summary>The actors of a mesh that Docker's edges ask.</summary>
+/// <summary>The mesh actors that the Docker adapters send requests to.</summary>
 /// <param name="Mesh">Answers every <see cref="IMeshRequest"/>.</param>
 /// <param name="Driver">Answers <see cref="PrepareLink"/>, <see cref="AttachLink"/>, <see cref="RemoveLink"/>.</param>
 /// <param name="Names">Answers <see cref="ServeSandbox"/>, <see cref="ReleaseSandbox"/>.</param>

@@ -1,12 +1,12 @@
 namespace MeshNet.Actors;
 
 /// <summary>
-/// Makes actors by a delegate. Akka's own <c>Props.Create</c> takes an expression, compiles it at each call, and evaluates its arguments
-/// once: a restarted actor would go on with what its predecessor had used up, a generator of random numbers for one.
+/// Creates actors from a delegate. Akka's <c>Props.Create</c> compiles an expression on each call and evaluates its arguments only once, so a restarted actor would reuse
+/// its predecessor's state, such as a random generator.
 /// </summary>
 public static class PropsFactory
 {
-    /// <summary>The actor runs where its class says: see <see cref="IBlocks"/> and <see cref="IHoldsState"/>.</summary>
+    /// <summary>The actor's type selects its dispatcher: see <see cref="IBlocks"/> and <see cref="IHoldsState"/>.</summary>
     public static Props Create<TActor>(Func<TActor> make)
         where TActor : ActorBase
     {

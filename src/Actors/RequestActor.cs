@@ -1,14 +1,13 @@
 namespace MeshNet.Actors;
 
 /// <summary>
-/// An actor for one errand: it asks others one after the other, each answer leads to the next question, and after the last it stops.
-/// A refusal, a failure or an answer that does not come in time ends the errand too. Each request has a reply address of its own, so a
-/// reply that comes after its timeout is never taken for the next one.
+/// An actor for one operation: it sends a sequence of requests and stops after the last reply, or on a refusal, failure or timeout. Each request has its own reply
+/// address, so a late reply is never mistaken for the next one.
 /// </summary>
-/// <param name="patience">For each single answer.</param>
-public abstract class RequestActor(TimeSpan patience) : ReceiveActor, IWithTimers
+/// <param name="defaultTimeout">The timeout of each request.</param>
+public abstract class RequestActor(TimeSpan defaultTimeout) : ReceiveActor, IWithTimers
 {
-    private const string TimeoutTimer = "patience";
+    private const string TimeoutTimer = "timeout";
 
     private int _requests;
 
@@ -19,7 +18,7 @@ public abstract class RequestActor(TimeSpan patience) : ReceiveActor, IWithTimer
 
     protected override void PreStart() => Begin();
 
-    /// <summary>A defect is a failure like any other: whoever waits is told, and nothing is begun a second time.</summary>
+    /// <summary>Treats a crash as a failure: the caller is notified, and no step is repeated.</summary>
     protected override void PreRestart(Exception reason, object? message)
     {
         Fail($"an internal error, see the log: {reason.Message}");
@@ -31,8 +30,8 @@ public abstract class RequestActor(TimeSpan patience) : ReceiveActor, IWithTimer
     /// <summary>The first step.</summary>
     protected abstract void Begin();
 
-    /// <summary>The errand cannot be carried out. Whoever overrides this tells someone and stops the actor.</summary>
-    /// <param name="reason">A sentence for people.</param>
+    /// <summary>Called when the operation fails. An override reports the error and stops the actor.</summary>
+    /// <param name="reason">A user-facing message.</param>
     protected abstract void Fail(string reason);
 
     /// <param name="otherwise">What to do about a refusal instead of failing.</param>
@@ -42,12 +41,12 @@ public abstract class RequestActor(TimeSpan patience) : ReceiveActor, IWithTimer
         Await(target.Path.Name, then, otherwise);
     }
 
-    /// <summary>Waits for what was begun already, usually a task that is piped to <see cref="NextReply"/>.</summary>
-    /// <param name="whom">Who is to answer, for the sentence that says that nobody did.</param>
-    /// <param name="timeout">In place of the errand's own.</param>
+    /// <summary>Waits for work already started, usually a task piped to <see cref="NextReply"/>.</summary>
+    /// <param name="whom">Names the responder in the timeout message.</param>
+    /// <param name="timeout">Overrides the default timeout.</param>
     protected void Await<T>(string whom, Action<T> then, Action<string>? otherwise = null, TimeSpan? timeout = null)
     {
-        TimeSpan limit = timeout ?? patience;
+        TimeSpan limit = timeout ?? defaultTimeout;
         Action<string> fail = otherwise ?? Fail;
         _requests++;
         Timers.StartSingleTimer(TimeoutTimer, new TimedOut(), limit);
@@ -70,7 +69,7 @@ public abstract class RequestActor(TimeSpan patience) : ReceiveActor, IWithTimer
 
     private sealed record Reply(int Request, object Message);
 
-    /// <summary>Passes what it is told on to the errand, with the number of the request.</summary>
+    /// <summary>Forwards messages to the request actor, tagged with the request number.</summary>
     private sealed class ReplyAddress(IInternalActorRef requestActor, int request) : MinimalActorRef
     {
         public override ActorPath Path => requestActor.Path;

@@ -3,10 +3,10 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace MeshNet.Actors.AdminCluster;
 
-/// <summary>One start of the admin system, which is in one cluster at most until it ends.</summary>
+/// <summary>One run of the admin system. It joins at most one Akka cluster.</summary>
 internal sealed class AdminLife
 {
-    /// <summary>A member that was declared down ends by itself within a second.</summary>
+    /// <summary>A downed member terminates by itself within a second.</summary>
     private static readonly TimeSpan DownTimeout = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
@@ -14,7 +14,7 @@ internal sealed class AdminLife
     private readonly AkkaCluster _cluster;
     private readonly SilentHosts _silent;
 
-    /// <param name="supervisor">Hears of the cluster's members, and of the end.</param>
+    /// <param name="supervisor">Notified of member changes and of termination.</param>
     public AdminLife(ActorSystem system, IActorRef supervisor)
     {
         System = system;
@@ -27,10 +27,10 @@ internal sealed class AdminLife
 
     public ActorSystem System { get; }
 
-    /// <summary>The random number of this start.</summary>
+    /// <summary>The random UID of this run.</summary>
     public uint Start => unchecked((uint)_cluster.SelfUniqueAddress.Uid);
 
-    /// <summary>By the last word of the cluster, the oldest first.</summary>
+    /// <summary>As last reported by Akka.Cluster, oldest first.</summary>
     public IReadOnlyList<AdminMember> Members { get; private set; } = [];
 
     public void See(IReadOnlyList<AdminMember> members)
@@ -38,7 +38,7 @@ internal sealed class AdminLife
         Members = members;
         foreach (Address other in members.Select(member => AdminAddress.Of(member.Host)).Where(address => address != _cluster.SelfAddress))
         {
-            // Without heartbeats Akka would never make a detector for it.
+            // Akka creates a member's failure detector only on its first heartbeat.
             if (!_cluster.FailureDetector.IsMonitoring(other))
             {
                 _cluster.FailureDetector.Heartbeat(other);
@@ -46,20 +46,20 @@ internal sealed class AdminLife
         }
     }
 
-    /// <param name="silent">Members that do not live any more.</param>
-    /// <param name="isCalm">Akka.Cluster has nothing to do.</param>
+    /// <param name="silent">Members that are no longer alive.</param>
+    /// <param name="isCalm">Akka.Cluster is idle.</param>
     public void See(IEnumerable<NodeId> silent, bool isCalm)
     {
         _silent.Are(silent);
         ((IIdleScheduler)System.Scheduler).IsCalm = isCalm;
     }
 
-    /// <summary>Into the cluster of this host; that of a new one if it is this host itself.</summary>
+    /// <summary>Joins the host's cluster, or founds a new one if the host is this one.</summary>
     public void Join(NodeId host) => _cluster.Join(AdminAddress.Of(host));
 
     public void Down(NodeId host) => _cluster.Down(AdminAddress.Of(host));
 
-    /// <summary>A member that ends without having been declared down keeps the others waiting, and itself.</summary>
+    /// <summary>Downs this member first: terminating without that stalls both it and the other members.</summary>
     public async Task EndAsync()
     {
         if (Members.Count > 0)
@@ -71,7 +71,7 @@ internal sealed class AdminLife
             }
             catch (TimeoutException)
             {
-                // It is ended below.
+                // Terminated below.
             }
         }
 

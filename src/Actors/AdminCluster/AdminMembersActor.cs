@@ -8,7 +8,7 @@ using ClusterEvent = Akka.Cluster.ClusterEvent;
 
 namespace MeshNet.Actors.AdminCluster;
 
-/// <summary>Lives in the admin system, and tells the steward outside who is a member of its cluster, and when the others have shut it out.</summary>
+/// <summary>Runs in the admin system and reports the cluster's members, and this member's expulsion, to the admin supervisor.</summary>
 internal sealed class AdminMembersActor : ReceiveActor
 {
     private static readonly Comparer<AkkaMember> OldestFirst =

@@ -4,17 +4,17 @@ using MeshNet.Protocol.AdminCluster;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>
-/// Runs <see cref="AdminSupervisor"/>: tells it what membership and Akka.Cluster see, and carries out what it decides about the admin system. It lives among the
-/// node's own actors, because the admin system may end at any time.
+/// Runs <see cref="AdminSupervisor"/>: feeds it the state of membership and Akka.Cluster, and executes its effects. It lives in the local actor system, because the admin
+/// system may terminate at any time.
 /// </summary>
 public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
 {
     private const string WakeUpKey = "wake-up";
 
-    /// <summary>After a failure to make an admin system.</summary>
+    /// <summary>Delay after the admin system fails to start.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
-    /// <summary>Those who ask while none runs: the rest get no answer.</summary>
+    /// <summary>Limit on requests queued while no admin system runs. The rest get no reply.</summary>
     private const int WaitingMax = 256;
 
     private readonly NodeId _self;
@@ -40,26 +40,26 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
         Receive<MembershipView>(view =>
         {
             _view = view;
-            Carry(_supervisor.See(Now, view));
+            Execute(_supervisor.See(Now, view));
         });
-        Receive<MembershipEvent.RemovedByOthers>(_ => Carry(_supervisor.Retire(Now)));
+        Receive<MembershipEvent.RemovedByOthers>(_ => Execute(_supervisor.Retire(Now)));
         Receive<AdminMade>(Begin);
         Receive<AdminFailed>(Fail);
         Receive<AdminMembersSeen>(seen => seen.System == _life?.System, seen =>
         {
             _life!.See(seen.Members);
-            Carry(_supervisor.See(Now, seen.Members, seen.HasConverged));
+            Execute(_supervisor.See(Now, seen.Members, seen.HasConverged));
         });
         Receive<AdminShutOut>(shut => shut.System == _life?.System, _ =>
         {
             _expulsions++;
-            Carry(_supervisor.ShutOut(Now));
+            Execute(_supervisor.ShutOut(Now));
         });
-        Receive<WakeUp>(_ => Carry(_supervisor.Advance(Now)));
+        Receive<WakeUp>(_ => Execute(_supervisor.Advance(Now)));
         Receive<Retry>(_ => Make(Task.CompletedTask));
         Receive<RestartAdmin>(_ =>
         {
-            Carry(_supervisor.ShutOut(Now));
+            Execute(_supervisor.ShutOut(Now));
             Sender.Tell(Akka.Done.Instance);
         });
         Receive<GetAdminSystem>(_ => Answer(Sender));
@@ -74,7 +74,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
     }
 
     /// <param name="membership">Answers <see cref="GetMembershipView"/> and takes <see cref="MoveAdmin"/>.</param>
-    /// <param name="make">Makes an admin system. That takes some 100 ms, so not on a thread that this node's actors run on.</param>
+    /// <param name="make">Creates an admin system. That takes about 100 ms, so it must not run on an actor thread.</param>
     public static Props Props(NodeId self, IActorRef membership, Func<Task<ActorSystem>> make) => BackOffSupervisor.Create(() => new AdminSupervisorActor(self, membership, make));
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -95,12 +95,12 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
         EndUnwatched();
     }
 
-    private void Carry(IReadOnlyList<AdminSupervisorEffect> effects)
+    private void Execute(IReadOnlyList<AdminSupervisorEffect> effects)
     {
         foreach (AdminSupervisorEffect effect in effects)
         {
             _log.Debug("{0}", effect);
-            Carry(effect);
+            Execute(effect);
         }
 
         _life?.See(_supervisor.Unreachable, _supervisor.IsCalm);
@@ -115,7 +115,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void Carry(AdminSupervisorEffect effect)
+    private void Execute(AdminSupervisorEffect effect)
     {
         switch (effect)
         {
@@ -139,11 +139,11 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
                 _membership.Tell(new MoveAdmin(announce.Place));
                 break;
             default:
-                throw new InvalidOperationException($"{effect} is not known to the steward's actor");
+                throw new InvalidOperationException($"{effect} is not known to the admin supervisor");
         }
     }
 
-    /// <param name="former">The end of the one before.</param>
+    /// <param name="former">Termination of the previous admin system.</param>
     private void Make(Task former)
     {
         _making = MakeAsync(former);
@@ -160,7 +160,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
     {
         if (_making is not { IsCompletedSuccessfully: true } making || making.Result != made.System)
         {
-            // It was ended while it began.
+            // It was stopped while starting.
             return;
         }
 
@@ -169,14 +169,14 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
         _life = new AdminLife(made.System, Self);
         _waiting.ForEach(asker => asker.Tell(made.System));
         _waiting.Clear();
-        Carry(_supervisor.Started(Now, _life.Start));
+        Execute(_supervisor.Started(Now, _life.Start));
     }
 
     private void Fail(AdminFailed failed)
     {
         _making = null;
         _error = failed.Cause.Message;
-        _log.Error(failed.Cause, "the admin system could not be started, and commands for the whole mesh do not work here; it is tried again");
+        _log.Error(failed.Cause, "the admin system failed to start, so mesh-wide commands do not work on this host; retrying");
         Timers.StartSingleTimer(nameof(Retry), new Retry(), RetryDelay);
     }
 
@@ -200,12 +200,12 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
         _error);
 
     private void EndUnwatched() => EndAsync().ContinueWith(
-        failed => _log.Warning("the admin system did not end well: {0}", failed.Exception!.InnerException!.Message),
+        failed => _log.Warning("the admin system did not shut down cleanly: {0}", failed.Exception!.InnerException!.Message),
         CancellationToken.None,
         TaskContinuationOptions.OnlyOnFaulted,
         TaskScheduler.Default);
 
-    /// <summary>Ends the one that runs, or the one that begins as soon as it has begun.</summary>
+    /// <summary>Terminates the running admin system, or a starting one as soon as it is up.</summary>
     private async Task EndAsync()
     {
         AdminLife? life = _life;

@@ -3,10 +3,10 @@ using Google.Protobuf;
 
 namespace MeshNet.Actors.AdminCluster;
 
-/// <summary>One link to another node's admin system, as Akka.Remote wants to see it.</summary>
+/// <summary>An Akka.Remote association with another host's admin system.</summary>
 internal sealed class ClusterLink : AssociationHandle
 {
-    /// <summary>What may arrive before Akka says who reads it: the greeting, and little else.</summary>
+    /// <summary>Limit on events buffered until Akka attaches a reader: little more than the handshake.</summary>
     private const int WaitingMax = 64;
 
     private readonly ClusterLinks _links;
@@ -25,14 +25,14 @@ internal sealed class ClusterLink : AssociationHandle
             given => Attach(given.Result), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
     }
 
-    /// <summary>Of the admin system that it belongs to.</summary>
+    /// <summary>The transport of the admin system that owns this link.</summary>
     public MeshTransport Owner { get; }
 
     public NodeId Peer { get; }
 
     public ulong Number { get; }
 
-    /// <returns>False when it is too long to be sent at all.</returns>
+    /// <returns>False if the payload is too large.</returns>
     public override bool Write(ByteString payload)
     {
         if (payload.Length > ClusterFrame.BytesMax)

@@ -4,18 +4,15 @@ using MeshNet.Actors.Transport;
 
 namespace MeshNet.Actors.AdminCluster;
 
-/// <summary>
-/// Where a node's transport and its admin system meet: the links between this admin system and others. It outlives each admin system;
-/// any thread may call it.
-/// </summary>
+/// <summary>The links between this admin system and other hosts', carried by the mesh transport. Outlives each admin system. Thread-safe.</summary>
 public sealed class ClusterLinks(NodeId self, IActorRef transport)
 {
-    /// <summary>Akka has one or two with each node; more are left over from restarts whose end got lost.</summary>
+    /// <summary>Akka uses one or two links per host; any more are stale ones whose End frame was lost in a restart.</summary>
     private const int PerPeerMax = 8;
 
     /// <summary>
-    /// Akka gives up an opening that is not answered, and begins another. Those that waited for a stream arrive together, each with its end right
-    /// behind it. Told of them all at once, Akka can take one that is over for the newest, and never reads the one that is open.
+    /// Delay before an inbound link is reported. Akka abandons an unanswered Open and sends another, so a stalled stream delivers several at once, each followed by its
+    /// End. Given them all, Akka can mistake a closed link for the newest and never read the open one.
     /// </summary>
     private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(50);
 
@@ -25,7 +22,7 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
 
     internal NodeId Self => self;
 
-    /// <summary>From here on others may open links, to the admin system that this transport is of.</summary>
+    /// <summary>Starts accepting inbound links for the admin system that owns this transport.</summary>
     internal void Listen(MeshTransport owner, IAssociationEventListener listener)
     {
         lock (_gate)
@@ -42,7 +39,7 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
         return link;
     }
 
-    /// <summary>An admin system ends, and all its links with it. The next one may have begun already.</summary>
+    /// <summary>Closes all links of a terminating admin system. Its successor may already be running.</summary>
     internal void Close(MeshTransport owner)
     {
         ClusterLink[] links;
@@ -57,7 +54,7 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
 
     internal void Send(NodeId peer, ClusterFrame frame) => transport.Tell(new SendTo(peer, frame), ActorRefs.NoSender);
 
-    /// <summary>This side ends a link.</summary>
+    /// <summary>Closes a link from this side.</summary>
     internal void End(ClusterLink link)
     {
         if (Remove(link.Peer, link.Number) is not null)
@@ -71,7 +68,7 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
         switch (frame.Kind)
         {
             case ClusterFrameKind.Open:
-                Welcome(from, frame.Link);
+                Accept(from, frame.Link);
                 break;
             case ClusterFrameKind.Data when Find(from, frame.Link) is { } link:
                 link.Deliver(frame.Bytes);
@@ -80,19 +77,19 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
                 Remove(from, frame.Link)?.Ended();
                 break;
             default:
-                // The other has not noticed that this system was started anew.
+                // The peer has not noticed that this admin system restarted.
                 Send(from, new ClusterFrame(frame.Link, ClusterFrameKind.End, default));
                 break;
         }
     }
 
-    private void Welcome(NodeId from, ulong number)
+    private void Accept(NodeId from, ulong number)
     {
         (MeshTransport Owner, IAssociationEventListener Listener)? listening;
         lock (_gate)
         {
-            bool isRoom = _links.Keys.Count(link => link.Peer == from) < PerPeerMax && !_links.ContainsKey((from, number));
-            listening = isRoom ? _listening : null;
+            bool hasCapacity = _links.Keys.Count(link => link.Peer == from) < PerPeerMax && !_links.ContainsKey((from, number));
+            listening = hasCapacity ? _listening : null;
         }
 
         if (listening is not { } open)

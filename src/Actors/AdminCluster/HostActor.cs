@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.AdminCluster;
 
-/// <summary><c>/user/host</c> of each admin system: answers other hosts' questions about this one.</summary>
+/// <summary><c>/user/host</c> of each admin system: serves other hosts' requests to this one.</summary>
 public sealed class HostActor : ReceiveActor
 {
     public const string Name = "host";
@@ -13,9 +13,9 @@ public sealed class HostActor : ReceiveActor
     protected override void PostStop() => _ending.Cancel();
 }
 
-/// <summary>This host's management API, as other hosts may use it.</summary>
+/// <summary>This host's management API, as exposed to other hosts.</summary>
 public interface IHostApi
 {
-    /// <summary>Never fails but by cancellation: what goes wrong is an answer with a status of 400 or above.</summary>
+    /// <summary>Throws only on cancellation: errors are responses with a status of 400 or above.</summary>
     Task<HostAnswer> AskAsync(HostQuestion question, CancellationToken cancellation);
 }

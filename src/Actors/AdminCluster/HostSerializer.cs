@@ -3,15 +3,15 @@ using Akka.Serialization;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>
-/// Writes the messages between admin systems, and knows no other. A manifest never changes its meaning: a later version appends fields, which
-/// this one skips, or takes a new manifest, which this one refuses.
+/// Serializes the messages between admin systems, and no others. A manifest never changes its meaning: a later version appends fields, which this one skips, or uses a
+/// new manifest, which this one rejects.
 /// </summary>
 public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string Question = "question";
     private const string Answer = "answer";
 
-    /// <summary>Akka's own are below 100.</summary>
+    /// <summary>Akka reserves identifiers below 100.</summary>
     public override int Identifier => 7947;
 
     public override string Manifest(object o) => o switch
@@ -35,5 +35,5 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
         _ => throw Unknown(manifest),
     };
 
-    private static NotSupportedException Unknown(string what) => new($"{what} is no message between hosts that this version knows");
+    private static NotSupportedException Unknown(string what) => new($"{what} is not an admin message that this version supports");
 }

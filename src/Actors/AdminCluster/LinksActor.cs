@@ -2,7 +2,7 @@ using MeshNet.Actors.Transport;
 
 namespace MeshNet.Actors.AdminCluster;
 
-/// <summary>Hands what other admin systems send to the links of this one. It runs beside the node's other actors and does no more than that.</summary>
+/// <summary>Passes frames from other admin systems to this host's links. Runs in the local actor system.</summary>
 public sealed class LinksActor : TransportReceiver
 {
     private readonly IActorRef _transport;

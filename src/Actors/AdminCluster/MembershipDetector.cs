@@ -5,8 +5,8 @@ using Akka.Remote;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>
-/// What Akka.Cluster asks whether a member can be reached: it says what membership says, so there are no heartbeats beside membership's. Akka makes
-/// one for each member by its name in admin.conf, and tells its address only to an heir of this class.
+/// An Akka.Cluster failure detector backed by mesh membership, so Akka needs no heartbeats of its own. Akka creates one per member from the type name in admin.conf, and
+/// passes the member's address only to subclasses of this base class.
 /// </summary>
 public sealed class MembershipDetector(Config config, EventStream events) : PhiAccrualFailureDetector(config, events)
 {
@@ -15,7 +15,7 @@ public sealed class MembershipDetector(Config config, EventStream events) : PhiA
     public override bool IsAvailable => !_silent.Contains(Address);
 }
 
-/// <summary>Members of the admin cluster that do not live any more. Detectors get nothing of ours from Akka but their system's event stream.</summary>
+/// <summary>Admin cluster members that are no longer alive. Keyed by event stream, the only shared object that Akka passes to a detector.</summary>
 internal sealed class SilentHosts
 {
     private static readonly ConditionalWeakTable<EventStream, SilentHosts> s_ofSystems = [];

@@ -5,8 +5,8 @@ using Akka.Remote.Transport;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>
-/// Carries Akka.Remote over the node's own sealed streams, in place of sockets: no second port, no second secret, and nothing unauthenticated is
-/// parsed (I6). Akka makes it by its name in admin.conf.
+/// Carries Akka.Remote over the mesh's encrypted streams instead of its own sockets: no second port, no second secret, and nothing unauthenticated is parsed (I6). Akka
+/// creates it from the type name in admin.conf.
 /// </summary>
 public sealed class MeshTransport : Akka.Remote.Transport.Transport
 {
@@ -33,7 +33,7 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport
 
     public override Task<AssociationHandle> Associate(Address remoteAddress) => AdminAddress.NodeOf(remoteAddress) is { } peer
         ? Task.FromResult<AssociationHandle>(_links.Open(this, peer))
-        : Task.FromException<AssociationHandle>(new InvalidAssociationException($"{remoteAddress} is not the address of a node"));
+        : Task.FromException<AssociationHandle>(new InvalidAssociationException($"{remoteAddress} is not the address of a host"));
 
     public override Task<bool> Shutdown()
     {
@@ -42,7 +42,7 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport
     }
 }
 
-/// <summary>Given to an admin system at its start, so that its transport finds the node that it belongs to.</summary>
+/// <summary>Passed to a new admin system so that its transport can find this host's links.</summary>
 public sealed class LinksSetup(ClusterLinks links) : Setup
 {
     public ClusterLinks Links => links;

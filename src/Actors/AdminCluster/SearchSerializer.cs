@@ -4,8 +4,8 @@ using Akka.Serialization;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>
-/// Akka's serializer of many small messages, cut down to the two by which an actor is found. Among the others is Kill, which Akka.Remote hands to any
-/// actor even from a host that it does not trust.
+/// Akka's miscellaneous-message serializer, restricted to the two messages that resolve an actor. The rest include Kill, which Akka.Remote delivers to any actor even
+/// from an untrusted host.
 /// </summary>
 public sealed class SearchSerializer : SerializerWithStringManifest
 {
@@ -19,7 +19,7 @@ public sealed class SearchSerializer : SerializerWithStringManifest
         _known = [_all.Manifest(new Identify("")), _all.Manifest(new ActorIdentity("", null))];
     }
 
-    /// <summary>That of the serializer whose place it takes.</summary>
+    /// <summary>The identifier of the serializer that this one replaces.</summary>
     public override int Identifier => 16;
 
     public override string Manifest(object o) => Known(_all.Manifest(o));
@@ -34,5 +34,5 @@ public sealed class SearchSerializer : SerializerWithStringManifest
 
     private string Known(string manifest) => _known.Contains(manifest)
         ? manifest
-        : throw new NotSupportedException($"messages of Akka's kind '{manifest}' do not pass between hosts");
+        : throw new NotSupportedException($"Akka messages with manifest '{manifest}' are not allowed between hosts");
 }

@@ -1,19 +1,16 @@
 namespace MeshNet.Actors.Bridges;
 
-/// <summary>
-/// What this host needs so that it and its exported bridges reach those of the others, and the containers of routed networks: a function of the
-/// mesh's view.
-/// </summary>
+/// <summary>The desired routes from this host and its exported bridges to other hosts' bridges and to routed networks. A pure function of the mesh view.</summary>
 /// <param name="Self">This host.</param>
 /// <param name="Own">The bridges that it exports.</param>
-/// <param name="Others">Those of the other hosts, in the order of these.</param>
+/// <param name="Others">The bridges that other hosts export, in host order.</param>
 /// <param name="Hosts">The underlay addresses of the other hosts.</param>
 public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> Own, ImmutableArray<RemoteBridge> Others, ImmutableArray<IPAddress> Hosts)
 {
-    /// <summary>The networks in mode routed.</summary>
+    /// <summary>The networks in routed mode.</summary>
     public ImmutableArray<RoutedNetwork> Networks { get; init; } = [];
 
-    /// <returns>Null while this host has not told the mesh where it is.</returns>
+    /// <returns>Null until this host has announced its address.</returns>
     public static BridgePlan? Of(MeshView view)
     {
         if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self))
@@ -37,12 +34,12 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
         };
     }
 
-    /// <summary>False where the plan of a view can only be that of the one before: most views bring endpoints of networks that are not routed.</summary>
+    /// <summary>False if the plan cannot have changed: most views change only endpoints of networks that are not routed.</summary>
     public static bool IsMoved(MeshView last, MeshView view) =>
         last.Self != view.Self || last.IsSynced != view.IsSynced || !ReferenceEquals(last.Nodes, view.Nodes) || !ReferenceEquals(last.Bridges, view.Bridges)
         || view.Networks.ChangedSince(last.Networks).Any(id => RoutedNetwork.IsRouted(view.Networks.GetValueOrDefault(id) ?? last.Networks[id]));
 
-    /// <summary>The same host without any exported bridge, its own or another's, and without networks.</summary>
+    /// <summary>The plan for this host with no bridges and no networks.</summary>
     public BridgePlan Ended => this with { Own = [], Others = [], Hosts = [], Networks = [] };
 
     public bool IsEmpty => Own.IsEmpty && Others.IsEmpty && Networks.IsEmpty;

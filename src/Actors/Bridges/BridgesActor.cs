@@ -2,14 +2,11 @@ using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Actors.Bridges;
 
-/// <summary>
-/// Keeps this host's routes to the bridges that others export and to the containers of routed networks, and lets their packets pass. Nothing
-/// changes before others were heard.
-/// </summary>
+/// <summary>Reconciles this host's routes and firewall rules for exported bridges and routed networks. Changes nothing until the replica is synced.</summary>
 public sealed class BridgesActor : KeeperActor
 {
-    /// <summary>By then drift is repaired, and a new way between the hosts is taken.</summary>
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(10);
+    /// <summary>The resync interval: bounds how long drift or a changed underlay route goes unnoticed.</summary>
+    private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10);
 
     private readonly IBridgeKernel _kernel;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -19,7 +16,7 @@ public sealed class BridgesActor : KeeperActor
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public BridgesActor(IBridgeKernel kernel, IActorRef mesh)
-        : base(mesh, Round)
+        : base(mesh, ResyncInterval)
     {
         _kernel = kernel;
         _repairs = new("routes", _log);
@@ -30,36 +27,36 @@ public sealed class BridgesActor : KeeperActor
     {
         if (former is null || BridgePlan.IsMoved(former, view))
         {
-            Follow(again: false);
+            Follow(resync: false);
         }
     }
 
-    protected override void OnRound() => Follow(again: true);
+    protected override void OnRound() => Follow(resync: true);
 
-    /// <param name="again">Look at the kernel although the plan is what it was.</param>
-    private void Follow(bool again)
+    /// <param name="resync">Reconcile even if the plan is unchanged.</param>
+    private void Follow(bool resync)
     {
-        // A host that has left has no place in the mesh any more, and takes its routes and rules away.
+        // A host that has left the mesh has no plan, and removes its routes and rules.
         if (View is not { IsSynced: true } view || (BridgePlan.Of(view) ?? _applied?.Ended) is not { } plan)
         {
             return;
         }
 
-        bool stood = plan.Equals(_applied) && _report.Faults.IsEmpty;
-        if (plan.Equals(_applied) && (!again || plan.IsEmpty))
+        bool wasInSync = plan.Equals(_applied) && _report.Faults.IsEmpty;
+        if (plan.Equals(_applied) && (!resync || plan.IsEmpty))
         {
             return;
         }
 
         BridgeReport report = _kernel.Reconcile(plan);
-        if (stood && !report.Edits.IsEmpty)
+        if (wasInSync && !report.Edits.IsEmpty)
         {
             _repairs.Add(report.Edits);
         }
 
-        foreach (string words in report.Faults.Except(_report.Faults).Select(fault => fault.Message))
+        foreach (string message in report.Faults.Except(_report.Faults).Select(fault => fault.Message))
         {
-            _log.Warning("{0}", words);
+            _log.Warning("{0}", message);
         }
 
         (_applied, _report) = (plan, report);

@@ -2,16 +2,16 @@ using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.Bridges;
 
-/// <summary>The routes and rules of this host that join exported bridges and lead to the containers of routed networks.</summary>
+/// <summary>This host's routes and firewall rules for exported bridges and routed networks.</summary>
 public interface IBridgeKernel : IBlockingAdapter
 {
-    /// <summary>Makes them as planned. It is idempotent, and reports rather than throws what the kernel refuses.</summary>
+    /// <summary>Applies the plan. Idempotent; kernel errors are reported, not thrown.</summary>
     BridgeReport Reconcile(BridgePlan plan);
 }
 
-/// <summary>What has become of a plan.</summary>
-/// <param name="Edits">In words, one for each route or set of rules that was made, changed or removed.</param>
-/// <param name="Faults">What is wrong; the key is the subnet that it is about, or the rules.</param>
+/// <summary>The result of applying a plan.</summary>
+/// <param name="Edits">One description per route or rule set that was created, changed or removed.</param>
+/// <param name="Faults">Errors, keyed by subnet or by the rules.</param>
 public sealed record BridgeReport(ImmutableArray<string> Edits, ImmutableArray<KernelFault> Faults)
 {
     public static readonly BridgeReport Nothing = new([], []);

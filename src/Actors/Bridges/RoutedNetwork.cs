@@ -2,11 +2,11 @@ using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Bridges;
 
-/// <summary>A network, or one of its subnets, whose containers are reached by routes, also from hosts without any of them.</summary>
-/// <param name="Parts">Where the containers of other hosts are.</param>
+/// <summary>One subnet of a routed network. Every host has routes to its containers, even a host that runs none of them.</summary>
+/// <param name="Parts">The blocks that hold other hosts' containers.</param>
 public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<RoutedPart> Parts)
 {
-    /// <summary>False where <see cref="Subnet"/> is only the places of its IPv6 addresses.</summary>
+    /// <summary>False if <see cref="Subnet"/> only numbers the network's IPv6 addresses.</summary>
     public bool HasIpv4 { get; init; }
 
     /// <summary>The same for all subnets; null where the network carries only IPv4.</summary>
@@ -20,19 +20,19 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
             return [];
         }
 
-        (uint Address, NodeId Host)[] stations =
+        (uint Address, NodeId Host)[] endpoints =
         [
             .. from endpoint in network.Endpoints.Values
                where endpoint.Rival is null && view.Nodes.ContainsKey(endpoint.Owner)
                orderby endpoint.Address
                select (endpoint.Address, endpoint.Owner),
         ];
-        bool isGateway = stations.Any(station => station.Host == view.Self);
+        bool isGateway = endpoints.Any(entry => entry.Host == view.Self);
         return network.Record.Ipv4Subnets.All.Select(subnet => new RoutedNetwork(
             network.Record.Name,
             subnet,
             [
-                .. Paths(subnet, [.. stations.Where(station => subnet.Contains(station.Address))], isGateway)
+                .. Paths(subnet, [.. endpoints.Where(entry => subnet.Contains(entry.Address))], isGateway)
                     .Where(part => part.Host != view.Self)
                     .Select(part => new RoutedPart(part.Block, network.Record.Ipv6?.CounterpartOf(part.Block, network.Record.Ipv4Subnets), view.Nodes[part.Host])),
             ])
@@ -44,35 +44,35 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
 
     public static bool IsRouted(NetworkView network) => DriverOptions.Of(network.Record.Options).IsRouted;
 
-    private static IEnumerable<(Block Block, NodeId Host)> Paths(Block subnet, (uint Address, NodeId Host)[] stations, bool isGateway)
+    private static IEnumerable<(Block Block, NodeId Host)> Paths(Block subnet, (uint Address, NodeId Host)[] endpoints, bool isGateway)
     {
-        IEnumerable<(Block Block, NodeId Host)> parts = Divide(subnet, stations);
+        IEnumerable<(Block Block, NodeId Host)> parts = Divide(subnet, endpoints);
         if (isGateway)
         {
-            // The gateway's link has the route to the whole subnet.
+            // The route to the whole subnet is on the gateway link, so route the two halves.
             return parts.SelectMany(part => part.Block == subnet ? [(subnet.Lower, part.Host), (subnet.Upper, part.Host)] : new[] { part });
         }
 
-        // Where none is this host's own, some other host says that nobody has an address: by the default route, packets could come back here.
-        return stations.Length == 0 ? parts : parts.Where(part => part.Block != subnet).Prepend((subnet, stations[0].Host));
+        // With no local container, route unused addresses to another host, which rejects them. The default route could loop them back here.
+        return endpoints.Length == 0 ? parts : parts.Where(part => part.Block != subnet).Prepend((subnet, endpoints[0].Host));
     }
 
-    /// <summary>The fewest blocks in which all stations are on one host. Hosts give out addresses from blocks of their own, so there are few.</summary>
-    /// <param name="stations">Addresses in the block, ascending and each once, with their hosts.</param>
-    public static IEnumerable<(Block Block, NodeId Host)> Divide(Block block, ArraySegment<(uint Address, NodeId Host)> stations)
+    /// <summary>The fewest blocks that each hold endpoints of one host only. Hosts allocate from their own blocks, so there are few.</summary>
+    /// <param name="endpoints">The block's addresses, ascending and distinct, with their hosts.</param>
+    public static IEnumerable<(Block Block, NodeId Host)> Divide(Block block, ArraySegment<(uint Address, NodeId Host)> endpoints)
     {
-        if (stations.Count == 0)
+        if (endpoints.Count == 0)
         {
             return [];
         }
 
-        if (stations.All(station => station.Host == stations[0].Host))
+        if (endpoints.All(entry => entry.Host == endpoints[0].Host))
         {
-            return [(block, stations[0].Host)];
+            return [(block, endpoints[0].Host)];
         }
 
-        int lower = stations.Count(station => block.Lower.Contains(station.Address));
-        return Divide(block.Lower, stations[..lower]).Concat(Divide(block.Upper, stations[lower..]));
+        int lower = endpoints.Count(entry => block.Lower.Contains(entry.Address));
+        return Divide(block.Lower, endpoints[..lower]).Concat(Divide(block.Upper, endpoints[lower..]));
     }
 
     public bool Equals(RoutedNetwork? other) =>
@@ -82,5 +82,5 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
 }
 
 /// <summary>A part of a network's subnet whose containers are all on one host.</summary>
-/// <param name="Ipv6">Where their IPv6 addresses are, if they have any.</param>
+/// <param name="Ipv6">The matching IPv6 prefix, if any.</param>
 public sealed record RoutedPart(Block Block, Ipv6Subnet? Ipv6, NodeRecord Host);

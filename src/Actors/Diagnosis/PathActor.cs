@@ -4,16 +4,15 @@ using MeshNet.Actors.Transport;
 namespace MeshNet.Actors.Diagnosis;
 
 /// <summary>
-/// Tests the paths between this node and others, in both directions: a stream asks the other to listen; then each sends the other a datagram and
-/// a packet to the VXLAN port, and the other reports over the stream what it heard. From the first
-/// answer, which comes at once, the clocks are compared.
+/// Probes the paths to other hosts in both directions. A TCP request asks the peer to listen; then each side sends a UDP datagram and a packet to the VXLAN port, and the
+/// peer reports over TCP what it received. The first reply is immediate and is used to compare clocks.
 /// </summary>
 public sealed class PathActor : TransportReceiver, IWithTimers
 {
-    /// <summary>Above the largest datagram there can be.</summary>
+    /// <summary>Larger than any datagram, which forces the message onto TCP.</summary>
     private const int StreamPaddingBytes = 70_000;
 
-    /// <summary>A packet may be lost on a good path.</summary>
+    /// <summary>Several, because even a healthy path can lose one.</summary>
     private const int Packets = 3;
 
     private const int IncomingProbesMax = 64;
@@ -71,7 +70,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         switch (received.Message)
         {
             case PathAsk { Stage: PathStage.Prepare } ask when _incoming.Count < IncomingProbesMax || _incoming.ContainsKey(received.From):
-                Welcome(received.From, received.Source.Address, ask.ProbeId);
+                Accept(received.From, received.Source.Address, ask.ProbeId);
                 break;
             case PathAsk { Stage: PathStage.Datagram } ask when Incoming(received.From, ask.ProbeId) is { } incoming:
                 incoming.DatagramHeard = true;
@@ -87,14 +86,14 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         }
     }
 
-    private void Welcome(NodeId from, IPAddress address, ulong trial)
+    private void Accept(NodeId from, IPAddress address, ulong probeId)
     {
-        _incoming[from] = new IncomingPathProbe(trial, address);
+        _incoming[from] = new IncomingPathProbe(probeId, address);
         Listen();
-        _transport.Tell(new SendTo(from, new PathAnswer(trial, PathStage.Ready, false, false, StreamPaddingBytes, _time.Now)));
-        _transport.Tell(new SendTo(from, new PathAnswer(trial, PathStage.Datagram, false, false, PaddingBytes: 0, Clock: null)));
-        SendPackets(address, trial);
-        Timers.StartSingleTimer((from, trial), new ReportDue(from, trial), ReportDelay);
+        _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Ready, false, false, StreamPaddingBytes, _time.Now)));
+        _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Datagram, false, false, PaddingBytes: 0, Clock: null)));
+        SendPackets(address, probeId);
+        Timers.StartSingleTimer((from, probeId), new ReportDue(from, probeId), ReportDelay);
     }
 
     private void OnHeard(PacketHeard heard)
@@ -113,7 +112,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
             _incoming.Remove(due.Peer);
             _transport.Tell(new SendTo(
                 due.Peer, new PathAnswer(due.ProbeId, PathStage.Report, incoming.DatagramHeard, incoming.VxlanHeard, StreamPaddingBytes, Clock: null)));
-            FallSilent();
+            StopListeningIfIdle();
         }
     }
 
@@ -122,16 +121,16 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         PathRun run = _run!;
         _run = null;
         run.Asker.Tell(run.ToReports());
-        FallSilent();
+        StopListeningIfIdle();
     }
 
-    private IncomingPathProbe? Incoming(NodeId peer, ulong trial) => _incoming.GetValueOrDefault(peer) is { } incoming && incoming.ProbeId == trial ? incoming : null;
+    private IncomingPathProbe? Incoming(NodeId peer, ulong probeId) => _incoming.GetValueOrDefault(peer) is { } incoming && incoming.ProbeId == probeId ? incoming : null;
 
-    private void SendPackets(IPAddress to, ulong trial)
+    private void SendPackets(IPAddress to, ulong probeId)
     {
         for (int sent = 0; sent < Packets; sent++)
         {
-            _probe.Send(to, trial);
+            _probe.Send(to, probeId);
         }
     }
 
@@ -145,16 +144,16 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         IActorRef self = Self;
         try
         {
-            _listening = _probe.Listen((source, trial) => self.Tell(new PacketHeard(source, trial), ActorRefs.NoSender));
+            _listening = _probe.Listen((source, probeId) => self.Tell(new PacketHeard(source, probeId), ActorRefs.NoSender));
         }
         catch (IOException failure)
         {
-            // What is not heard is reported as not heard, and the log says why.
+            // The probes are reported as not received, and the log says why.
             _log.Warning("cannot listen for packets to the VXLAN port: {0}", failure.Message);
         }
     }
 
-    private void FallSilent()
+    private void StopListeningIfIdle()
     {
         if (_run is null && _incoming.Count == 0)
         {

@@ -1,19 +1,19 @@
 namespace MeshNet.Actors.Diagnosis;
 
-/// <summary>To <see cref="PathActor"/>: which paths to these nodes are open? Answer: <see cref="PathReports"/> or a refusal.</summary>
-/// <param name="ProbeId">Random, to tell the trials of several nodes apart.</param>
+/// <summary>To <see cref="PathActor"/>: probe the paths to these hosts. Reply: <see cref="PathReports"/> or a refusal.</summary>
+/// <param name="ProbeId">Random, to distinguish concurrent probes from several hosts.</param>
 public sealed record TryPaths(ulong ProbeId, ImmutableSortedDictionary<NodeId, IPAddress> Peers);
 
-/// <summary>The result for each node that was asked about.</summary>
+/// <summary>The result for each probed host.</summary>
 public sealed record PathReports(ImmutableArray<PathReport> Reports);
 
-/// <summary>Which paths to and from a node are open.</summary>
-/// <param name="Stream">It was asked, and answered, over TCP.</param>
+/// <summary>Which paths to and from a peer work.</summary>
+/// <param name="Stream">The peer replied over TCP.</param>
 /// <param name="DatagramIn">One of its datagrams arrived here.</param>
-/// <param name="DatagramOut">One of this node's arrived there; null when it did not report.</param>
+/// <param name="DatagramOut">A datagram from this host reached the peer; null if it did not report.</param>
 /// <param name="VxlanIn">One of its packets arrived at the VXLAN port here.</param>
-/// <param name="VxlanOut">One of this node's arrived at the VXLAN port there; null when it did not report.</param>
-/// <param name="Clock">Its clock against this node's; null when it did not say.</param>
+/// <param name="VxlanOut">A packet from this host reached the peer's VXLAN port; null if it did not report.</param>
+/// <param name="Clock">The peer's clock offset; null if it sent no time.</param>
 public sealed record PathReport(
     NodeId Peer,
     bool Stream,
@@ -23,13 +23,13 @@ public sealed record PathReport(
     bool? VxlanOut,
     ClockOffset? Clock);
 
-/// <summary>How another node's clock differs from this one's, worked out from a question and its answer as NTP does.</summary>
-/// <param name="Ahead">How far the other clock is ahead, if question and answer took equally long; negative when it is behind.</param>
+/// <summary>The offset of a peer's clock, estimated from one request and its reply as in NTP.</summary>
+/// <param name="Ahead">How far the peer's clock is ahead, assuming symmetric delay; negative if it is behind.</param>
 /// <param name="Uncertainty">Half of the round trip time: <paramref name="Ahead"/> may be wrong by this much.</param>
 public sealed record ClockOffset(TimeSpan Ahead, TimeSpan Uncertainty)
 {
-    /// <param name="asked">This node's time of day when it asked.</param>
-    /// <param name="there">The other's, when it answered, at once.</param>
-    /// <param name="underWay">The time between question and answer, by a clock that does not jump.</param>
+    /// <param name="asked">Local wall-clock time of the request.</param>
+    /// <param name="there">The peer's wall-clock time in its immediate reply.</param>
+    /// <param name="underWay">The round-trip time, on the monotonic clock.</param>
     public static ClockOffset Of(DateTimeOffset asked, DateTimeOffset there, TimeSpan underWay) => new(there - (asked + (underWay / 2)), underWay / 2);
 }

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Diagnosis;
 
-/// <summary>A test that this node's operator asked for, and its results so far.</summary>
+/// <summary>A path probe started on this host, and its results so far.</summary>
 internal sealed class PathRun
 {
     private readonly TryPaths _wanted;
@@ -24,7 +24,7 @@ internal sealed class PathRun
 
     public ulong ProbeId => _wanted.ProbeId;
 
-    /// <summary>A peer listens; its clock was read at the moment between question and answer.</summary>
+    /// <summary>Records that a peer is listening, with the time it read between request and reply.</summary>
     public void Ready(NodeId peer, DateTimeOffset? clock, TimeSpan monotonicNow) => Change(peer, report => report with
     {
         Stream = true,
@@ -36,9 +36,9 @@ internal sealed class PathRun
         : report with { DatagramIn = true });
 
     /// <summary>A packet arrived at the VXLAN port.</summary>
-    public void Heard(IPAddress source, ulong trial)
+    public void Heard(IPAddress source, ulong probeId)
     {
-        if (trial != ProbeId)
+        if (probeId != ProbeId)
         {
             return;
         }
@@ -60,10 +60,10 @@ internal sealed class PathRun
     }
 }
 
-/// <summary>A node that tests its paths to this one, and what was heard from it.</summary>
-internal sealed class IncomingPathProbe(ulong trial, IPAddress address)
+/// <summary>A probe started by another host, and what has arrived from it.</summary>
+internal sealed class IncomingPathProbe(ulong probeId, IPAddress address)
 {
-    public ulong ProbeId => trial;
+    public ulong ProbeId => probeId;
 
     public IPAddress Address => address;
 

@@ -1,15 +1,15 @@
 namespace MeshNet.Actors.Dns;
 
 /// <summary>
-/// Keeps a name server in every sandbox of this host that has an endpoint, and hands each server a new table whenever the replica's
-/// view changes. Servers answer from their tables by themselves: no query waits for this actor.
+/// Runs a DNS server in every local sandbox that has an endpoint, and publishes a new table to it whenever the view changes. Servers answer from their tables, so no
+/// query waits for this actor.
 /// </summary>
 public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
 {
-    /// <summary>How long after a failure the next attempt is made.</summary>
+    /// <summary>The retry delay after a failure.</summary>
     public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>Requests of one sandbox that wait for its server; more than it ever has endpoints.</summary>
+    /// <summary>Limit on requests waiting for one sandbox's server; more than a sandbox ever has endpoints.</summary>
     public const int RequestsPerSandboxMax = 64;
 
     private readonly INameServers _servers;
@@ -51,7 +51,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     {
         ReadMemory();
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        // After a restart by its supervisor it must not wait for the next change.
+        // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);
     }
 
@@ -61,12 +61,12 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         foreach (Sandbox sandbox in _sandboxes.Values.Where(sandbox => sandbox.State is SandboxState.Starting or SandboxState.Serving))
         {
             sandbox.Start?.Cancel();
-            _ = GiveBackAsync(sandbox.Place.Path, sandbox.Starting!, _log);
+            _ = SuspendServerAsync(sandbox.Place.Path, sandbox.Starting!, _log);
         }
     }
 
     /// <summary>Suspends a server, even one still starting: the next actor or daemon takes its sandbox over.</summary>
-    private static async Task GiveBackAsync(string path, Task<INameServer> starting, ILoggingAdapter log)
+    private static async Task SuspendServerAsync(string path, Task<INameServer> starting, ILoggingAdapter log)
     {
         try
         {
@@ -74,16 +74,16 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         }
         catch (Exception failure) when (!starting.IsCompletedSuccessfully)
         {
-            log.Debug("names in {0} were not begun: {1}", path, failure.Message);
+            log.Debug("the DNS server in {0} did not start: {1}", path, failure.Message);
         }
         catch (Exception failure)
         {
-            WarnOfRest(log, path, failure);
+            WarnOfIncompleteCleanup(log, path, failure);
         }
     }
 
-    private static void WarnOfRest(ILoggingAdapter log, string path, Exception failure) =>
-        log.Warning("names in {0} may be removed only in part: {1}", path, failure.Message);
+    private static void WarnOfIncompleteCleanup(ILoggingAdapter log, string path, Exception failure) =>
+        log.Warning("DNS cleanup in {0} may be incomplete: {1}", path, failure.Message);
 
     private DnsStatus Status() =>
         new(_servers.Counts, [.. _sandboxes.Values.Select(sandbox => sandbox.Status)]) { Error = _memoryError };
@@ -91,7 +91,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private void OnView(MeshView view)
     {
         IReadOnlySet<NetworkId> changed = _tables.Update(view);
-        TakeUpRemembered(view);
+        ResumeRemembered(view);
         foreach (Sandbox sandbox in _sandboxes.Values.ToList())
         {
             if (sandbox.Endpoints.Values.Any(changed.Contains))
@@ -113,7 +113,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         }
         else
         {
-            Sender.Tell(new Refused($"{RequestsPerSandboxMax} requests are already waiting for the names of {request.SandboxPath}: try again"));
+            Sender.Tell(new Refused($"{RequestsPerSandboxMax} requests are already waiting for the DNS server in {request.SandboxPath}: try again"));
         }
 
         sandbox.Pausing = false;
@@ -121,7 +121,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         Advance(sandbox);
     }
 
-    /// <summary>Notes what is wanted; <see cref="Advance"/> does it.</summary>
+    /// <summary>Records the desired state; <see cref="Advance"/> applies it.</summary>
     private Sandbox Want(ServeSandbox request)
     {
         if (!_sandboxes.TryGetValue(request.SandboxPath, out Sandbox? sandbox))
@@ -130,7 +130,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             _sandboxes.Add(request.SandboxPath, sandbox);
         }
 
-        // A container attached by label that joins a network of the plugin's gets Docker's resolver later.
+        // A container attached by label gets Docker's resolver later if it joins a plugin network.
         sandbox.Place = sandbox.Place with { EngineResolver = sandbox.Place.EngineResolver || request.EngineResolver };
         if (request.ResolverFile is not null)
         {
@@ -142,7 +142,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         return sandbox;
     }
 
-    /// <summary>Docker tells of links when the container runs, which is after its names are served.</summary>
+    /// <summary>Docker reports <c>--link</c> aliases once the container runs, which is after its DNS server has started.</summary>
     private void OnLinked(LinkNames linked)
     {
         if (_sandboxes.Values.FirstOrDefault(sandbox => sandbox.Endpoints.ContainsKey(linked.Endpoint)) is { } sandbox)
@@ -182,7 +182,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         return sandbox;
     }
 
-    /// <summary>Takes the next step from what there is to what is wanted, if there is one now.</summary>
+    /// <summary>Takes the next step, if any, towards the sandbox's desired state.</summary>
     private void Advance(Sandbox sandbox)
     {
         bool wanted = sandbox.Endpoints.Count > 0;
@@ -196,7 +196,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             case SandboxState.Waiting when !wanted:
                 _sandboxes.Remove(sandbox.Place.Path);
                 Timers.Cancel(sandbox.Place.Path);
-                Answer(sandbox.AwaitingServer, new Refused($"the container in {sandbox.Place.Path} was released before its names were set up"));
+                Answer(sandbox.AwaitingServer, new Refused($"the container in {sandbox.Place.Path} was released before its DNS server started"));
                 break;
             case SandboxState.Waiting when _tables.AreKnown && !sandbox.Pausing:
                 Start(sandbox);
@@ -239,7 +239,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         sandbox.State = SandboxState.Serving;
         sandbox.Server = started.Server;
         sandbox.Failure = null;
-        _log.Info("endpoint {0}: names are served in {1}", string.Join(", ", sandbox.Endpoints.Keys.Select(id => id.ToShortString())), started.Path);
+        _log.Info("endpoint {0}: DNS server started in {1}", string.Join(", ", sandbox.Endpoints.Keys.Select(id => id.ToShortString())), started.Path);
         EndStart(sandbox);
         Await(
             started.Server.Ended,
@@ -264,7 +264,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             OnFailed(sandbox, failed.Cause);
         }
 
-        // Given up by ourselves: it may be wanted again meanwhile.
+        // A start that this actor cancelled may be needed again by now.
         Advance(sandbox);
     }
 
@@ -281,7 +281,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         sandbox.Server = null;
         if (ended.Cause is null)
         {
-            OnGone(sandbox, $"the sandbox {ended.Path} has ended");
+            OnGone(sandbox, $"the sandbox {ended.Path} no longer exists");
         }
         else
         {
@@ -296,7 +296,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         Sandbox sandbox = _sandboxes[stopped.Path];
         if (stopped.Cause is not null)
         {
-            WarnOfRest(_log, stopped.Path, stopped.Cause);
+            WarnOfIncompleteCleanup(_log, stopped.Path, stopped.Cause);
         }
 
         sandbox.State = SandboxState.Waiting;
@@ -321,7 +321,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
 
     private void OnGone(Sandbox sandbox, string reason)
     {
-        _log.Info("names are no longer served in {0}: {1}", sandbox.Place.Path, reason);
+        _log.Info("DNS server stopped in {0}: {1}", sandbox.Place.Path, reason);
         foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
         {
             ForgetMemory(endpoint);
@@ -335,7 +335,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private void OnFailed(Sandbox sandbox, Exception cause)
     {
         string path = sandbox.Place.Path;
-        _log.Warning("names are not served in {0}: {1}; trying again in {2} s", path, cause.Message, RetryPause.TotalSeconds);
+        _log.Warning("DNS server failed in {0}: {1}; retrying in {2} s", path, cause.Message, RetryPause.TotalSeconds);
         sandbox.Failure = cause.Message;
         sandbox.Pausing = true;
         Timers.StartSingleTimer(path, new Retry(path, sandbox.Attempt), RetryPause);
@@ -375,11 +375,11 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private void ForgetMemory(EndpointId endpoint)
     {
         _remembered.Remove(endpoint);
-        WithMemory("taken away", () => _memory.Forget(endpoint));
+        WithMemory("updated", () => _memory.Forget(endpoint));
     }
 
-    /// <summary>Serves again what an earlier daemon served and the first view still holds; the rest has ended meanwhile.</summary>
-    private void TakeUpRemembered(MeshView view)
+    /// <summary>Resumes DNS for the persisted endpoints that are still in the first view, and forgets the rest.</summary>
+    private void ResumeRemembered(MeshView view)
     {
         foreach (ServeSandbox request in _remembered.Values.ToList())
         {
@@ -397,7 +397,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         _remembered.Clear();
     }
 
-    /// <summary>Names are served whether or not they can be remembered: a failure shows in the status until the next success.</summary>
+    /// <summary>DNS works even if persistence fails: the error shows in the status until the next success.</summary>
     private void WithMemory(string what, Action action)
     {
         try
@@ -407,7 +407,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         }
         catch (IOException failure)
         {
-            _memoryError = $"the list of containers with names cannot be {what}, so they lose their names at the daemon's next start: "
+            _memoryError = $"the list of containers that use the mesh's DNS cannot be {what}, so they will lose it when the daemon restarts: "
                 + failure.Message;
             _log.Error("{0}", _memoryError);
         }
@@ -420,7 +420,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     /// <param name="Cause">Null: the sandbox is gone.</param>
     private sealed record Ended(string Path, long Attempt, Exception? Cause);
 
-    /// <param name="Cause">Null: the sandbox is as it was found.</param>
+    /// <param name="Cause">Null: the cleanup succeeded.</param>
     private sealed record Stopped(string Path, Exception? Cause);
 
     private sealed record Retry(string Path, long Attempt);

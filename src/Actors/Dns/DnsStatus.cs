@@ -1,26 +1,26 @@
 namespace MeshNet.Actors.Dns;
 
-/// <summary>Answer: <see cref="DnsStatus"/>.</summary>
+/// <summary>Reply: <see cref="DnsStatus"/>.</summary>
 public sealed record GetDnsStatus;
 
-/// <summary>How well the names of this host's containers are served.</summary>
+/// <summary>The state of DNS for this host's containers.</summary>
 /// <param name="Sandboxes">In the order of their paths.</param>
 public sealed record DnsStatus(NameCounts Counts, ImmutableArray<SandboxStatus> Sandboxes)
 {
-    /// <summary>What is wrong with all of them, in a sentence; null while all is well.</summary>
+    /// <summary>An error that affects all sandboxes; null if there is none.</summary>
     public string? Error { get; init; }
 }
 
-/// <summary>The names of one sandbox.</summary>
+/// <summary>The DNS state of one sandbox.</summary>
 /// <param name="Networks">In the order of their ids.</param>
-/// <param name="Error">What is wrong, in a sentence; null while all is well.</param>
-/// <param name="Repairs">How often its rules were gone and have been put back.</param>
+/// <param name="Error">Null while it is healthy.</param>
+/// <param name="Repairs">How often its missing rules were restored.</param>
 public sealed record SandboxStatus(string Path, ImmutableArray<NetworkId> Networks, SandboxState State, string? Error, long Repairs);
 
-/// <summary>Where the server of a sandbox is in its life.</summary>
+/// <summary>The lifecycle state of a sandbox's DNS server.</summary>
 public enum SandboxState
 {
-    /// <summary>None: the first view of the mesh is awaited, or the next attempt after a failure.</summary>
+    /// <summary>No server: waiting for the first mesh view, or to retry after a failure.</summary>
     Waiting,
 
     Starting,

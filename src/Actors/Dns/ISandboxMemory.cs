@@ -1,21 +1,21 @@
 namespace MeshNet.Actors.Dns;
 
-/// <summary>Where this host serves names, kept beyond the daemon but not the boot: Docker tells of a sandbox only once (I3).</summary>
+/// <summary>Persists the sandboxes that have DNS across daemon restarts, but not reboots: Docker reports a sandbox only once (I3).</summary>
 public interface ISandboxMemory : IBlockingAdapter
 {
-    /// <summary>What is kept. What cannot be understood is removed and reported.</summary>
+    /// <summary>Reads the saved requests. Corrupt entries are removed and reported.</summary>
     /// <exception cref="IOException">The directory cannot be read.</exception>
     RememberedSandboxes Read();
 
-    /// <summary>Keeps the endpoint's request. One whose path names a process is kept only as long as the daemon lives.</summary>
-    /// <exception cref="IOException">The directory takes nothing.</exception>
+    /// <summary>Saves the endpoint's request. One whose path contains a process id does not outlive the daemon.</summary>
+    /// <exception cref="IOException">The directory cannot be written.</exception>
     void Remember(ServeSandbox request);
 
-    /// <summary>Keeps nothing of the endpoint.</summary>
-    /// <exception cref="IOException">The directory lets nothing go.</exception>
+    /// <summary>Deletes the endpoint's request.</summary>
+    /// <exception cref="IOException">The entry cannot be deleted.</exception>
     void Forget(EndpointId endpoint);
 }
 
-/// <param name="Requests">As they were made to an earlier daemon.</param>
-/// <param name="Damaged">Sentences about what could not be understood.</param>
+/// <param name="Requests">The requests saved by a previous daemon.</param>
+/// <param name="Damaged">One message per corrupt entry.</param>
 public sealed record RememberedSandboxes(ImmutableArray<ServeSandbox> Requests, ImmutableArray<string> Damaged);

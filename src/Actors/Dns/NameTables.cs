@@ -2,17 +2,17 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Dns;
 
-/// <summary>The names of this host's networks in the latest view. A network that did not change keeps its table.</summary>
+/// <summary>The DNS tables of this host's networks in the latest view. An unchanged network keeps its table.</summary>
 internal sealed class NameTables
 {
     private readonly SortedDictionary<NetworkId, (NetworkView View, NetworkNames Names)> _networks = [];
     private MeshView? _view;
 
-    /// <summary>There is nothing to answer from before the first view.</summary>
+    /// <summary>False until the first view.</summary>
     public bool AreKnown => _view is not null;
 
     /// <summary>Takes a view, unless it is older than the last one.</summary>
-    /// <returns>The networks whose tables are no longer right.</returns>
+    /// <returns>The networks whose tables are stale.</returns>
     public IReadOnlySet<NetworkId> Update(MeshView view)
     {
         SortedSet<NetworkId> changed = [];
@@ -35,7 +35,7 @@ internal sealed class NameTables
         return changed;
     }
 
-    /// <summary>A network whose containers only came to be known, or ended without having run, has no other names than before.</summary>
+    /// <summary>Containers that were only registered, or were removed without having run, do not change a network's names.</summary>
     private static bool HaveSameNames(NetworkView former, NetworkView now) =>
         ReferenceEquals(former.Record, now.Record) && ReferenceEquals(former.Endpoints, now.Endpoints);
 

@@ -1,23 +1,23 @@
 namespace MeshNet.Actors.Dns;
 
-/// <summary>One sandbox: what is wanted of it, and what there is.</summary>
+/// <summary>The desired and actual DNS state of one sandbox.</summary>
 internal sealed class Sandbox(NameSandbox place)
 {
     /// <summary>How the next server will be started.</summary>
     public NameSandbox Place { get; set; } = place;
 
-    /// <summary>The endpoints in it. Without any, the sandbox is none of ours.</summary>
+    /// <summary>The endpoints in it. A sandbox without any needs no server.</summary>
     public SortedDictionary<EndpointId, NetworkId> Endpoints { get; } = [];
 
-    /// <summary>Names that only this sandbox knows, by the endpoint that was linked.</summary>
+    /// <summary>The <c>--link</c> aliases, visible only in this sandbox, by endpoint.</summary>
     public SortedDictionary<EndpointId, ImmutableArray<NameLink>> Links { get; } = [];
 
     public SandboxState State { get; set; } = SandboxState.Waiting;
 
-    /// <summary>Tells apart what a former server says and what the present one says.</summary>
+    /// <summary>Distinguishes the current server's messages from a previous one's.</summary>
     public long Attempt { get; set; }
 
-    /// <summary>As the present server was started.</summary>
+    /// <summary>The settings that the current server was started with.</summary>
     public NameSandbox? ServedPlace { get; set; }
 
     public INameServer? Server { get; set; }
@@ -25,13 +25,13 @@ internal sealed class Sandbox(NameSandbox place)
     /// <summary>The last start, which gives the server when it succeeds.</summary>
     public Task<INameServer>? Starting { get; set; }
 
-    /// <summary>Gives up the start that is under way.</summary>
+    /// <summary>Cancels the start in progress.</summary>
     public CancellationTokenSource? Start { get; set; }
 
     /// <summary>Why there is no server; null while there is one or none was tried.</summary>
     public string? Failure { get; set; }
 
-    /// <summary>A failed start is not repeated before its pause has passed, unless somebody asks again.</summary>
+    /// <summary>A failed start is not retried until the delay has passed or a new request arrives.</summary>
     public bool Pausing { get; set; }
 
     public List<IActorRef> AwaitingServer { get; } = [];

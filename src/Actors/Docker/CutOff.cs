@@ -1,23 +1,23 @@
 namespace MeshNet.Actors.Docker;
 
 /// <summary>
-/// Containers that the engine has on networks of the mesh while the mesh knows no endpoint of theirs: this host was removed and has joined
-/// again, or it has lost its store. Their interfaces are gone or lead nowhere, and only a new start makes others.
+/// Finds containers that Docker has on mesh networks but the mesh has no endpoint for, because this host was removed and rejoined or lost its state database. Their
+/// interfaces are gone or dead, and only a restart replaces them.
 /// </summary>
 internal sealed class CutOff
 {
-    /// <summary>The engine's networks that have containers and were not known to be the mesh's when it was listed.</summary>
+    /// <summary>Docker networks that had containers but no binding to the mesh when they were listed.</summary>
     private ImmutableSortedSet<string> _unbound = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _suspected = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _containers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    /// <summary>One sentence for each.</summary>
+    /// <summary>One message per container.</summary>
     public ImmutableArray<string> Problems { get; private set; } = [];
 
-    /// <summary>Whether one of these containers is among them.</summary>
+    /// <summary>Whether any of these containers is cut off.</summary>
     public bool Has(ImmutableSortedSet<string> containers) => !_containers.Intersect(containers).IsEmpty;
 
-    /// <summary>Whether a network that could not be judged is known to be the mesh's now, so that another list is needed. True once.</summary>
+    /// <summary>True, once, when a previously unbound network has been bound, so that another listing is needed.</summary>
     public bool CanEvaluateMore(MeshView view)
     {
         ImmutableSortedSet<string> bound = [.. _unbound.Where(view.Bindings.ContainsKey)];
@@ -25,8 +25,8 @@ internal sealed class CutOff
         return !bound.IsEmpty;
     }
 
-    /// <summary>Judges the engine's list. An endpoint may have been made since the view: only one in two lists in a row counts.</summary>
-    /// <returns>True when another list is needed to judge.</returns>
+    /// <summary>Checks a listing. An endpoint may be newer than the view, so it counts only if unknown in two listings in a row.</summary>
+    /// <returns>True if another listing is needed to decide.</returns>
     public bool Review(EngineListing listing, MeshView view)
     {
         (EngineNetwork Network, EngineAttachment Attachment)[] unknown =
@@ -46,8 +46,8 @@ internal sealed class CutOff
         Problems =
         [
             .. certain.Select(pair =>
-                $"container {pair.Attachment.ContainerName} is cut off from network {pair.Network.Name}, because this host was removed and has joined "
-                + $"again, or has lost its store: run 'docker restart {pair.Attachment.ContainerName}'").Order(StringComparer.Ordinal),
+                $"container {pair.Attachment.ContainerName} is cut off from network {pair.Network.Name}, because this host was removed from the mesh and "
+                + $"rejoined, or has lost its state database: run 'docker restart {pair.Attachment.ContainerName}'").Order(StringComparer.Ordinal),
         ];
         return isOpen;
     }

@@ -7,7 +7,7 @@ using MeshNet.Actors.MeshNode;
 
 namespace MeshNet.Actors.Docker;
 
-/// <summary>Stays connected to the local engine, however long it is away, and hands its events and lists to the parts.</summary>
+/// <summary>Keeps a connection to the local Docker Engine, reconnecting indefinitely, and passes its events and listings to the child actors.</summary>
 public sealed class DockerActor : ReceiveActor, IWithTimers
 {
     private const string ConnectTimer = "connect";
@@ -20,7 +20,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
     private readonly DockerOptions _options;
     private readonly ILoggingAdapter _log;
     private readonly Notices _notices;
-    private readonly ImmutableArray<IActorRef> _parts;
+    private readonly ImmutableArray<IActorRef> _children;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
     private EngineStream? _stream;
@@ -31,8 +31,8 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
     private DockerStatus _status = DockerStatus.Unknown;
     private long? _lastEvent;
 
-    /// <summary>What happened at <see cref="_lastEvent"/>, as far as it was heard before the present stream.</summary>
-    private ImmutableArray<EngineEvent> _heard = [];
+    /// <summary>The events with timestamp <see cref="_lastEvent"/> that arrived before the current stream.</summary>
+    private ImmutableArray<EngineEvent> _alreadySeen = [];
     private ImmutableArray<EngineEvent> _atLast = [];
     private int _failures;
     private bool _listing;
@@ -45,7 +45,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         _options = options;
         _log = Context.GetLogger();
         _notices = new(options.NoticesMax, options.NoticeAge);
-        _parts =
+        _children =
         [
             Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
             Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
@@ -69,7 +69,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         Receive<ReferenceProblems>(problems => _status = _status with { Broken = problems.Sentences });
         Receive<GetDockerStatus>(_ => Sender.Tell(_status with { Networks = _mirrors?.Lines ?? [], Notices = _notices.Recent(Now) }));
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(refused => OnNotice(new($"the engine's list could not be compared with the mesh: {refused.Reason}")));
+        Receive<Refused>(refused => OnNotice(new($"Docker's state could not be reconciled with the mesh: {refused.Reason}")));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -88,7 +88,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _stream?.Dispose();
 
-    /// <summary>Until the mesh has said what it knows there is nothing to compare the engine with.</summary>
+    /// <summary>Listing waits for the first view, because there is nothing to compare it with before.</summary>
     private void OnView(MeshView view)
     {
         bool first = _view is null;
@@ -104,11 +104,11 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>The stream first, then the list: whatever happens in between is then reported by one of them or by both.</summary>
+    /// <summary>Subscribes before listing, so that any change in between shows up in at least one of the two.</summary>
     private void OnConnect()
     {
         IActorRef self = Self;
-        _heard = _atLast;
+        _alreadySeen = _atLast;
         _stream?.Dispose();
         _stream = EngineStream.Open(
             _engine,
@@ -119,12 +119,12 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         List();
     }
 
-    /// <summary>The engine resumes at the moment that it is asked for, not after it: what was heard of that moment comes again.</summary>
-    private bool IsRepeated(EngineEvent happened) => _heard.Contains(happened);
+    /// <summary>Docker's <c>since</c> is inclusive, so events with the last timestamp are replayed.</summary>
+    private bool IsRepeated(EngineEvent happened) => _alreadySeen.Contains(happened);
 
     private void OnHappened(EngineEvent happened)
     {
-        // A clock that was set back does not move the moment: what the engine still has from there on is all there is.
+        // The cursor never moves back, even if the clock does: Docker can replay only what follows it.
         if (_lastEvent is null || happened.TimeNanoseconds > _lastEvent)
         {
             (_lastEvent, _atLast) = (happened.TimeNanoseconds, [happened]);
@@ -137,13 +137,13 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         Publish(happened);
         if (happened.Kind == EngineEventKind.ContainerDestroyed)
         {
-            // No answer is wanted: a host that has left refuses, and has nothing to forget.
+            // No reply needed: a host that has left the mesh refuses, and has nothing to forget.
             _mesh.Mesh.Tell(new ForgetContainer(happened.ContainerId), ActorRefs.NoSender);
         }
 
         if (happened.Kind == EngineEventKind.NetworkDestroyed && happened.Driver != EngineNames.Driver)
         {
-            // It may have been a guest, and nobody else tells of its end: its subnet is free once the mesh has heard of it.
+            // Nothing else reports the removal of an IPAM-only network, and its subnet stays allocated until the mesh learns of it.
             ListSoon();
         }
 
@@ -152,7 +152,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
             return;
         }
 
-        // The plugin is told of the end by Docker itself; whether that call got lost shows a moment later.
+        // Docker calls the plugin itself; check shortly whether that call was lost.
         _ended = _ended.Add(happened.ContainerId);
         if (!Timers.IsTimerActive(EndedTimer))
         {
@@ -265,11 +265,11 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
 
     private void Reconcile(Listed listed)
     {
-        // The clock begins with the daemon: what it has from earlier is as old as can be, and is judged from the first list on.
-        TimeSpan judgedUntil = listed.Began > _options.Grace ? listed.Began - _options.Grace : TimeSpan.FromTicks(1);
-        ReconcileEngine request = EngineComparison.Request(listed.Listing, judgedUntil);
+        // The clock starts with the daemon, so state from a previous run has time zero and is checked from the first listing on.
+        TimeSpan cutoff = listed.Began > _options.Grace ? listed.Began - _options.Grace : TimeSpan.FromTicks(1);
+        ReconcileEngine request = EngineComparison.Request(listed.Listing, cutoff);
         ImmutableArray<(NetworkView Network, EndpointView Endpoint)> missing = EngineComparison.Missing(listed.Before, request).ToImmutableArray();
-        // Docker forgets an endpoint a moment before it tells the plugin. Only before the first list was there nobody to tell.
+        // Docker drops an endpoint just before it calls the plugin, so wait for a second listing. At the first listing the call was already missed.
         ImmutableArray<(NetworkView Network, EndpointView Endpoint)> dead = missing.Where(found => listed.Listing.First || _missing.Contains(found.Endpoint.Id)).ToImmutableArray();
         ImmutableArray<EndpointId> spared = missing.Except(dead).Select(found => found.Endpoint.Id).ToImmutableArray();
         _missing = [.. spared];
@@ -282,7 +282,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         foreach ((NetworkView network, EndpointView endpoint) in dead)
         {
             OnNotice(new($"endpoint {endpoint.Record.Name} ({network.Record.TextOf(endpoint.Record.Address)}) of network "
-                + $"{network.Record.Name} was removed: its container ended while meshnet could not be told"));
+                + $"{network.Record.Name} was removed: its container stopped while Docker could not notify meshnet"));
             _mesh.Names.Tell(new ReleaseSandbox(endpoint.Id));
             _mesh.Gateway.Tell(new DisconnectGatewayBridge(endpoint.Id));
             _mesh.Driver.Tell(new RemoveLink(network.Id, endpoint.Id));
@@ -299,9 +299,9 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
 
     private void Publish(object message)
     {
-        foreach (IActorRef part in _parts)
+        foreach (IActorRef child in _children)
         {
-            part.Tell(message);
+            child.Tell(message);
         }
     }
 

@@ -2,37 +2,37 @@ using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker;
 
-/// <summary>The timing of the engine's edge.</summary>
+/// <summary>Timeouts and limits of the Docker adapter.</summary>
 public sealed record DockerOptions
 {
-    /// <summary>The engine and the mesh are compared this often even if no event says that they differ.</summary>
+    /// <summary>The resync interval: Docker and the mesh are compared this often even without events.</summary>
     public TimeSpan ListInterval { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Events that hint at a difference are gathered this long before the engine is listed again.</summary>
+    /// <summary>The debounce delay between an event that suggests drift and the next listing.</summary>
     public TimeSpan ListDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How old something must be to be judged by a listing: the engine's list lags a plugin call by milliseconds.</summary>
+    /// <summary>The minimum age of an object that a listing may invalidate: Docker's lists lag plugin calls by milliseconds.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Between two attempts to reach the engine. Short, since dockerd may be waiting for nobody but us when it comes up.</summary>
+    /// <summary>Back-off for reconnecting to Docker. Short, because a starting dockerd may be waiting for MeshNet.</summary>
     public Retry Reconnect { get; init; } = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
-    /// <summary>Between two attempts at something that the engine or the mesh refused.</summary>
+    /// <summary>Back-off for operations that Docker or the mesh refused.</summary>
     public Retry Again { get; init; } = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
 
-    /// <summary>How long to wait for one answer from another actor.</summary>
+    /// <summary>The timeout of one request to another actor.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How many networks are made or removed in the engine at once.</summary>
+    /// <summary>Limit on concurrent network creations and removals in Docker.</summary>
     public int MirrorStepsMax { get; init; } = 8;
 
     /// <summary>How many containers are inspected, adopted or started at once: each is a call to the engine.</summary>
     public int ContainersMax { get; init; } = 16;
 
-    /// <summary>How many sentences about what happened are kept for the status.</summary>
+    /// <summary>How many notices are kept for the status.</summary>
     public int NoticesMax { get; init; } = 32;
 
-    /// <summary>How long such a sentence is kept.</summary>
+    /// <summary>How long a notice is kept.</summary>
     public TimeSpan NoticeAge { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>For simulations only.</summary>

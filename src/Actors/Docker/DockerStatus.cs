@@ -3,13 +3,13 @@ using MeshNet.Actors.Docker.Mirror;
 
 namespace MeshNet.Actors.Docker;
 
-/// <summary>How far the local engine and the mesh agree.</summary>
-/// <param name="Reachable">The engine answers.</param>
-/// <param name="Error">What is wrong with the engine as a whole, as a sentence; empty when nothing is.</param>
+/// <summary>The sync state between the local Docker Engine and the mesh.</summary>
+/// <param name="Reachable">The Docker API responds.</param>
+/// <param name="Error">An error that affects the engine as a whole; empty if there is none.</param>
 /// <param name="Version">The engine's version; empty until it was reached once.</param>
-/// <param name="Networks">By name.</param>
-/// <param name="Containers">The containers that ask by label to be attached, by name.</param>
-/// <param name="Notices">What happened lately that someone should know, oldest first.</param>
+/// <param name="Networks">Sorted by name.</param>
+/// <param name="Containers">The containers that attach by label, sorted by name.</param>
+/// <param name="Notices">Recent notices for the operator, oldest first.</param>
 public sealed record DockerStatus(
     bool Reachable,
     string Error,
@@ -18,15 +18,15 @@ public sealed record DockerStatus(
     ImmutableArray<LabelStatus> Containers,
     ImmutableArray<string> Notices)
 {
-    /// <summary>Containers that refer to what a network was before, and could not be put right, as sentences.</summary>
+    /// <summary>One message per container whose stale network reference could not be repaired.</summary>
     public ImmutableArray<string> Broken { get; init; } = [];
 
-    /// <summary>The containers that have to be started again to be on their networks, one sentence for each.</summary>
+    /// <summary>One message per container that needs a restart to rejoin its networks.</summary>
     public ImmutableArray<string> CutOff { get; init; } = [];
 
-    /// <summary>Before the engine was asked: nothing is wrong yet.</summary>
+    /// <summary>The status before the first contact with Docker.</summary>
     public static readonly DockerStatus Unknown = new(false, "", "", [], [], []);
 }
 
-/// <summary>Answer: <see cref="DockerStatus"/>.</summary>
+/// <summary>Reply: <see cref="DockerStatus"/>.</summary>
 public sealed record GetDockerStatus;

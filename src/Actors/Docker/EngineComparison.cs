@@ -2,12 +2,12 @@ using MeshNet.Actors.Docker.Labels;
 
 namespace MeshNet.Actors.Docker;
 
-/// <summary>What the engine's list says about the mesh's state of this host.</summary>
+/// <summary>Compares Docker's listing with the mesh's state for this host.</summary>
 internal static class EngineComparison
 {
-    /// <summary>The list for the mesh to compare itself with. A stopped labelled container counts too: it may be starting now.</summary>
-    /// <param name="judgedUntil">What was made later is not to be judged.</param>
-    public static ReconcileEngine Request(EngineListing listing, TimeSpan judgedUntil)
+    /// <summary>Builds the mesh's reconcile request. It includes stopped labelled containers, which may be starting.</summary>
+    /// <param name="cutoff">Objects created after this time are left alone.</param>
+    public static ReconcileEngine Request(EngineListing listing, TimeSpan cutoff)
     {
         IEnumerable<EndpointId> attached =
             from network in listing.Ours
@@ -23,20 +23,20 @@ internal static class EngineComparison
             listing.Ours.Concat(listing.IpamOnlyNetworks).Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal),
             [.. attached.Concat(labelled)],
             [.. listing.IpamOnlyNetworks.SelectMany(AddressesOf).Distinct()],
-            judgedUntil)
+            cutoff)
         {
             Containers = listing.Containers.Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal),
         };
     }
 
-    /// <summary>Endpoints of this host that the mesh knew before the listing and the engine, which lists them first, did not.</summary>
+    /// <summary>Local endpoints that the mesh had before the listing but Docker, which learns of them first, did not list.</summary>
     public static IEnumerable<(NetworkView Network, EndpointView Endpoint)> Missing(MeshView before, ReconcileEngine listing) =>
         from network in before.Networks.Values
         from endpoint in network.Endpoints.Values
         where endpoint.Owner == before.Self && !listing.Endpoints.Contains(endpoint.Id)
         select (network, endpoint);
 
-    /// <summary>With the gateway, which nobody else may have; where the engine does not tell it, the subnet's first address.</summary>
+    /// <summary>Includes the gateway, which is reserved; it defaults to the subnet's first address.</summary>
     private static IEnumerable<uint> AddressesOf(EngineNetwork network)
     {
         for (int index = 0; index < network.Subnets.Length; index++)

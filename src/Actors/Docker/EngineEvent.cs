@@ -1,24 +1,24 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>Something that happened in the local engine.</summary>
+/// <summary>An event from the local Docker Engine.</summary>
 /// <param name="NetworkId">The engine's id of the network; empty for a container's event.</param>
 /// <param name="Driver">The network's driver (<c>meshnet</c>, <c>null</c>, <c>bridge</c>); empty for a container's event.</param>
 /// <param name="ContainerId">The container's id; empty for creation and removal of a network.</param>
-/// <param name="TimeNanoseconds">Since 1970 UTC by the engine's clock; only to resume the stream after a break, never to decide.</param>
+/// <param name="TimeNanoseconds">Unix time on the engine's clock. Used only to resume a broken stream, never for decisions.</param>
 public sealed record EngineEvent(
     EngineEventKind Kind, string NetworkId, string Driver, string ContainerId, long TimeNanoseconds)
 {
-    /// <summary>Which one the engine has sent, for <see cref="EngineEventKind.ContainerSignalled"/>.</summary>
+    /// <summary>The signal number of a <see cref="EngineEventKind.ContainerSignalled"/> event.</summary>
     public int Signal { get; init; }
 }
 
-/// <summary>The engine's events that MeshNet looks at.</summary>
+/// <summary>The engine events that MeshNet handles.</summary>
 public enum EngineEventKind
 {
     NetworkCreated,
     NetworkDestroyed,
 
-    /// <summary>A container's endpoint was made; when the container starts, 15 to 150 ms before its first instruction.</summary>
+    /// <summary>A container's endpoint was created. During a start, this is 15 to 150 ms before its first instruction.</summary>
     NetworkConnected,
     NetworkDisconnected,
     ContainerCreated,
@@ -34,6 +34,6 @@ public enum EngineEventKind
     ContainerDestroyed,
     ContainerRenamed,
 
-    /// <summary>Its health check has another result, or it was paused or unpaused.</summary>
+    /// <summary>Its health status changed, or it was paused or unpaused.</summary>
     ContainerHealthChanged,
 }

@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>Everything the engine has that concerns us, as one list.</summary>
-/// <param name="Networks">Those of our driver or our IPAM with their endpoints, the others without.</param>
-/// <param name="First">The first since the engine was reached: the engine or this daemon may have been away.</param>
+/// <summary>A snapshot of the engine's networks and containers.</summary>
+/// <param name="Networks">Only those that use MeshNet's network or IPAM driver include their endpoints.</param>
+/// <param name="First">The first listing since connecting: the engine or this daemon may have been down.</param>
 public sealed record EngineListing(
     EngineDescription Engine, ImmutableArray<EngineNetwork> Networks, ImmutableArray<EngineContainer> Containers, bool First)
 {
@@ -12,9 +12,9 @@ public sealed record EngineListing(
     public IEnumerable<EngineNetwork> IpamOnlyNetworks =>
         Networks.Where(network => network.Driver != EngineNames.Driver && network.IpamDriver == EngineNames.Driver);
 
-    /// <summary>Asks the engine. Networks list an endpoint as long as the engine has it, whatever state its container is in.</summary>
-    /// <param name="hasEndpoints">Whether the mesh has an endpoint of this host on a network, by the engine's id of it.</param>
-    /// <exception cref="EngineException">A call failed; a part of the list would be worse than none.</exception>
+    /// <summary>Queries the engine. A network lists an endpoint as long as it exists, whatever its container's state.</summary>
+    /// <param name="hasEndpoints">Whether the mesh has a local endpoint on the network with this engine id.</param>
+    /// <exception cref="EngineException">A call failed. A partial listing would be worse than none.</exception>
     public static async Task<EngineListing> TakeAsync(IEngine engine, bool first, Predicate<string> hasEndpoints)
     {
         EngineDescription description = await engine.DescribeAsync(CancellationToken.None);
@@ -23,11 +23,11 @@ public sealed record EngineListing(
         ImmutableArray<EngineNetwork>.Builder networks = ImmutableArray.CreateBuilder<EngineNetwork>();
         foreach (EngineNetwork network in await engine.ListNetworksAsync(CancellationToken.None))
         {
-            // Each inspection makes the engine go through all of its networks, so those that no container here uses are taken from the list.
+            // Each inspection makes Docker scan all of its networks, so skip those that no local container uses.
             bool mayHaveEndpoints = network.Driver == EngineNames.Driver
                 ? referred.Contains(network.Id) || referred.Contains(network.Name) || hasEndpoints(network.Id)
                 : network.IpamDriver == EngineNames.Driver;
-            // One that was removed since the list was made has no endpoints left either.
+            // A network that was removed since the list call is left out.
             if (!mayHaveEndpoints)
             {
                 networks.Add(network);
@@ -44,13 +44,13 @@ public sealed record EngineListing(
         [container.NetworkMode, .. container.Networks, .. container.References.SelectMany(reference => new[] { reference.NetworkId, reference.NetworkName })];
 }
 
-/// <summary>To the parts: the engine's list, whole.</summary>
+/// <summary>To the child actors: a complete listing.</summary>
 /// <param name="Began">The kernel's monotonic clock before the listing.</param>
-/// <param name="View">The mesh as it is now, for a part that has not heard of it yet.</param>
+/// <param name="View">The current view, for a child that has not received one yet.</param>
 internal sealed record EngineListed(EngineListing Listing, TimeSpan Began, MeshView View);
 
-/// <summary>From a part: what it knows of the engine may be out of date.</summary>
+/// <summary>From a child actor: its copy of the engine's state may be stale.</summary>
 internal sealed record ListingWanted;
 
-/// <summary>To the parts: the engine cannot be reached. Calls in progress fail by themselves; nothing new should be started.</summary>
+/// <summary>To the child actors: the engine is unreachable. Calls in progress fail by themselves; start no new ones.</summary>
 internal sealed record EngineAway;

@@ -18,19 +18,19 @@ public static class EngineNames
     /// <summary>The label that asks for an address.</summary>
     public const string AddressLabel = "meshnet.ip";
 
-    /// <summary>The label of further names, separated by commas.</summary>
+    /// <summary>The label for DNS aliases, separated by commas.</summary>
     public const string AliasLabel = "meshnet.alias";
 
-    /// <summary>What the label was called first; both are read.</summary>
+    /// <summary>The original name of the alias label; both are read.</summary>
     public const string AliasesLabel = "meshnet.aliases";
 
-    /// <summary>The label of services that a container belongs to: names that it shares with others, on all of its networks.</summary>
+    /// <summary>The label for a container's services: DNS names that it shares with others, on all of its networks.</summary>
     public const string ServiceLabel = "meshnet.service";
 
-    /// <summary>The label that says what a container lets in, on all of its networks: see <see cref="Protocol.Policy.AllowLabel"/>.</summary>
+    /// <summary>The label for a container's allow rules, on all of its networks: see <see cref="Protocol.Policy.AllowLabel"/>.</summary>
     public const string AllowLabel = "meshnet.allow";
 
-    /// <summary>The label of ports by which every host leads to a container: see <see cref="Protocol.Ingress.IngressLabel"/>.</summary>
+    /// <summary>The label for ports that every host forwards to a container: see <see cref="Protocol.Ingress.IngressLabel"/>.</summary>
     public const string IngressLabel = "meshnet.ingress";
 
     /// <summary>The label that asks for a MAC address.</summary>

@@ -4,7 +4,7 @@ namespace MeshNet.Actors.Docker;
 /// <param name="Id">This engine's own id, 64 hexadecimal digits.</param>
 /// <param name="Subnets">CIDR, as the engine prints them.</param>
 /// <param name="Gateways">Without prefix length; one for each subnet, empty where none was given.</param>
-/// <param name="Attachments">Its endpoints, those being made included; empty in a list.</param>
+/// <param name="Attachments">Its endpoints, including those being created; empty in a list result.</param>
 public sealed record EngineNetwork(
     string Id,
     string Name,
@@ -24,7 +24,7 @@ public sealed record EngineNetwork(
     /// <summary><c>--ipv6</c>.</summary>
     public bool EnablesIpv6 { get; init; }
 
-    /// <summary>Its auxiliary addresses by name, without prefix length. Two subnets can have one name.</summary>
+    /// <summary>Its auxiliary addresses by name, without prefix length. Two subnets can use the same name.</summary>
     public ImmutableArray<KeyValuePair<string, string>> Auxiliary { get; init; } = [];
 
     /// <summary><c>--ip-range</c>, CIDR; empty: none was given.</summary>
@@ -44,14 +44,14 @@ public sealed record EngineNetwork(
 /// <param name="Address">IPv4 without prefix length; empty when it has none.</param>
 public sealed record EngineAttachment(string EndpointId, string ContainerId, string ContainerName, string Address);
 
-/// <summary>A subnet of a network to be made, with what is typed for it.</summary>
+/// <summary>A subnet of a network to create, with its options.</summary>
 /// <param name="Subnet">CIDR.</param>
 /// <param name="Gateway">Without prefix length; empty: not given.</param>
 /// <param name="Range"><c>--ip-range</c>, CIDR; empty: not given.</param>
 /// <param name="Auxiliary">Auxiliary addresses by name.</param>
 public sealed record EnginePool(string Subnet, string Gateway, string Range, ImmutableSortedDictionary<string, string> Auxiliary);
 
-/// <summary>A network of our driver to be made in the local engine.</summary>
+/// <summary>A MeshNet network to create in the local engine.</summary>
 /// <param name="Subnet">CIDR; empty: one from the automatic pool.</param>
 /// <param name="Gateway">Without prefix length; empty: not given.</param>
 public sealed record EngineNetworkSpec(
@@ -86,6 +86,5 @@ public sealed record EngineNetworkSpec(
     /// <summary>Its other IPv4 subnets.</summary>
     public ImmutableArray<EnginePool> Further { get; init; } = [];
 
-    /// <summary>All of them.</summary>
     public ImmutableArray<string> Ipv4Subnets => [Subnet, .. Further.Select(part => part.Subnet)];
 }

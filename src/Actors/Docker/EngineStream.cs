@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>One connection to the engine's events. Its messages name it, so that those of an old connection can be told apart.</summary>
+/// <summary>One connection to the engine's event stream. Callbacks receive it, so that those of a stale connection can be ignored.</summary>
 internal sealed class EngineStream : IDisposable
 {
     private readonly CancellationTokenSource _end = new();

@@ -1,14 +1,14 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>The local Docker Engine: in the node over its socket, in the simulator a model. Calls are bounded, watching is not.</summary>
+/// <summary>The local Docker Engine: its socket in the daemon, a model in the simulator. All calls except the watch have a timeout.</summary>
 /// <remarks>
 /// A call fails with <see cref="EngineException"/>. While the engine waits for an answer from our plugin it may hold the lock of the
 /// object concerned: <see cref="InspectContainerAsync"/> then waits, everything else answers at once.
 /// </remarks>
 public interface IEngine
 {
-    /// <summary>Passes events on, in order and some perhaps twice, until cancelled (completes) or the stream breaks (fails).</summary>
-    /// <param name="since">Replay what the engine still has from this moment on (<see cref="EngineEvent.TimeNanoseconds"/>); null: new ones only.</param>
+    /// <summary>Delivers events in order, possibly with duplicates. Completes when cancelled and fails when the stream breaks.</summary>
+    /// <param name="since">Replay buffered events from this time on (<see cref="EngineEvent.TimeNanoseconds"/>); null for new ones only.</param>
     /// <param name="handler">Called from any thread; must not block.</param>
     Task WatchAsync(long? since, Action<EngineEvent> handler, CancellationToken cancellationToken);
 
@@ -29,10 +29,7 @@ public interface IEngine
     /// <summary>Starts a container; one that runs already is left as it is.</summary>
     Task StartContainerAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Makes a container that does not run refer to a network of this name under the network's present id, with the address, aliases and
-    /// other wishes that it had before.
-    /// </summary>
+    /// <summary>Reconnects a stopped container to the named network under the network's current id, keeping its address, aliases and other settings.</summary>
     Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken);
 
     /// <summary>All networks, without their endpoints.</summary>
@@ -41,34 +38,31 @@ public interface IEngine
     /// <summary>One network with its endpoints; null when there is none of this id.</summary>
     Task<EngineNetwork?> InspectNetworkAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>Makes a network of our driver; the engine calls our plugin back meanwhile. Returns the engine's id of it.</summary>
+    /// <summary>Creates a MeshNet network and returns its engine id. The engine calls the plugin meanwhile.</summary>
     Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken);
 
     /// <summary>Removes a network; the engine calls our plugin back meanwhile. One that is already gone is not an error.</summary>
     Task RemoveNetworkAsync(string id, CancellationToken cancellationToken);
 }
 
-/// <param name="Version">For people, for example <c>28.5.2</c> or <c>Podman 5.8.2</c>.</param>
-/// <param name="RootDirectory">Where the engine keeps its files, for example <c>/var/lib/docker</c>.</param>
+/// <param name="Version">For display, for example <c>28.5.2</c> or <c>Podman 5.8.2</c>.</param>
+/// <param name="RootDirectory">The engine's data root, for example <c>/var/lib/docker</c>.</param>
 public sealed record EngineDescription(string Version, string RootDirectory)
 {
-    /// <summary>Podman answers as Docker does, but knows no network plugins: containers there join by their label.</summary>
+    /// <summary>Podman serves Docker's API but has no network plugins, so its containers attach by label.</summary>
     public const string Podman = "Podman";
 
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 
-    /// <summary>A version as a part of a sentence.</summary>
+    /// <summary>Formats a version for use in a message.</summary>
     public static string Describe(string version) => version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";
 
-    /// <summary>
-    /// The /etc/resolv.conf on the host of a container without a network, which the engine tells only while the container runs; null where it
-    /// has none.
-    /// </summary>
+    /// <summary>The host path of /etc/resolv.conf for a container without a network; null if it has none. The engine reports it only while the container runs.</summary>
     public string? ResolverFile(string containerId) => IsPodman ? null : $"{RootDirectory}/containers/{containerId}/resolv.conf";
 
     /// <summary>
-    /// Whether the engine made this file for this container: Docker and Podman keep it in a directory that is named by the id. For a container that
-    /// mounts its /etc/resolv.conf, they report the mount's source instead, which may be the host's own file.
+    /// Whether the engine created this file for this container: Docker and Podman keep it in a directory named after the id. If the container mounts its
+    /// /etc/resolv.conf, they report the mount's source instead, which may be the host's own file.
     /// </summary>
     public static bool IsOwnResolverFile(string path, string containerId) =>
         path.EndsWith($"/{containerId}/resolv.conf", StringComparison.Ordinal) || path.EndsWith($"/{containerId}/userdata/resolv.conf", StringComparison.Ordinal);

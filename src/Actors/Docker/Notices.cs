@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>The most recent sentences, oldest first. A repeated one moves to the end and is not kept twice.</summary>
+/// <summary>The most recent notices, oldest first. A duplicate moves to the end.</summary>
 /// <param name="limit">How many are kept.</param>
 /// <param name="age">How long each is kept.</param>
 internal sealed class Notices(int limit, TimeSpan age)
@@ -28,5 +28,5 @@ internal sealed class Notices(int limit, TimeSpan age)
     }
 }
 
-/// <summary>Something happened that someone should know; a sentence, for the log and the status. From a part, or published by others.</summary>
+/// <summary>A message for the operator, shown in the log and the status. Sent by a child actor or published on the event stream.</summary>
 public sealed record Notice(string Text);

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>This host's endpoints, as the newest view has them. Of each view it looks only at what has changed, however large the mesh is.</summary>
+/// <summary>This host's endpoints in the latest view. Updated incrementally, so the cost does not grow with the mesh.</summary>
 internal sealed class OwnEndpoints
 {
     private readonly SortedSet<(NetworkId Network, EndpointId Endpoint)> _all = [];

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Docker;
 
-/// <summary>How long to wait after a number of failures in a row: doubled each time, up to a limit.</summary>
+/// <summary>Exponential back-off: the delay doubles with each consecutive failure, up to a limit.</summary>
 public sealed record Retry(TimeSpan First, TimeSpan Limit)
 {
     /// <param name="failures">1 or more.</param>

@@ -1,9 +1,8 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// Keeps this host's kernel as the replica wants it, with one <see cref="NetworkActor"/> for each network that has a local endpoint or
-/// anything left in the kernel. It does nothing before the first view: an empty replica is no reason to take a running container's
-/// network away.
+/// Reconciles this host's kernel with the replica, with one <see cref="NetworkActor"/> per network that has a local endpoint or leftover kernel state. It does nothing
+/// before the first view, so that an empty replica cannot disconnect running containers.
 /// </summary>
 public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
 {
@@ -20,9 +19,9 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     private readonly WaitingRequests _waiting;
     private readonly GuardKeeper _guard;
     private readonly BackOff _guardBackOff;
-    private readonly LookRound _looks;
+    private readonly LookRound _resyncs;
 
-    /// <summary>The multicast groups that the mesh was told of, by network.</summary>
+    /// <summary>The multicast groups last reported to the mesh, by network.</summary>
     private readonly SortedDictionary<NetworkId, ImmutableArray<MacAddress>> _listening = [];
     private MeshView? _view;
     private MeshView? _applied;
@@ -30,7 +29,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     private IDisposable? _watch;
     private DriverCounters _former = new();
     private ImmutableSortedSet<NetworkId> _published = [];
-    private long _births;
+    private long _childCount;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DriverActor(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh)
@@ -42,7 +41,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         _waiting = new(settings.NetworkTimeout);
         _guard = new(kernel, _log);
         _guardBackOff = new(settings.RetryDelayMin, settings.RetryDelayMax);
-        _looks = new(Look);
+        _resyncs = new(ResyncNetwork);
 
         Receive<MeshView>(OnView);
         Receive<ApplyView>(_ => Apply());
@@ -56,7 +55,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         Receive<Reconcile>(_ => OnReconcile());
         Receive<Expire>(_ => OnExpire());
         Receive<GuardLost>(_ => OnGuardLost());
-        Receive<GuardLook>(_ => Guard(_guard.Look));
+        Receive<ResyncGuard>(_ => Guard(_guard.Look));
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _listening.Clear());
         Receive<GetDriverStatus>(_ => Sender.Tell(Status()));
@@ -74,7 +73,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         IActorRef self = Self;
         _watch = _kernel.Watch(network => self.Tell(new ObjectsDeleted(network)), () => self.Tell(new GuardLost()));
         Timers.StartPeriodicTimer(ReconcileTimer, new Reconcile(), _settings.ReconcileInterval);
-        // After a restart by its supervisor it must not wait for the next change.
+        // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);
     }
 
@@ -84,10 +83,10 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         Context.System.EventStream.Unsubscribe(Self);
     }
 
-    /// <summary>A child that fails has hit a bug, so its memory cannot be trusted. The kernel and the view can.</summary>
+    /// <summary>A failed child has hit a bug, so discard its state and rebuild it from the kernel and the view.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
-    /// <summary>In a large mesh views come faster than all their networks can be looked through: only the newest of a burst is.</summary>
+    /// <summary>Coalesces views: in a large mesh they arrive faster than they can be applied, so only the newest of a burst is.</summary>
     private void OnView(MeshView view)
     {
         _view = view;
@@ -136,7 +135,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     {
         if (!Timers.IsTimerActive(GuardTimer))
         {
-            Timers.StartSingleTimer(GuardTimer, new GuardLook(), _settings.LinkEventDelay);
+            Timers.StartSingleTimer(GuardTimer, new ResyncGuard(), _settings.LinkEventDelay);
         }
     }
 
@@ -146,7 +145,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         action();
         if (_guard.Counters.Repairs > repairs)
         {
-            Tell("", $"somebody changed the rules in front of the VXLAN port; repaired: {_guard.LastRepair}");
+            PublishRepair("", $"the VXLAN port's firewall rules were changed outside meshnet; repaired: {_guard.LastRepair}");
         }
 
         if (_guard.Faults.IsEmpty)
@@ -155,7 +154,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         }
         else if (!Timers.IsTimerActive(GuardTimer))
         {
-            Timers.StartSingleTimer(GuardTimer, new GuardLook(), _guardBackOff.Next());
+            Timers.StartSingleTimer(GuardTimer, new ResyncGuard(), _guardBackOff.Next());
         }
     }
 
@@ -203,7 +202,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     }
 
     /// <summary>Gives the network an actor unless it has one. Two networks with one VNI cannot share a host's kernel (R13).</summary>
-    /// <returns>Null, or why it gets none.</returns>
+    /// <returns>Null on success, else the reason.</returns>
     private string? Adopt(NetworkId network)
     {
         if (_children.ContainsKey(network))
@@ -225,7 +224,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
 
         MeshView view = _view;
         Props props = PropsFactory.Create(() => new NetworkActor(network, view, _kernel, _sandboxes, _settings));
-        IActorRef actor = Context.ActorOf(props, $"network-{network.ToShortString()}-{++_births}");
+        IActorRef actor = Context.ActorOf(props, $"network-{network.ToShortString()}-{++_childCount}");
         Context.Watch(actor);
         _children.Add(network, new DriverChild(actor, view));
         return null;
@@ -245,7 +244,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         }
         catch (IOException exception)
         {
-            _log.Error(exception, "the overlays of this host cannot be listed; trying again at the next reconcile");
+            _log.Error(exception, "the overlays of this host cannot be listed; retrying at the next reconcile");
         }
     }
 
@@ -256,30 +255,30 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
             if (snapshot.Counters.Repairs > (child.Snapshot?.Counters.Repairs ?? 0))
             {
                 string name = snapshot.Plan?.Name ?? snapshot.Network.ToShortString();
-                Tell(name, $"somebody changed the kernel's state of network {name}; repaired: {snapshot.LastRepair}");
+                PublishRepair(name, $"the kernel state of network {name} was changed outside meshnet; repaired: {snapshot.LastRepair}");
             }
 
             child.Snapshot = snapshot;
-            TellListening(snapshot.Network, snapshot.Groups);
-            _looks.Heard(snapshot.Network);
+            ReportListening(snapshot.Network, snapshot.Groups);
+            _resyncs.Heard(snapshot.Network);
         }
     }
 
-    private void TellListening(NetworkId network, ImmutableArray<MacAddress> groups)
+    private void ReportListening(NetworkId network, ImmutableArray<MacAddress> groups)
     {
-        if (!_listening.TryGetValue(network, out ImmutableArray<MacAddress> told))
+        if (!_listening.TryGetValue(network, out ImmutableArray<MacAddress> reported))
         {
-            told = _view?.Networks.GetValueOrDefault(network)?.Listening.GetValueOrDefault(_view.Self, []) ?? [];
+            reported = _view?.Networks.GetValueOrDefault(network)?.Listening.GetValueOrDefault(_view.Self, []) ?? [];
         }
 
-        if (!told.SequenceEqual(groups))
+        if (!reported.SequenceEqual(groups))
         {
             _listening[network] = groups;
             _mesh.Tell(new DescribeListening(network, groups));
         }
     }
 
-    private static void Tell(string network, string repair) => Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, network, repair));
+    private static void PublishRepair(string network, string repair) => Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, network, repair));
 
     private void OnIdle(NetworkIdle idle)
     {
@@ -308,7 +307,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         _former += child.Snapshot?.Counters ?? new();
         _children.Remove(network);
         _listening.Remove(network);
-        _looks.Heard(network);
+        _resyncs.Heard(network);
         Publish();
     }
 
@@ -329,11 +328,11 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
 
         Guard(_guard.Look);
         AdoptLeftOvers();
-        _looks.Begin(_children.Keys);
+        _resyncs.Begin(_children.Keys);
         Publish();
     }
 
-    private bool Look(NetworkId network)
+    private bool ResyncNetwork(NetworkId network)
     {
         DriverChild? child = _children.GetValueOrDefault(network);
         child?.Actor.Tell(new NetworkLook(IsPeriodic: true));
@@ -376,7 +375,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
 
     private sealed record GuardLost;
 
-    private sealed record GuardLook;
+    private sealed record ResyncGuard;
 
     private sealed record Expire;
 }

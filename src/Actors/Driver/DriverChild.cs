@@ -12,7 +12,7 @@ internal sealed class DriverChild(IActorRef actor, MeshView shown)
 
     public NetworkSnapshot? Snapshot { get; set; }
 
-    /// <summary>Passes a view on, unless nothing that this network's plan is made of has changed in it.</summary>
+    /// <summary>Forwards a view unless the inputs of this network's plan are unchanged.</summary>
     public void Show(NetworkId network, MeshView view)
     {
         bool isSame = ReferenceEquals(_shown.Networks.GetValueOrDefault(network), view.Networks.GetValueOrDefault(network))

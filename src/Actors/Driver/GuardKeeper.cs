@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>Keeps the rules in front of the VXLAN port in line with the replica's members.</summary>
+/// <summary>Reconciles the VXLAN port's firewall rules with the members in the replica.</summary>
 internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
 {
     private (ImmutableSortedDictionary<NodeId, NodeRecord>? Nodes, bool IsSynced) _seen;
@@ -14,10 +14,7 @@ internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
 
     public string LastRepair { get; private set; } = "";
 
-    /// <summary>
-    /// Before an endpoint of a new member is programmed: its first packet is let in. What the kernel has refused is tried again in its own time,
-    /// and not with every view.
-    /// </summary>
+    /// <summary>Call before programming a new member's endpoints, so that its first packet is accepted. Kernel errors are retried with back-off, not on every view.</summary>
     public void Show(MeshView view)
     {
         if (ReferenceEquals(_seen.Nodes, view.Nodes) && _seen.IsSynced == view.IsSynced)
@@ -33,7 +30,7 @@ internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
         }
     }
 
-    /// <summary>Compares the rules with what they should be. An edit that is needed although nothing had changed is a repair.</summary>
+    /// <summary>Reconciles the rules. An edit that is needed although the plan is unchanged counts as a repair.</summary>
     public void Look()
     {
         if (_shown is not { } guard)
@@ -41,21 +38,21 @@ internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
             return;
         }
 
-        bool stood = guard.Equals(_applied);
+        bool wasInSync = guard.Equals(_applied);
         OverlayReport report = kernel.Guard(guard);
         foreach (KernelFault fault in report.Faults.Except(Faults))
         {
-            log.Warning("the VXLAN port's guard: {0}", fault.Message);
+            log.Warning("the VXLAN port's firewall rules: {0}", fault.Message);
         }
 
         Faults = report.Faults;
         _tried = guard;
         _applied = report.Succeeded ? guard : null;
-        Counters += new DriverCounters(Edits: report.Edits, Faults: report.Faults.Length, Repairs: stood ? report.Edits : 0);
-        if (stood && report.Edits > 0)
+        Counters += new DriverCounters(Edits: report.Edits, Faults: report.Faults.Length, Repairs: wasInSync ? report.Edits : 0);
+        if (wasInSync && report.Edits > 0)
         {
             LastRepair = string.Join(", ", report.Details);
-            log.Warning("the VXLAN port's guard: something changed the kernel's state; repaired: {0}", LastRepair);
+            log.Warning("the VXLAN port's firewall rules were changed outside meshnet; repaired: {0}", LastRepair);
         }
     }
 
@@ -67,12 +64,12 @@ internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
         }
         catch (IOException exception)
         {
-            return new([.. Faults, new(KernelObject.Rules, "", $"refused packets cannot be counted: {exception.Message}")], Counters.Repairs, LastRepair, new());
+            return new([.. Faults, new(KernelObject.Rules, "", $"dropped packets cannot be counted: {exception.Message}")], Counters.Repairs, LastRepair, new());
         }
     }
 }
 
-/// <summary>The rules in front of the VXLAN port.</summary>
+/// <summary>The state of the VXLAN port's firewall rules.</summary>
 public sealed record GuardStatus(ImmutableArray<KernelFault> Faults, long Repairs, string LastRepair, RefusedPackets Refused)
 {
     public static readonly GuardStatus None = new([], 0, "", new());

@@ -1,14 +1,14 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>Something that the kernel refused. The rest of the same operation went on without it.</summary>
+/// <summary>A kernel error on one object. The rest of the operation continued.</summary>
 /// <param name="Key">Which one: a link's name, an IP address, a MAC, a file.</param>
-/// <param name="Message">The kernel's own words, with the operation in front.</param>
+/// <param name="Message">The kernel's error text, prefixed with the operation.</param>
 public sealed record KernelFault(KernelObject Object, string Key, string Message);
 
 /// <summary>The kinds of kernel objects that the data path is made of.</summary>
 public enum KernelObject
 {
-    /// <summary>An overlay's namespace, bridge and VXLAN: without them nothing else of it can be.</summary>
+    /// <summary>An overlay's namespace, bridge and VXLAN device, on which its other objects depend.</summary>
     Overlay,
 
     /// <summary>Our gateway bridge itself.</summary>
@@ -26,7 +26,7 @@ public enum KernelObject
     /// <summary>A port of this host.</summary>
     Port,
 
-    /// <summary>A switch under /proc/sys.</summary>
+    /// <summary>A sysctl under /proc/sys.</summary>
     Setting,
 
     /// <summary>A file of ours.</summary>

@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// Which endpoints of one network belong on this host. The replica says so, but it learns of an endpoint a little after Docker has
-/// asked for the veth, and of its end a little after Docker has taken the container down.
+/// Tracks which endpoints of one network belong on this host. The replica is authoritative, but lags Docker slightly both when a veth is requested and when a container
+/// stops.
 /// </summary>
 internal sealed class LocalEndpoints
 {
@@ -18,13 +18,13 @@ internal sealed class LocalEndpoints
     /// <summary>What Docker has asked for and the replica does not have yet.</summary>
     public ImmutableSortedDictionary<EndpointId, OverlayLink> Claimed => _claimed;
 
-    /// <summary>Neither Docker nor the replica has an endpoint here, so that nothing is waited for any more.</summary>
+    /// <summary>Neither Docker nor the replica has a local endpoint.</summary>
     public bool IsSettled => _replicated.IsEmpty && _claimed.IsEmpty;
 
-    /// <summary>Names of ports that have no place any more but may still be there.</summary>
+    /// <summary>Ports that are to be removed and may still exist.</summary>
     public ImmutableSortedSet<string> Doomed => _doomed;
 
-    /// <summary>Takes over the replica's endpoints: one that it no longer has is at its end.</summary>
+    /// <summary>Takes the replica's endpoints, and marks the ports of those that it dropped for removal.</summary>
     public void Replicate(ImmutableSortedSet<EndpointId> endpoints)
     {
         if (ReferenceEquals(endpoints, _replicated))
@@ -69,9 +69,8 @@ internal sealed class LocalEndpoints
     public void Removed(string port) => _doomed = _doomed.Remove(port);
 
     /// <summary>
-    /// Judges the ports of an overlay. A port without an endpoint is removed only when no container holds it, at the second periodic
-    /// look that finds it so: it is left over from a container that Docker gave up. One that a container holds is never removed on
-    /// this ground, since a replica may be behind but a running container is not (I3).
+    /// Classifies an overlay's ports. A port with no endpoint and no container is left over from an aborted start, and is removed at the second periodic resync that
+    /// finds it so. A port that a container holds is never removed for this reason, because the replica may lag (I3).
     /// </summary>
     public PortReview Review(IEnumerable<OverlayPort> ports, bool periodic)
     {
@@ -99,7 +98,7 @@ internal sealed class LocalEndpoints
     }
 }
 
-/// <summary>What a look at an overlay's ports found.</summary>
+/// <summary>The result of reviewing an overlay's ports.</summary>
 /// <param name="Missing">Replicated endpoints of this host without a port: their containers are cut off.</param>
 /// <param name="Doomed">Ports to remove.</param>
 /// <param name="Unknown">Ports that some container holds although no endpoint accounts for them. They are kept.</param>

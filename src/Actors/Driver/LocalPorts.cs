@@ -4,8 +4,8 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// This host's endpoints on one network: as whom each may speak, and whom it lets in. They stay as they are until one of them changes, or somebody
-/// whom a rule of theirs names.
+/// This host's endpoints on one network, with their permitted source addresses and allow rules. Recomputed only when one of them, or an endpoint that their rules name,
+/// changes.
 /// </summary>
 internal sealed class LocalPorts
 {
@@ -13,14 +13,14 @@ internal sealed class LocalPorts
     private ImmutableSortedSet<EndpointId> _locals = [];
     private ImmutableSortedDictionary<EndpointId, OverlayLink> _claimed = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
-    /// <summary>Whom the rules name, in lower case, and who is called so. The index is only kept while a rule names somebody.</summary>
+    /// <summary>The names used in rules, in lower case, and the index that resolves them. The index is kept only while there are any.</summary>
     private ImmutableSortedSet<string> _named = [];
     private NameIndex _names = NameIndex.Empty;
 
-    /// <summary>Those whose address and MAC are known.</summary>
+    /// <summary>The local endpoints whose address and MAC are known.</summary>
     public ImmutableSortedDictionary<EndpointId, OverlayLink> Links { get; private set; } = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
-    /// <summary>What those let in that do not let in everything.</summary>
+    /// <summary>The allow rules of the local endpoints that have a policy.</summary>
     public ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>> AllowEntries { get; private set; } =
         ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>>.Empty;
 
@@ -50,7 +50,7 @@ internal sealed class LocalPorts
                 ? new OverlayLink(local, endpoint.Address, endpoint.Mac)
                 : claimed.GetValueOrDefault(local))
             .OfType<OverlayLink>()
-            .ToImmutableSortedDictionary(station => station.Endpoint, station => station);
+            .ToImmutableSortedDictionary(link => link.Endpoint, link => link);
         AllowEntries = locals.Select(local => (Id: local, AllowEntries: policy.Of(network.Endpoints.GetValueOrDefault(local))))
             .Where(local => local.AllowEntries is not null)
             .ToImmutableSortedDictionary(local => local.Id, local => local.AllowEntries!.Value);

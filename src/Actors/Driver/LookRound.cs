@@ -1,16 +1,16 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// The periodic looks at a host's overlays, one after the other. A hundred at once would take all the threads that may block, and with them the one on
-/// which this host answers others that ask for addresses.
+/// Runs the periodic resync of a host's overlays one at a time. A hundred at once would exhaust the blocking threads, including the one that serves other hosts' address
+/// requests.
 /// </summary>
-/// <param name="look">Has a network looked at; false for one that is gone.</param>
-internal sealed class LookRound(Func<NetworkId, bool> look)
+/// <param name="resync">Starts a network's resync; false if the network is gone.</param>
+internal sealed class LookRound(Func<NetworkId, bool> resync)
 {
     private readonly Queue<NetworkId> _due = [];
     private NetworkId? _awaited;
 
-    /// <summary>Those that the last round has not reached come first, and the one that held it up is not waited for any more.</summary>
+    /// <summary>Networks that the last round did not reach go first, and the one that stalled it is no longer awaited.</summary>
     public void Begin(IEnumerable<NetworkId> networks)
     {
         foreach (NetworkId network in networks.Except(_due).ToArray())
@@ -21,7 +21,7 @@ internal sealed class LookRound(Func<NetworkId, bool> look)
         Next();
     }
 
-    /// <summary>A network's actor has done a step, or has ended.</summary>
+    /// <summary>A network's actor has finished a step or stopped.</summary>
     public void Heard(NetworkId network)
     {
         if (network == _awaited)
@@ -35,7 +35,7 @@ internal sealed class LookRound(Func<NetworkId, bool> look)
         _awaited = null;
         while (_awaited is null && _due.TryDequeue(out NetworkId network))
         {
-            _awaited = look(network) ? network : null;
+            _awaited = resync(network) ? network : null;
         }
     }
 }

@@ -1,10 +1,10 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>Keeps one overlay on this host as the replica has it. Every plan comes from the newest view, whatever went before.</summary>
+/// <summary>Reconciles one overlay on this host with the replica. Level-triggered: every plan comes from the newest view.</summary>
 internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
 {
     private const string RetryTimer = "retry";
-    private const string LookTimer = "look";
+    private const string ResyncTimer = "resync";
     private const string MissingTimer = "missing";
 
     private readonly NetworkId _network;
@@ -34,7 +34,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
 
         Receive<MeshView>(OnView);
         Receive<ApplyView>(_ => Step(Apply));
-        Receive<NetworkLook>(look => Step(() => Look(look.IsPeriodic)));
+        Receive<NetworkLook>(resync => Step(() => Resync(resync.IsPeriodic)));
         Receive<ObjectsDeleted>(_ => OnObjectsDeleted());
         Receive<PrepareLink>(request => Step(() => MakeLink(
             request.Link, (kernel, plan) => kernel.PrepareLink(plan, request.Link))));
@@ -48,9 +48,9 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Step(() => Look(periodic: false));
+    protected override void PreStart() => Step(() => Resync(periodic: false));
 
-    /// <summary>Views that arrived while the kernel kept us busy are worth one step together.</summary>
+    /// <summary>Coalesces the views that arrived during a kernel operation into one step.</summary>
     private void OnView(MeshView view)
     {
         if (!_viewIsNew)
@@ -62,7 +62,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         _view = view;
     }
 
-    /// <summary>After every step: what failed is tried again, what is known is reported, and an actor with nothing left says so.</summary>
+    /// <summary>Runs a step, then schedules a retry on failure, reports the state, and tells the parent if nothing is left.</summary>
     private void Step(Action action)
     {
         action();
@@ -85,9 +85,9 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
 
     private void OnObjectsDeleted()
     {
-        if (!Timers.IsTimerActive(LookTimer))
+        if (!Timers.IsTimerActive(ResyncTimer))
         {
-            Timers.StartSingleTimer(LookTimer, new NetworkLook(IsPeriodic: false), _settings.LinkEventDelay);
+            Timers.StartSingleTimer(ResyncTimer, new NetworkLook(IsPeriodic: false), _settings.LinkEventDelay);
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         RemoveDoomed();
         if (_locals.Current.IsEmpty || MakePlan() is not { } plan || !_kernel.TryChange(plan))
         {
-            Look(periodic: false);
+            Resync(periodic: false);
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         !_view.Networks.ContainsKey(_network) ? "the network is no longer in the mesh" : "this host has no VXLAN address in the mesh yet";
 
     /// <summary>Compares everything, repairs what differs, and removes the overlay when this host no longer has anything on it.</summary>
-    private void Look(bool periodic)
+    private void Resync(bool periodic)
     {
         NetworkPlan? plan = MakePlan();
         bool isUsed = !_locals.Current.IsEmpty || !_kernel.Inspect().IsEmpty;
@@ -158,17 +158,17 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
             return;
         }
 
-        Sender.Tell(new Refused($"the endpoint's interface could not be made on this host: {refusal}"));
-        // A repeated request that fails is no reason to take the veth of a running container away.
+        Sender.Tell(new Refused($"the endpoint's interface could not be created on this host: {refusal}"));
+        // A failed duplicate request must not remove a running container's veth.
         if (isNew)
         {
             _locals.End(endpoint);
         }
 
-        Look(periodic: false);
+        Resync(periodic: false);
     }
 
-    /// <summary>Answered before the work: deleting a veth takes 16 ms, for which nobody who stops a container should wait.</summary>
+    /// <summary>Replies first: deleting a veth takes 16 ms, which should not delay a container's stop.</summary>
     private void Remove(EndpointId endpoint)
     {
         _requests++;
@@ -177,7 +177,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         RemoveDoomed();
         if (_locals.Current.IsEmpty)
         {
-            Look(periodic: false);
+            Resync(periodic: false);
         }
     }
 
@@ -244,7 +244,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         }
     }
 
-    /// <summary>Looks for the containers that send other than what the overlay carries: what their network or a host's link carries has changed.</summary>
+    /// <summary>Finds containers whose MTU differs from the overlay's, after a change of the network's or the underlay's MTU.</summary>
     private void FindMisconfigured(NetworkPlan? plan, ImmutableArray<OverlayPort> ports)
     {
         ImmutableSortedSet<string> unfit =

@@ -1,14 +1,14 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>One network's part of the kernel, with the memory of what was last put there, what was refused, and how often.</summary>
+/// <summary>One network's kernel state: the last applied plan, the errors and the counters.</summary>
 internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, ILoggingAdapter log, BackOff backOff)
 {
     private readonly SortedDictionary<(KernelObject, string), KernelFault> _faults = [];
 
-    /// <summary>This host's own endpoints as the kernel was last made to let them speak. Views tell of one before or after its link is made.</summary>
-    private ImmutableSortedDictionary<EndpointId, OverlayLink> _stations = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
+    /// <summary>The local endpoints as last programmed. A view may show an endpoint before or after its link is created.</summary>
+    private ImmutableSortedDictionary<EndpointId, OverlayLink> _localLinks = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
-    /// <summary>What the kernel was last made to be; null when it may be anything.</summary>
+    /// <summary>The last applied plan; null if the kernel's state is unknown.</summary>
     public NetworkPlan? Plan { get; private set; }
 
     public ImmutableArray<KernelFault> Faults => [.. _faults.Values];
@@ -19,51 +19,51 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
 
     public bool NeedsRetry => _faults.Count > 0;
 
-    /// <summary>The MACs of the multicast groups that containers here listen to, as of the last comparison.</summary>
+    /// <summary>The MACs of the multicast groups that local containers have joined, as of the last reconcile.</summary>
     public ImmutableArray<MacAddress> Groups { get; private set; } = [];
 
-    /// <summary>Why all packets take the overlay's bridge, as of the last comparison; empty when they need not.</summary>
+    /// <summary>Why the eBPF fast path is off, as of the last reconcile; empty if it is on.</summary>
     public string FastPathError { get; private set; } = "";
 
-    /// <summary>The overlay's own devices could not be made, so single entries do not matter.</summary>
+    /// <summary>Errors on the overlay's own devices, which make errors on single entries irrelevant.</summary>
     private string[] DeviceFaults => [.. _faults.Values
         .Where(fault => fault.Object == KernelObject.Overlay)
         .Select(fault => fault.Message)];
 
-    /// <summary>Nothing of the network is in this kernel, as far as we made or found it.</summary>
+    /// <summary>The kernel is known to hold nothing of this network.</summary>
     public bool IsAbsent { get; private set; }
 
     public TimeSpan NextRetryDelay() => backOff.Next();
 
-    /// <summary>Compares the whole plan with the whole kernel. A repair without a new plan means somebody else edited it.</summary>
+    /// <summary>A full reconcile. An edit that is needed although the plan is unchanged counts as a repair of drift.</summary>
     public ImmutableArray<OverlayPort> Reconcile(NetworkPlan plan)
     {
-        bool stood = Plan is { } last && !NeedsRetry && !NetworkChange.IsStructural(last, plan) && NetworkChange.Between(last, plan).IsEmpty
-            && _stations.SequenceEqual(plan.Stations);
+        bool wasInSync = Plan is { } last && !NeedsRetry && !NetworkChange.IsStructural(last, plan) && NetworkChange.Between(last, plan).IsEmpty
+            && _localLinks.SequenceEqual(plan.Stations);
         IsAbsent = false;
         _faults.Clear();
         OverlayReport report = kernel.Reconcile(plan);
         Counters += new DriverCounters(Reconciles: 1);
         Count(report);
-        if (stood && report.Edits > 0)
+        if (wasInSync && report.Edits > 0)
         {
             CountRepair(report);
         }
 
         if (Plan is { } former)
         {
-            Tell(plan, NetworkChange.Between(former, plan));
+            LogChange(plan, NetworkChange.Between(former, plan));
         }
         else
         {
-            log.Info("network {0}: its overlay is in this host's kernel; endpoints of other hosts: {1}", network.ToShortString(), plan.Remotes.Count);
+            log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", network.ToShortString(), plan.Remotes.Count);
         }
 
         ReportPaths(Plan?.Direct, plan.Direct);
         Plan = plan;
         Groups = report.Groups;
         FastPathError = report.FastPathError;
-        _stations = plan.Stations;
+        _localLinks = plan.Stations;
         if (report.Succeeded)
         {
             backOff.Reset();
@@ -72,7 +72,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         return report.Ports;
     }
 
-    /// <summary>Programs the difference to the last plan; false when only a comparison with the kernel can tell what to do.</summary>
+    /// <summary>Applies the difference from the last plan; false if a full reconcile is needed.</summary>
     public bool TryChange(NetworkPlan plan)
     {
         if (Plan is not { } last || (NeedsRetry && DeviceFaults.Length > 0) || NetworkChange.IsStructural(last, plan))
@@ -86,14 +86,14 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         {
             Counters += new DriverCounters(Changes: 1);
             Count(kernel.Change(plan, change));
-            Tell(plan, change);
+            LogChange(plan, change);
             ReportPaths(last.Direct, plan.Direct);
         }
 
         return true;
     }
 
-    /// <summary>Makes a veth once the overlay follows the plan. If that fails, the overlay is mended and the veth tried again.</summary>
+    /// <summary>Applies the plan, then creates a veth. On failure, reconciles the overlay and retries once.</summary>
     /// <returns>Null, or why it could not be made.</returns>
     public string? MakeLink(NetworkPlan plan, OverlayLink link, Func<IOverlayKernel, OverlayReport> make)
     {
@@ -112,7 +112,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
 
         if (report.Succeeded)
         {
-            _stations = _stations.SetItem(link.Endpoint, link);
+            _localLinks = _localLinks.SetItem(link.Endpoint, link);
             log.Info("endpoint {0}: its link {1} is on the overlay", link.Endpoint.ToShortString(), OverlayLinks.NameOf(link.Endpoint));
             return null;
         }
@@ -127,7 +127,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
     public OverlayReport RemoveLink(string name)
     {
         _faults.Remove((KernelObject.Link, name));
-        _stations = _stations.RemoveRange(_stations.Keys.Where(endpoint => OverlayLinks.NameOf(endpoint) == name));
+        _localLinks = _localLinks.RemoveRange(_localLinks.Keys.Where(endpoint => OverlayLinks.NameOf(endpoint) == name));
         return Count(kernel.RemoveLink(network, name));
     }
 
@@ -135,12 +135,12 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
     {
         Plan = null;
         Groups = [];
-        _stations = _stations.Clear();
+        _localLinks = _localLinks.Clear();
         _faults.Clear();
         OverlayReport report = Count(kernel.Delete(network));
         if (report.Edits > 0)
         {
-            log.Info("network {0}: its overlay is no longer in this host's kernel", network.ToShortString());
+            log.Info("network {0}: overlay removed from this host", network.ToShortString());
         }
 
         IsAbsent = report.Succeeded;
@@ -150,12 +150,12 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         }
     }
 
-    /// <summary>Makes a veth that somebody else has deleted.</summary>
+    /// <summary>Recreates a veth that was deleted externally.</summary>
     public bool RepairLink(NetworkPlan plan, OverlayLink link, int processId)
     {
         _faults.Remove((KernelObject.Link, OverlayLinks.NameOf(link.Endpoint)));
         OverlayReport report = Count(kernel.AttachLink(plan, link, processId));
-        _stations = _stations.SetItem(link.Endpoint, link);
+        _localLinks = _localLinks.SetItem(link.Endpoint, link);
         if (report.Edits > 0)
         {
             CountRepair(report);
@@ -164,14 +164,14 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         return report.Succeeded;
     }
 
-    /// <summary>Makes a container send what the overlay carries now.</summary>
+    /// <summary>Sets a container's MTU to the overlay's.</summary>
     public void FitLink(NetworkPlan plan, OverlayLink link, int processId)
     {
         _faults.Remove((KernelObject.Link, OverlayLinks.NameOf(link.Endpoint)));
         Count(kernel.FitLink(plan, link, processId));
     }
 
-    /// <param name="isLasting">False where the caller is told of the refusal and asks again: it is not part of the overlay's state.</param>
+    /// <param name="isLasting">False if the caller gets the error and retries, so it is not kept in the overlay's state.</param>
     private OverlayReport Count(OverlayReport report, bool isLasting = true)
     {
         Counters += new DriverCounters(Edits: report.Edits, Faults: report.Faults.Length);
@@ -186,17 +186,17 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         return report;
     }
 
-    /// <summary>The host that has the endpoint logs the same id, so that what came of it here is found.</summary>
-    private void Tell(NetworkPlan plan, NetworkChange change)
+    /// <summary>Logs the same endpoint id as the endpoint's own host, so that the logs can be correlated.</summary>
+    private void LogChange(NetworkPlan plan, NetworkChange change)
     {
         foreach ((uint address, RemoteEndpoint came) in change.Came)
         {
-            log.Info("endpoint {0}: {1} is reached through {2}", came.Endpoint.ToShortString(), plan.AddressOf(address), came.Vtep);
+            log.Info("endpoint {0}: {1} is reachable through {2}", came.Endpoint.ToShortString(), plan.AddressOf(address), came.Vtep);
         }
 
         foreach ((uint address, RemoteEndpoint went) in change.Went.Where(went => !change.Came.ContainsKey(went.Key)))
         {
-            log.Info("endpoint {0}: {1} is reached no more", went.Endpoint.ToShortString(), plan.AddressOf(address));
+            log.Info("endpoint {0}: {1} is no longer reachable", went.Endpoint.ToShortString(), plan.AddressOf(address));
         }
     }
 
@@ -216,6 +216,6 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
     {
         LastRepair = string.Join(", ", report.Details);
         Counters += new DriverCounters(Repairs: report.Edits);
-        log.Warning("network {0}: something changed the kernel's state; repaired: {1}", network.ToShortString(), LastRepair);
+        log.Warning("network {0}: its kernel state was changed outside meshnet; repaired: {1}", network.ToShortString(), LastRepair);
     }
 }

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>What a network's actor knows of its kernel objects, told to the driver after each step, so a status need not wait.</summary>
+/// <summary>A network actor's state, pushed to the driver after each step so that a status request never waits.</summary>
 /// <param name="Plan">Null while there is none; <paramref name="Error"/> says why.</param>
 /// <param name="Notes">What is being done for endpoints whose veth is missing.</param>
 internal sealed record NetworkSnapshot(
@@ -13,30 +13,27 @@ internal sealed record NetworkSnapshot(
     DriverCounters Counters,
     string LastRepair)
 {
-    /// <summary>The MACs of the multicast groups that containers here listen to.</summary>
+    /// <summary>The MACs of the multicast groups that local containers have joined.</summary>
     public ImmutableArray<MacAddress> Groups { get; init; } = [];
 
-    /// <summary>Why all packets take the overlay's bridge; empty when they need not.</summary>
+    /// <summary>Why the eBPF fast path is off; empty if it is on.</summary>
     public string FastPathError { get; init; } = "";
 }
 
-/// <summary>From a network's actor: nothing is left here. <paramref name="Requests"/> shows the driver what is still on its way.</summary>
+/// <summary>From a network's actor: nothing is left. <paramref name="Requests"/> lets the driver detect requests in flight.</summary>
 internal sealed record NetworkIdle(NetworkId Network, long Requests);
 
-/// <summary>To a network's actor: compare the whole plan with the whole kernel.</summary>
-/// <param name="IsPeriodic">It is a regular look: the age of left-over links is counted in these.</param>
+/// <summary>To a network's actor: run a full reconcile.</summary>
+/// <param name="IsPeriodic">A periodic resync. The age of leftover links is counted in these.</param>
 internal sealed record NetworkLook(bool IsPeriodic);
 
-/// <summary>
-/// From the kernel: a link of the network, or an entry that it has to have, was deleted or is not where it belongs, perhaps by ourselves; or a
-/// container listens to other multicast groups.
-/// </summary>
+/// <summary>From the kernel: one of the network's links or entries was deleted or moved, possibly by the driver itself, or a container's multicast groups changed.</summary>
 internal sealed record ObjectsDeleted(NetworkId Network);
 
-/// <summary>Where the container of an endpoint runs that sends more, or less, than the overlay carries now.</summary>
-/// <param name="ProcessId">Null when it does not run, or that is not known: the next look asks again.</param>
+/// <summary>The process of a container whose MTU differs from the overlay's.</summary>
+/// <param name="ProcessId">Null if it is not running or unknown; the next resync retries.</param>
 internal sealed record MisconfiguredFound(EndpointId Endpoint, int? ProcessId);
 
-/// <summary>Where the container of an endpoint runs whose veth is missing, or why that is not known.</summary>
+/// <summary>The process of a container whose veth is missing, or why it was not found.</summary>
 /// <param name="ProcessId">Null when it does not run.</param>
 internal sealed record SandboxFound(EndpointId Endpoint, int? ProcessId, string Reason);

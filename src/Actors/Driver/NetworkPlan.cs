@@ -1,16 +1,15 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// One overlay as this host's kernel should have it: a function of the replica and of this host's own endpoints, and of nothing
-/// that happened on the way there (R10). Whether the members are alive is no part of it (I2).
+/// The desired kernel state of one overlay: a pure function of the replica and the local endpoints, independent of history (R10) and of member liveness (I2).
 /// </summary>
-/// <param name="Name">The network's name, for people.</param>
-/// <param name="Vtep">Our own underlay address: where the others' packets arrive.</param>
-/// <param name="Mtu">Bytes that the containers' interfaces carry.</param>
+/// <param name="Name">The network's name, for display.</param>
+/// <param name="Vtep">This host's underlay address.</param>
+/// <param name="Mtu">The MTU of the containers' interfaces.</param>
 /// <param name="Locals">The endpoints whose veths belong on this host.</param>
 /// <param name="Remotes">By address, with no MAC twice: one neighbour entry and one FDB entry each.</param>
-/// <param name="FloodVteps">Where broadcast and multicast go, in the order of their bytes; empty unless the network asks for it.</param>
-/// <param name="Withheld">Endpoints that are not programmed, and why, in words.</param>
+/// <param name="FloodVteps">The flood list for broadcast and multicast, sorted; empty unless the network enables it.</param>
+/// <param name="Withheld">Endpoints that are not programmed, with the reason.</param>
 public sealed record NetworkPlan(
     NetworkId Network,
     string Name,
@@ -28,62 +27,59 @@ public sealed record NetworkPlan(
 
     public NetworkSubnets Subnets => new(Subnet, Further);
 
-    /// <summary>The subnets that an address is not in. They are on its container's link too.</summary>
+    /// <summary>The network's other subnets, which are also on-link for the container with this address.</summary>
     public ImmutableArray<Block> SubnetsBeside(uint address) => Further.IsEmpty ? [] : [.. Subnets.All.Where(subnet => !subnet.Contains(address))];
 
     /// <summary>The subnet of its containers' IPv6 addresses; null where it carries only IPv4.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
-    /// <summary>False where the containers have only IPv6 addresses: <see cref="Subnet"/> is then their places.</summary>
+    /// <summary>False for an IPv6-only network, where <see cref="Subnet"/> only numbers the addresses.</summary>
     public bool HasIpv4 { get; init; } = true;
 
-    /// <summary>What people call a container's address: the IPv4 one if there is one.</summary>
+    /// <summary>A container's address for display: IPv4 if it has one.</summary>
     public IPAddress AddressOf(uint address) => HasIpv4 || Ipv6 is not { } ipv6 ? Ipv4.ToAddress(address) : ipv6.Counterpart(address, Subnets);
 
-    /// <summary>
-    /// The addresses at which every host answers to its containers as the network's gateway. None where containers may take any address: one of
-    /// them may be the gateway.
-    /// </summary>
+    /// <summary>The anycast gateway addresses that every host serves to its containers. Empty if spoofing is allowed, because a container may then be the gateway.</summary>
     public ImmutableArray<uint> Gateways { get; init; } = [];
 
-    /// <summary>By which containers reach the outside under their own IPv6 addresses; null on other networks than routed ones.</summary>
+    /// <summary>The gateway for IPv6 egress without NAT; null unless the network is routed.</summary>
     public IPAddress? Ipv6Gateway => IsRouted && Ipv6 is { } ipv6 && !Gateways.IsEmpty ? ipv6.Counterpart(Gateways[0], Subnets) : null;
 
-    /// <summary>The same on all hosts, by the rule for containers.</summary>
+    /// <summary>The same on all hosts, derived like a container's MAC.</summary>
     public MacAddress GatewayMac { get; init; }
 
-    /// <summary>Keep what the kernel has beyond the plan: after a start, what this node does not know may be a running container.</summary>
+    /// <summary>Keep kernel entries that are not in the plan: until the replica is synced, they may belong to running containers.</summary>
     public bool KeepsUnknownRemotes { get; init; }
 
     /// <summary>The network's containers may send from MAC and IP addresses that are not their own.</summary>
     public bool AllowsSpoofing { get; init; }
 
-    /// <summary>The network is in direct mode: its containers send what the underlay carries, without room for VXLAN.</summary>
+    /// <summary>Direct mode: containers use the full underlay MTU, with no room for VXLAN.</summary>
     public bool IsDirect { get; init; }
 
-    /// <summary>Besides, this host reaches its own containers, and others by it.</summary>
+    /// <summary>Routed mode: in addition, this host can reach its containers and route to them.</summary>
     public bool IsRouted { get; init; }
 
-    /// <summary>Its packets leave this host by the tunnels alone.</summary>
+    /// <summary>Its packets leave this host only through WireGuard.</summary>
     public bool IsEncrypted { get; init; }
 
-    /// <summary>What its largest packets take on the underlay, in bytes, on the way that adds least to them.</summary>
+    /// <summary>The underlay size of its largest packets, in bytes, on the path with the least overhead.</summary>
     public int UnderlayBytesMax => IsDirect ? Mtu : Mtu + NetworkPlanner.Overhead(Vtep) + (IsEncrypted ? NetworkPlanner.TunnelOverhead : 0);
 
-    /// <summary>The hosts that a network in direct mode reaches; null where nobody has looked, and for other networks.</summary>
+    /// <summary>The peers of a network in direct mode; null without a survey, and in other modes.</summary>
     public DirectMode? Direct { get; init; }
 
-    /// <summary>Multicast reaches only those who listen to its group.</summary>
+    /// <summary>Multicast snooping: a group's traffic reaches only its listeners.</summary>
     public bool Snoops { get; init; }
 
     /// <summary>The hosts with listeners, by the MAC of their group.</summary>
     public ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> Groups { get; init; } =
         ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty;
 
-    /// <summary>Those of this host's endpoints whose address and MAC are known.</summary>
+    /// <summary>The local endpoints whose address and MAC are known.</summary>
     public ImmutableSortedDictionary<EndpointId, OverlayLink> Stations { get; init; } = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
-    /// <summary>What those of this host's endpoints let in that do not let in everything.</summary>
+    /// <summary>The allow rules of the local endpoints that have a policy.</summary>
     public ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>> AllowEntries { get; init; } =
         ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>>.Empty;
 }
@@ -96,21 +92,21 @@ public sealed record RemoteEndpoint(uint Address, EndpointId Endpoint, MacAddres
 }
 
 /// <summary>The few entries in which two plans differ, so that one new container among thousands costs two netlink messages.</summary>
-/// <param name="Came">By address: the endpoints that are new, or what became of those that changed.</param>
-/// <param name="Went">By address: the endpoints that are gone, or what those were that changed.</param>
+/// <param name="Came">By address: added endpoints, and the new values of changed ones.</param>
+/// <param name="Went">By address: removed endpoints, and the old values of changed ones.</param>
 public sealed record NetworkChange(
     ImmutableSortedDictionary<uint, RemoteEndpoint> Came,
     ImmutableSortedDictionary<uint, RemoteEndpoint> Went)
 {
-    /// <summary>Containers of this host let in others than before.</summary>
+    /// <summary>The allow rules of local containers changed.</summary>
     public bool IsPolicyNew { get; init; }
 
-    /// <summary>Others are reached without VXLAN than before, or others may be from there.</summary>
+    /// <summary>The direct-mode peers changed, or the local endpoints that they can reach.</summary>
     public bool IsDirectNew { get; init; }
 
     public bool IsEmpty => Came.IsEmpty && Went.IsEmpty && !IsPolicyNew && !IsDirectNew;
 
-    /// <summary>True where the difference is not in some entries, and the whole overlay has to be looked at.</summary>
+    /// <summary>True if the difference needs a full reconcile rather than edits of single entries.</summary>
     public static bool IsStructural(NetworkPlan from, NetworkPlan to) =>
         from.KeepsUnknownRemotes != to.KeepsUnknownRemotes
         || from.Vni != to.Vni

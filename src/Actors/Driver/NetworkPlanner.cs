@@ -5,8 +5,8 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// Makes the plans of one network from the replica. It remembers what it made the last one of, so that the next costs what has changed since; a new
-/// planner makes the same plan of the same view.
+/// Builds one network's plans from the replica. It caches the last inputs, so the cost is proportional to the change; a new planner gives the same plan for the same
+/// view.
 /// </summary>
 public sealed class NetworkPlanner
 {
@@ -20,12 +20,12 @@ public sealed class NetworkPlanner
     public const int TunnelOverhead = 80;
 
     private readonly RemoteEndpoints _remotes = new();
-    private readonly LocalPorts _stations = new();
+    private readonly LocalPorts _localPorts = new();
 
     /// <param name="locals">The endpoints whose veths belong on this host.</param>
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
-    /// <param name="survey">Asks the kernel about other hosts, for a network in direct mode; null: what it would say does not matter.</param>
-    /// <returns>Null while this node has not told the mesh where its own VTEP is.</returns>
+    /// <param name="survey">Looks up routes to other hosts for direct mode; null if the result is not needed.</param>
+    /// <returns>Null until this host has announced its VTEP.</returns>
     public NetworkPlan? Plan(
         MeshView view,
         NetworkView network,
@@ -40,7 +40,7 @@ public sealed class NetworkPlanner
 
         DriverOptions options = DriverOptions.Of(network.Record.Options);
         _remotes.Follow(view, network);
-        _stations.Follow(network, locals, claimed ?? ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty);
+        _localPorts.Follow(network, locals, claimed ?? ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty);
         ImmutableArray<NodeRecord> hosts = _remotes.Hosts;
         return new NetworkPlan(
             network.Id,
@@ -51,7 +51,7 @@ public sealed class NetworkPlanner
             Mtu(view, network, options),
             locals,
             _remotes.Reached,
-            // Where a floating address is, only a question to everybody tells.
+            // Floating IPs need ARP flooded to every host.
             options.Multicast || options.AllowsSpoofing ? [.. hosts.Select(host => host.Vtep).Distinct().Order(AddressOrder.Instance)] : [],
             _remotes.Withheld)
         {
@@ -68,27 +68,24 @@ public sealed class NetworkPlanner
             Direct = options.IsDirect && survey is not null ? DirectMode.Of(self, hosts, survey) : null,
             Snoops = options.Multicast,
             Groups = options.Multicast ? Groups(view, network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
-            Stations = _stations.Links,
-            AllowEntries = _stations.AllowEntries,
+            Stations = _localPorts.Links,
+            AllowEntries = _localPorts.AllowEntries,
         };
     }
 
-    /// <summary>Where some packets go through VXLAN and others do not, the kernel answers the large ones among the former.</summary>
+    /// <summary>In direct mode, the kernel answers oversized packets that fall back to VXLAN with "packet too big".</summary>
     private static int Mtu(MeshView view, NetworkView network, DriverOptions options)
     {
         int most = options.IsDirect ? UnderlayMtu(view) : network.IsEncrypted ? MtuOver(view) - TunnelOverhead : MtuOver(view);
         return network.Record.Mtu > 0 ? Math.Min(network.Record.Mtu, most) : most;
     }
 
-    /// <summary>What the tunnels carry of which encrypted networks consist.</summary>
+    /// <summary>The MTU of the WireGuard tunnels of encrypted networks.</summary>
     public static int TunnelMtuOver(MeshView view) => UnderlayMtu(view) - TunnelOverhead;
 
     private static int UnderlayMtu(MeshView view) => view.Nodes.Values.Min(node => node.UnderlayMtu);
 
-    /// <summary>
-    /// The smallest underlay decides for all, because nothing on the way fragments VXLAN (RFC 7348, 4.3), and a network that asks for more
-    /// loses its large packets.
-    /// </summary>
+    /// <summary>The smallest underlay MTU applies to all hosts: VXLAN is not fragmented in transit (RFC 7348, 4.3), so a larger MTU would lose packets.</summary>
     public static int MtuOver(MeshView view) =>
         UnderlayMtu(view) - Overhead(view.Nodes[view.Self].Vtep);
 
@@ -99,7 +96,7 @@ public sealed class NetworkPlanner
         return vtep.AddressFamily == AddressFamily.InterNetworkV6 ? OverheadIPv6 : OverheadIPv4;
     }
 
-    /// <summary>Where those are who listen to a group.</summary>
+    /// <summary>The VTEPs with listeners, by multicast group.</summary>
     private static ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> Groups(
         MeshView view, NetworkView network, ImmutableArray<NodeRecord> reached) =>
         network.Listening

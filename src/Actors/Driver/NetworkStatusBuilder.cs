@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>Puts a network's snapshot into words, object by object.</summary>
+/// <summary>Builds a network's per-object status from its snapshot.</summary>
 internal static class NetworkStatusBuilder
 {
     public static NetworkStatus Build(NetworkSnapshot snapshot, MeshView? view)
@@ -33,8 +33,8 @@ internal static class NetworkStatusBuilder
 
     private static ObjectStatus Overlay(NetworkSnapshot snapshot)
     {
-        string[] words = [.. snapshot.Faults.Where(fault => fault.Object == KernelObject.Overlay).Select(fault => fault.Message)];
-        return words.Length > 0 ? new("overlay", ObjectState.Error, string.Join("; ", words))
+        string[] messages = [.. snapshot.Faults.Where(fault => fault.Object == KernelObject.Overlay).Select(fault => fault.Message)];
+        return messages.Length > 0 ? new("overlay", ObjectState.Error, string.Join("; ", messages))
             : snapshot.Plan is null ? new("overlay", ObjectState.Pending, snapshot.Error)
             : new("overlay", ObjectState.Done);
     }
@@ -43,10 +43,10 @@ internal static class NetworkStatusBuilder
     {
         string name = $"endpoint {endpoint.Title} {address}";
         string[] keys = [OverlayLinks.NameOf(endpoint.Id), address, endpoint.Mac.ToString()];
-        string[] words = [.. keys.SelectMany(key => faults[key])];
-        if (words.Length > 0)
+        string[] messages = [.. keys.SelectMany(key => faults[key])];
+        if (messages.Length > 0)
         {
-            return new(name, ObjectState.Error, string.Join("; ", words));
+            return new(name, ObjectState.Error, string.Join("; ", messages));
         }
 
         string? reason = snapshot.Plan is null ? snapshot.Error

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace MeshNet.Actors.Driver;
 
-/// <summary>How the veths of an overlay are named, so that they are found again without any memory of them.</summary>
+/// <summary>Deterministic names for an overlay's veths, so that they can be found without stored state.</summary>
 public static class OverlayLinks
 {
     private const string Prefix = "mn";

@@ -2,9 +2,9 @@ namespace MeshNet.Actors.Driver;
 
 /// <summary>What an operation on one overlay did to the kernel, and how the overlay's ports are now.</summary>
 /// <param name="Edits">How many kernel objects were made, changed or removed; 0 when all was right already.</param>
-/// <param name="Details">These edits in words, some of which may stand for several, at most <see cref="DetailsMax"/>.</param>
+/// <param name="Details">Descriptions of the edits, at most <see cref="DetailsMax"/>; one may cover several.</param>
 /// <param name="Faults">What could not be done.</param>
-/// <param name="Ports">In the order of their names; empty from operations that do not look at them.</param>
+/// <param name="Ports">Sorted by name; empty from operations that do not read them.</param>
 public sealed record OverlayReport(
     int Edits,
     ImmutableArray<string> Details,
@@ -13,10 +13,10 @@ public sealed record OverlayReport(
 {
     public const int DetailsMax = 8;
 
-    /// <summary>The MACs of the multicast groups that containers here listen to, in their order; from a comparison of the whole overlay only.</summary>
+    /// <summary>The sorted MACs of the multicast groups that local containers have joined. Set only by a full reconcile.</summary>
     public ImmutableArray<MacAddress> Groups { get; init; } = [];
 
-    /// <summary>Why all packets take the overlay's bridge; empty when they need not. From a comparison of the whole overlay only.</summary>
+    /// <summary>Why the eBPF fast path is off; empty if it is on. Set only by a full reconcile.</summary>
     public string FastPathError { get; init; } = "";
 
     public static readonly OverlayReport Nothing = new(0, [], [], []);
@@ -31,6 +31,6 @@ public sealed record OverlayReport(
 /// <param name="IsWaiting">The other end is in the host's namespace, so no container uses it; if false, some sandbox holds it.</param>
 public sealed record OverlayPort(string Name, bool IsWaiting)
 {
-    /// <summary>What a container behind it sends at most, in bytes; 0 where that was not looked at.</summary>
+    /// <summary>The container's MTU; 0 if it was not read.</summary>
     public int Carries { get; init; }
 }

@@ -1,8 +1,7 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// Which containers of other hosts this host's kernel is told of, and of which it is not, and why. Each is judged by itself, so that a view costs
-/// what differs from the one before.
+/// Decides which remote endpoints are programmed into the kernel, and why the others are not. Each is evaluated independently, so a view costs only its changes.
 /// </summary>
 internal sealed class RemoteEndpoints
 {
@@ -14,17 +13,17 @@ internal sealed class RemoteEndpoints
     /// <summary>By address, with no MAC twice.</summary>
     public SharedDictionary<uint, RemoteEndpoint> Reached { get; private set; } = RemoteEndpoint.None;
 
-    /// <summary>Endpoints that are not programmed, and why, in words.</summary>
+    /// <summary>Endpoints that are not programmed, with the reason.</summary>
     public ImmutableSortedDictionary<EndpointId, string> Withheld { get; private set; } = ImmutableSortedDictionary<EndpointId, string>.Empty;
 
-    /// <summary>The hosts of those that are reached, in the order of their ids.</summary>
+    /// <summary>The hosts of the programmed endpoints, sorted by id.</summary>
     public ImmutableArray<NodeRecord> Hosts => [.. _reachedOn.Keys.Select(host => _nodes![host])];
 
     public void Follow(MeshView view, NetworkView network)
     {
         if (_self != view.Self || !ReferenceEquals(_nodes, view.Nodes) || !ReferenceEquals(_network?.Record, network.Record))
         {
-            // What an endpoint is judged by has changed.
+            // An input shared by all endpoints has changed, so start over.
             _reachedOn.Clear();
             Reached = RemoteEndpoint.None;
             Withheld = Withheld.Clear();
@@ -33,7 +32,7 @@ internal sealed class RemoteEndpoints
 
         IReadOnlyList<ItemChange<EndpointId, EndpointView>> changes = NetworkView.EndpointChanges(_network, network);
         (_self, _nodes, _network) = (view.Self, view.Nodes, network);
-        // First all that went: its address may be another's now.
+        // Removals first: an address may have been reused.
         foreach (EndpointView former in changes.Select(change => change.Old).OfType<EndpointView>())
         {
             Forget(former);

@@ -1,11 +1,11 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>Where this host's kernel sends what is for other hosts.</summary>
+/// <summary>The result of looking up this host's routes to other hosts.</summary>
 /// <param name="LinkName">The interface that has this host's underlay address; null where none has, or it is not Ethernet.</param>
-/// <param name="Mac">Of that interface.</param>
-/// <param name="Detours">For each host that was asked about, in that order: what is between it and this one; empty for nothing.</param>
+/// <param name="Mac">That interface's MAC.</param>
+/// <param name="Detours">For each host, in request order: why it is not on-link; empty if it is.</param>
 public sealed record Segment(string? LinkName, MacAddress Mac, ImmutableArray<string> Detours)
 {
-    /// <summary>Nobody is reached directly, for one reason.</summary>
+    /// <summary>No host is directly reachable, all for the same reason.</summary>
     public static Segment None(string reason, int hosts) => new(null, MacAddress.Zero, [.. Enumerable.Repeat(reason, hosts)]);
 }

@@ -37,7 +37,7 @@ internal sealed class WaitingRequests(TimeSpan timeout)
     }
 
     /// <summary>Refuses those that have waited long enough.</summary>
-    /// <returns>When to come again, or null when nothing waits any more.</returns>
+    /// <returns>The delay until the next expiry; null if nothing is waiting.</returns>
     public TimeSpan? Expire(TimeSpan now)
     {
         while (_waiting.TryPeek(out Waiting? first))

@@ -3,12 +3,12 @@ using MeshNet.Protocol.Events;
 namespace MeshNet.Actors.Events;
 
 /// <summary>
-/// Writes this host's journal: compares each view of the mesh with the one before it, and takes what other actors publish as
-/// <see cref="MeshEvent"/>. It lives as long as the daemon, in a mesh or not. What was wrong before its start and still is, it tells anew.
+/// Writes this host's event journal from the differences between mesh views and from each published <see cref="MeshEvent"/>. It runs as long as the daemon, in a mesh or
+/// not. Problems that predate its start are reported again.
 /// </summary>
 public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
 {
-    /// <summary>A node that starts takes all others for lost until it has heard of them, which takes a second or two.</summary>
+    /// <summary>A starting host considers all others lost until it hears from them, which takes a second or two.</summary>
     private static readonly TimeSpan MembersSettle = TimeSpan.FromSeconds(10);
 
     private readonly IEventJournal _journal;
@@ -17,7 +17,7 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
     private MembershipView? _members;
     private MembershipView? _newestMembers;
     private EpochReport? _epoch;
-    private ImmutableArray<string> _lookedAt = [];
+    private ImmutableArray<string> _lastSeen = [];
     private ImmutableArray<string> _problems = [];
 
     public EventsActor(IEventJournal journal)
@@ -28,7 +28,7 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
         Receive<CompareViews>(_ => Compare());
         Receive<MembershipView>(OnMembers);
         Receive<MembersSettled>(_ => OnSettled());
-        Receive<HostSnapshot>(OnLook);
+        Receive<HostSnapshot>(OnSnapshot);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -43,7 +43,7 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    /// <summary>In a large mesh views come faster than they can be compared: only the newest of a burst is.</summary>
+    /// <summary>Coalesces views: in a large mesh they arrive faster than they can be compared, so only the newest of a burst is.</summary>
     private void OnView(MeshView view)
     {
         if (_newestView is null)
@@ -58,7 +58,7 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
     {
         MeshView view = _newestView!;
         _newestView = null;
-        // In another mesh nothing is to be compared, but what is wrong there is news.
+        // After a change of mesh there is nothing to compare with, but existing conflicts are reported.
         MeshView before = _view?.Self == view.Self ? _view : view with { Conflicts = [] };
         _view = view;
         Add(ViewEvents.Between(before, view));
@@ -87,14 +87,14 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
         Add([.. MemberEvents.Lost(_members)]);
     }
 
-    private void OnLook(HostSnapshot look)
+    private void OnSnapshot(HostSnapshot snapshot)
     {
-        // What is gone at the next look was not worth telling: much mends itself within seconds.
-        ImmutableArray<string> lasting = [.. look.Problems.Intersect(_lookedAt)];
+        // Report only problems present in two snapshots in a row: many clear within seconds.
+        ImmutableArray<string> lasting = [.. snapshot.Problems.Intersect(_lastSeen)];
         Add([.. ProblemEvents.Between(EventKind.ProblemBegan, EventKind.ProblemEnded, _problems, lasting)]);
-        _lookedAt = look.Problems;
+        _lastSeen = snapshot.Problems;
         _problems = lasting;
-        if (look.Epoch is { } epoch)
+        if (snapshot.Epoch is { } epoch)
         {
             Add([.. RemovalEvents.Between(_epoch, epoch)]);
             _epoch = epoch;

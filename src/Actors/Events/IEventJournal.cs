@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Events;
 
-/// <summary>What has happened on this host and in its mesh, in order, as far back as it reaches.</summary>
+/// <summary>The ordered, bounded history of events on this host and in its mesh.</summary>
 public interface IEventJournal : IBlockingAdapter
 {
-    /// <summary>Writes down what has just happened. A disk that takes nothing is no failure: the events are there for as long as the daemon runs.</summary>
+    /// <summary>Appends events. A disk error is not a failure: they stay available until the daemon stops.</summary>
     void Add(IReadOnlyCollection<MeshEvent> events);
 }

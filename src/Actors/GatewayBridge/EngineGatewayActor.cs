@@ -2,7 +2,7 @@ using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Makes Docker's gateway bridge before Docker would, on a subnet clear of the mesh, and keeps it that way.</summary>
+/// <summary>Creates docker_gwbridge before Docker does, on a subnet that does not overlap the mesh, and reconciles it.</summary>
 internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
 {
     private const string NetworkName = EngineGateway.NetworkName;
@@ -37,7 +37,7 @@ internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>After a restart by its supervisor it must not wait for the next change.</summary>
+    /// <summary>Requests the view, so that a restarted actor need not wait for the next change.</summary>
     protected override void PreStart() => Context.Parent.Tell(GetMeshView.Instance);
 
     private void OnView(MeshView view)
@@ -107,7 +107,7 @@ internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
             return;
         }
 
-        _log.Info("making {0} with the subnet {1}", NetworkName, subnet);
+        _log.Info("creating {0} with the subnet {1}", NetworkName, subnet);
         AwaitChange(() => _engine.CreateAsync(subnet, subnet.Start + 1, _settings.EngineIpv6Subnet));
     }
 
@@ -147,7 +147,7 @@ internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
 
         if (!gateway.Masquerades)
         {
-            yield return $"it does not hide its containers' addresses (enable_ip_masquerade is not true): {Remedy}";
+            yield return $"it does not masquerade its containers' traffic (enable_ip_masquerade is not true): {Remedy}";
         }
 
         if (_settings.EngineSubnet is { } wanted && gateway.Subnet != wanted)

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Chooses addresses on the gateway bridge, going round the subnet so that an address rests as long as possible.</summary>
+/// <summary>Allocates gateway bridge addresses round-robin, so that a released address is reused as late as possible.</summary>
 internal static class GatewayAddresses
 {
     /// <param name="last">The address that was given out last, or 0.</param>

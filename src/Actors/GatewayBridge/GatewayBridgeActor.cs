@@ -3,7 +3,7 @@ using MeshNet.Actors.MeshNode;
 
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>The ways to the outside world: Docker's gateway bridge for its plugin's containers, ours for those attached by label.</summary>
+/// <summary>Container egress: Docker's gateway bridge for plugin containers, and MeshNet's for those attached by label.</summary>
 public sealed class GatewayBridgeActor : ReceiveActor
 {
     private readonly IActorRef _engine;
@@ -38,7 +38,7 @@ public sealed class GatewayBridgeActor : ReceiveActor
         Receive<EngineSnapshot>(OnEngine);
         Receive<OwnSnapshot>(snapshot =>
         {
-            TellRepairs(GatewayLinks.FullName, _ownSnapshot.Repairs, snapshot.Repairs, snapshot.LastRepair);
+            PublishRepairs(GatewayLinks.FullName, _ownSnapshot.Repairs, snapshot.Repairs, snapshot.LastRepair);
             _ownSnapshot = snapshot;
         });
         Receive<GetGatewayStatus>(_ => Sender.Tell(Status()));
@@ -52,13 +52,13 @@ public sealed class GatewayBridgeActor : ReceiveActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        // After a restart by its supervisor it must not wait for the next change.
+        // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    /// <summary>Decided here and not by the child, which after a failure knows no networks for a moment.</summary>
+    /// <summary>Skips internal networks here rather than in the child, which briefly has no view after a restart.</summary>
     private void Connect(ConnectGatewayBridge request)
     {
         if (_view?.Networks.Values.Any(network => network.Record.Internal && network.Endpoints.ContainsKey(request.Endpoint)) == true)
@@ -73,18 +73,18 @@ public sealed class GatewayBridgeActor : ReceiveActor
 
     private void OnEngine(EngineSnapshot snapshot)
     {
-        TellRepairs(EngineGateway.NetworkName, _engineSnapshot.Repairs, snapshot.Repairs, snapshot.LastRepair);
+        PublishRepairs(EngineGateway.NetworkName, _engineSnapshot.Repairs, snapshot.Repairs, snapshot.LastRepair);
         _engineSnapshot = snapshot;
         _isEngineChanging = false;
         _awaitingEngine.ForEach(waiting => waiting.Tell(Acknowledged.Instance));
         _awaitingEngine.Clear();
     }
 
-    private static void TellRepairs(string bridge, long before, long now, string last)
+    private static void PublishRepairs(string bridge, long before, long now, string last)
     {
         if (now > before)
         {
-            Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, bridge, $"somebody changed {bridge}; repaired: {last}"));
+            Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, bridge, $"{bridge} was changed outside meshnet; repaired: {last}"));
         }
     }
 

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Which containers our gateway bridge serves, and the decisions on new ones.</summary>
+/// <summary>The containers on MeshNet's gateway bridge, with their address and port allocation.</summary>
 internal sealed class GatewayLeases
 {
     private uint _lastAddress;
@@ -17,8 +17,8 @@ internal sealed class GatewayLeases
     public void Remove(EndpointId endpoint) => All = All.Remove(endpoint);
 
     /// <summary>
-    /// The request under the endpoint by which its container has its way out already, if that is another of its endpoints: a namespace has one
-    /// way out, and what it publishes there stays.
+    /// If the container already has egress under another endpoint, rewrites the request to that endpoint: a namespace has one egress interface, and keeps its published
+    /// ports.
     /// </summary>
     public ConnectGatewayBridge OfContainer(ConnectGatewayBridge request, ulong sandbox)
     {
@@ -30,8 +30,8 @@ internal sealed class GatewayLeases
         };
     }
 
-    /// <summary>Takes a container in, or finds it there. One that was restarted under its old endpoint keeps its address.</summary>
-    /// <returns>Null, or why it cannot be.</returns>
+    /// <summary>Adds a container; idempotent. One that restarted under the same endpoint keeps its address.</summary>
+    /// <returns>Null on success, else the reason.</returns>
     public string? Add(
         ConnectGatewayBridge request, ulong sandbox, Block subnet, bool isBeside, Func<PublishedPort, string?> portError)
     {

@@ -5,7 +5,7 @@ namespace MeshNet.Actors.GatewayBridge;
 /// <summary>What our gateway bridge and its veths are called.</summary>
 public static class GatewayLinks
 {
-    /// <summary>The bridge's name proper: "meshnet_gwbridge" has one character more than the kernel allows (IFNAMSIZ).</summary>
+    /// <summary>The bridge's interface name: "meshnet_gwbridge" is one character over the kernel's limit (IFNAMSIZ).</summary>
     public const string Bridge = "mn_gwbridge";
 
     /// <summary>The bridge's alternative name, its packet filter table and its iptables chain.</summary>

@@ -1,10 +1,10 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Our own gateway bridge as this host's kernel should have it.</summary>
+/// <summary>The desired kernel state of MeshNet's gateway bridge.</summary>
 /// <param name="Subnet">Its first address is the bridge's own and the containers' default gateway.</param>
 public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<EndpointId, GatewayLease> Leases)
 {
-    /// <summary>Its addresses are at the same places as those of <see cref="Subnet"/>; null: the bridge carries only IPv4.</summary>
+    /// <summary>Addresses have the same offsets as in <see cref="Subnet"/>; null if the bridge is IPv4-only.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
     public uint Gateway => Subnet.Start + 1;
@@ -15,11 +15,11 @@ public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<Endpoin
     public IPAddress Ipv6Of(GatewayLease lease) => Ipv6!.Value.Counterpart(lease.Address, Subnet);
 }
 
-/// <summary>One container's way out through our own gateway bridge.</summary>
-/// <param name="Address">Of its eth1, within the bridge's subnet.</param>
+/// <summary>One container's egress through MeshNet's gateway bridge.</summary>
+/// <param name="Address">The address of its eth1, in the bridge's subnet.</param>
 /// <param name="ProcessId">The container's first process when it was connected.</param>
-/// <param name="Namespace">The inode of the container's namespace: with the process id it tells whether it is still that container.</param>
-/// <param name="Ports">With no host port 0: one that Docker left open has been chosen.</param>
+/// <param name="Namespace">The inode of the container's network namespace, which detects reuse of the process id.</param>
+/// <param name="Ports">Host ports are resolved: none is 0.</param>
 public sealed record GatewayLease(
     EndpointId Endpoint,
     string ContainerId,
@@ -28,9 +28,7 @@ public sealed record GatewayLease(
     ulong Namespace,
     ImmutableArray<PublishedPort> Ports)
 {
-    /// <summary>
-    /// The container has another default route, by which its answers would leave: callers of a published port show as the bridge.
-    /// </summary>
+    /// <summary>The container has another default route, so published ports use SNAT to the bridge's address to get the replies back.</summary>
     public bool IsBeside { get; init; }
 
     public bool Equals(GatewayLease? other) =>

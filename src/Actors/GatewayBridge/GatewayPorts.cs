@@ -1,12 +1,12 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Settles which of the host's ports lead to a container.</summary>
+/// <summary>Allocates the host ports that are published for a container.</summary>
 internal static class GatewayPorts
 {
-    /// <summary>Where host ports that the user left open are chosen from: the range that RFC 6335 keeps unassigned, as Docker does.</summary>
+    /// <summary>The start of the dynamic port range (RFC 6335), from which unspecified host ports are chosen, as Docker does.</summary>
     private const ushort DynamicMin = 49152;
 
-    /// <param name="wanted">As Docker has them; a host port of 0 is for us to choose.</param>
+    /// <param name="wanted">Docker's bindings; host port 0 means any free port.</param>
     /// <param name="others">The leases of other containers.</param>
     /// <param name="hostError">Why the port is not free on the host itself, or null.</param>
     /// <param name="refusal">Why not, when null is returned.</param>

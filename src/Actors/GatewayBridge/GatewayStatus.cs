@@ -2,16 +2,16 @@ using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>To the gateway bridge. Answer: <see cref="GatewayStatus"/>, at once.</summary>
+/// <summary>To the gateway bridge actor. Reply: <see cref="GatewayStatus"/>, immediately.</summary>
 public sealed record GetGatewayStatus;
 
-/// <summary>The ways out of this host's containers.</summary>
+/// <summary>The egress state of this host's containers.</summary>
 /// <param name="Engine">Docker's gateway bridge, docker_gwbridge.</param>
-/// <param name="Ours">Our own, with its rules and containers.</param>
-/// <param name="Subnet">Of our own bridge; null while there is none.</param>
+/// <param name="Ours">MeshNet's gateway bridge, with its rules and containers.</param>
+/// <param name="Subnet">The subnet of MeshNet's bridge; null while there is no bridge.</param>
 /// <param name="Leases">The containers on our own bridge, in the order of their endpoints' ids.</param>
-/// <param name="Repairs">How often something was not as we had left it and was put right.</param>
-/// <param name="LastRepair">The last of these, in words; empty when there was none.</param>
+/// <param name="Repairs">How often drift was repaired.</param>
+/// <param name="LastRepair">Describes the last repair; empty if there was none.</param>
 public sealed record GatewayStatus(
     ObjectStatus Engine,
     ImmutableArray<ObjectStatus> Ours,
@@ -21,15 +21,15 @@ public sealed record GatewayStatus(
     string LastRepair);
 
 /// <summary>
-/// To the gateway bridge. Answer: <see cref="Acknowledged"/>, as soon as docker_gwbridge is not being made. Docker fails a container's start that
-/// finds it half made.
+/// To the gateway bridge actor. Reply: <see cref="Acknowledged"/>, once no change to docker_gwbridge is in progress. Docker fails a container start that finds it half
+/// created.
 /// </summary>
 internal sealed record AwaitEngineGateway
 {
     public static readonly AwaitEngineGateway Instance = new();
 }
 
-/// <summary>From the engine gateway's actor: it has asked the engine to make or remove it. The next <see cref="EngineSnapshot"/> says that this is over.</summary>
+/// <summary>From the engine gateway actor: docker_gwbridge is being created or removed, until the next <see cref="EngineSnapshot"/>.</summary>
 internal sealed record EngineGatewayChanging;
 
 /// <summary>From the engine gateway's actor, after each step.</summary>

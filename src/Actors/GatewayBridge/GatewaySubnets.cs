@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Where a gateway bridge can have its subnet: the private space (RFC 1918) of Docker's own default pools.</summary>
+/// <summary>Candidate subnets for a gateway bridge: the private ranges (RFC 1918) of Docker's default pools.</summary>
 internal static class GatewaySubnets
 {
     /// <summary>What Docker would choose from by itself, in its order: 172.18.0.0/16 … 172.31.0.0/16, 192.168.0.0/20 ….</summary>
@@ -17,7 +17,7 @@ internal static class GatewaySubnets
         }
     }
 
-    /// <summary>From the other end, in pieces of 4,096 addresses, since a host hardly runs more containers.</summary>
+    /// <summary>From the opposite end, in blocks of 4,096 addresses: a host rarely runs more containers.</summary>
     public static IEnumerable<Block> ForOurs() =>
         Parts(new((172u << 24) | (16u << 16), 12), 20).Reverse().Concat(Parts(new((192u << 24) | (168u << 16), 16), 20).Reverse());
 
@@ -35,13 +35,13 @@ internal static class GatewaySubnets
         return null;
     }
 
-    /// <summary>The operator's wish, or the first candidate; null with a reason when there is none.</summary>
-    /// <param name="key">The setting that the wish is in.</param>
+    /// <summary>The configured subnet, or the first free candidate; null with a reason if there is none.</summary>
+    /// <param name="key">The setting's name, for error messages.</param>
     public static Block? Choose(
-        Block? wish, string key, IEnumerable<Block> candidates, IReadOnlyCollection<Block> taken, out string refusal)
+        Block? configured, string key, IEnumerable<Block> candidates, IReadOnlyCollection<Block> taken, out string refusal)
     {
         refusal = "";
-        if (wish is not { } wanted)
+        if (configured is not { } wanted)
         {
             refusal = $"this host has no free private subnet: set {key} to a subnet that is free";
             return Choose(candidates, taken);

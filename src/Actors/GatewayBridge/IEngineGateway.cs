@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Docker's own gateway bridge, through the engine's API. Tasks fail with a readable sentence when the engine is absent or refuses.</summary>
+/// <summary>Manages Docker's gateway bridge through the engine API. Tasks fail with a readable message if the engine is down or refuses.</summary>
 public interface IEngineGateway
 {
     Task<EngineGateway?> FindAsync();
@@ -18,15 +18,15 @@ public interface IEngineGateway
 /// <param name="IsolatesContainers">enable_icc is false.</param>
 /// <param name="Masquerades">enable_ip_masquerade is true.</param>
 /// <param name="IsOurs">MeshNet made it.</param>
-/// <param name="Containers">How many containers go out through it.</param>
+/// <param name="Containers">How many containers use it for egress.</param>
 public sealed record EngineGateway(Block? Subnet, bool IsolatesContainers, bool Masquerades, bool IsOurs, int Containers)
 {
     /// <summary>Null when it carries only IPv4.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
-    /// <summary>The engine takes no network plugins, so it never sends a container out through this one.</summary>
+    /// <summary>The engine supports no network plugins, so it never uses this bridge.</summary>
     public bool IsPointless { get; init; }
 
-    /// <summary>The engine's name of the network and the kernel's of its bridge, given by Docker.</summary>
+    /// <summary>Docker's name for both the network and its bridge interface.</summary>
     public const string NetworkName = "docker_gwbridge";
 }

@@ -2,12 +2,12 @@ using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>The gateway bridges in this host's kernel. Operations are idempotent, and report rather than throw what it refuses.</summary>
+/// <summary>The gateway bridges in this host's kernel. Operations are idempotent; kernel errors are reported, not thrown.</summary>
 public interface IGatewayKernel : IBlockingAdapter
 {
     InheritedGateway Read();
 
-    /// <summary>Where this host sends IPv4 packets by itself, the default route left out: no gateway bridge may overlap these.</summary>
+    /// <summary>This host's IPv4 routes, except the default route. No gateway bridge may overlap them.</summary>
     ImmutableArray<Block> Routes();
 
     /// <summary>The inode of a process's network namespace, or null when there is no such process.</summary>
@@ -17,26 +17,26 @@ public interface IGatewayKernel : IBlockingAdapter
     /// <param name="except">A gateway whose default route does not count, since it is ours.</param>
     bool HasDefaultRoute(int processId, uint? except);
 
-    /// <summary>Why no process of this host could listen on the port now, as the end of a sentence about it, or null.</summary>
+    /// <summary>Why the port cannot be bound on this host, as the end of a message about it; null if it can.</summary>
     string? PortError(PublishedPort port);
 
-    /// <summary>Makes our bridge, its veths and rules as planned, trusting that nobody has touched the rules since the last call.</summary>
+    /// <summary>Applies the plan to the bridge, its veths and rules, assuming that the rules have not drifted since the last call.</summary>
     GatewayReport Apply(GatewayPlan plan);
 
-    /// <summary>The same, trusting nothing.</summary>
+    /// <summary>Applies the plan and also checks for drift.</summary>
     GatewayReport Reconcile(GatewayPlan plan);
 
     /// <summary>Removes our bridge with all that belongs to it: it tries everything and reports all that failed.</summary>
     GatewayReport Remove();
 
-    /// <summary>Puts back the masquerade and isolation of Docker's own gateway bridge where somebody has removed them.</summary>
+    /// <summary>Restores missing masquerade and isolation rules of Docker's gateway bridge.</summary>
     GatewayReport RepairEngineGateway(Block subnet);
 }
 
 /// <summary>What an operation on a gateway bridge did to the kernel.</summary>
-/// <param name="Edits">In words, one for each kernel object or set of rules that was made, changed or removed.</param>
+/// <param name="Edits">One description per kernel object or rule set that was created, changed or removed.</param>
 /// <param name="Faults">What could not be done.</param>
-/// <param name="Ended">Containers of the plan whose namespace no longer exists: they need no way out any more.</param>
+/// <param name="Ended">Planned containers whose namespace no longer exists, and which need no egress any more.</param>
 public sealed record GatewayReport(
     ImmutableArray<string> Edits,
     ImmutableArray<KernelFault> Faults,
@@ -47,7 +47,7 @@ public sealed record GatewayReport(
     public bool Succeeded => Faults.IsEmpty;
 }
 
-/// <summary>What an earlier life of the daemon left of our gateway bridge.</summary>
+/// <summary>The gateway bridge state left by a previous run of the daemon.</summary>
 /// <param name="Subnet">The bridge's, or null when there is no bridge.</param>
 /// <param name="Leases">The containers that it served.</param>
 public sealed record InheritedGateway(Block? Subnet, ImmutableArray<GatewayLease> Leases);

@@ -4,13 +4,13 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>
-/// Keeps our own gateway bridge: made for the first container that needs it, with eth1, address, default route, masquerade and published
-/// ports for each, and removed some time after the last. What an earlier life of the daemon left is taken over as it is.
+/// Reconciles MeshNet's gateway bridge. It is created for the first container and removed some time after the last; each container gets eth1, an address, a default
+/// route, masquerade and its published ports. State left by a previous daemon is adopted.
 /// </summary>
 internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
 {
-    /// <summary>How a refusal begins, whatever its reason.</summary>
-    public const string NoEgress = "the container cannot reach the outside: ";
+    /// <summary>The prefix of every refusal.</summary>
+    public const string NoEgress = "the container has no egress: ";
 
     private const string ReconcileTimer = "reconcile";
     private const string RetryTimer = "retry";
@@ -39,7 +39,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         Receive<MeshView>(view => _view = view);
         Receive<ConnectGatewayBridge>(Connect);
         Receive<DisconnectGatewayBridge>(Disconnect);
-        Receive<Reconcile>(_ => Look());
+        Receive<Reconcile>(_ => Resync());
         Receive<Remove>(_ => OnLingered());
     }
 
@@ -47,12 +47,12 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
 
     protected override void PreStart()
     {
-        // After a restart by its supervisor it must not wait for the next change.
+        // Request the view, so that a restarted actor need not wait for the next change.
         Context.Parent.Tell(GetMeshView.Instance);
         InheritedGateway state = _kernel.Read();
         _subnet = state.Subnet;
         _leases.Restore(state.Leases);
-        Look();
+        Resync();
         Timers.StartPeriodicTimer(ReconcileTimer, new Reconcile(), _settings.ReconcileInterval);
     }
 
@@ -85,7 +85,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         string refused = "";
         if ((_subnet ?? ChooseSubnet(out refused)) is not { } subnet)
         {
-            return $"{GatewayLinks.FullName} cannot be made: {refused}";
+            return $"{GatewayLinks.FullName} cannot be created: {refused}";
         }
 
         ConnectGatewayBridge asked = _leases.OfContainer(request, sandbox);
@@ -95,27 +95,27 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         _subnet = subnet;
-        return Stand(asked.Endpoint);
+        return ApplyOrRollBack(asked.Endpoint);
     }
 
-    /// <summary>Puts a new lease into the kernel, or takes it back.</summary>
-    private string? Stand(EndpointId endpoint)
+    /// <summary>Programs a new lease into the kernel, and rolls it back on failure.</summary>
+    private string? ApplyOrRollBack(EndpointId endpoint)
     {
         Apply(_kernel.Apply(Plan()));
-        string[] words = [.. _faults
+        string[] messages = [.. _faults
             .Where(fault => fault.Object == KernelObject.Bridge || fault.Key == GatewayLinks.NameOf(endpoint))
             .Select(fault => fault.Message)];
-        if (words.Length == 0)
+        if (messages.Length == 0)
         {
             return null;
         }
 
         _leases.Remove(endpoint);
         Apply(_kernel.Apply(Plan()));
-        return string.Join("; ", words);
+        return string.Join("; ", messages);
     }
 
-    /// <summary>Answered before the work: nobody who stops a container has to wait for a veth's end.</summary>
+    /// <summary>Replies first, so that deleting the veth does not delay a container's stop.</summary>
     private void Disconnect(DisconnectGatewayBridge request)
     {
         Sender.Tell(Acknowledged.Instance);
@@ -126,7 +126,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         }
     }
 
-    private void Look()
+    private void Resync()
     {
         if (_subnet is null)
         {
@@ -134,9 +134,9 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
             return;
         }
 
-        bool stood = _faults.IsEmpty && ReferenceEquals(_applied, _leases.All);
+        bool wasInSync = _faults.IsEmpty && ReferenceEquals(_applied, _leases.All);
         GatewayReport report = _kernel.Reconcile(Plan());
-        if (stood)
+        if (wasInSync)
         {
             _repairs.Add(report.Edits);
         }

@@ -1,11 +1,11 @@
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Counts and tells what somebody else had changed and was put right.</summary>
+/// <summary>Counts and logs repairs of drift.</summary>
 internal sealed class RepairLog(string bridge, ILoggingAdapter log)
 {
     public long Count { get; private set; }
 
-    /// <summary>In words; empty when there was none.</summary>
+    /// <summary>Describes the last repair; empty if there was none.</summary>
     public string Last { get; private set; } = "";
 
     public void Add(ImmutableArray<string> edits)
@@ -17,6 +17,6 @@ internal sealed class RepairLog(string bridge, ILoggingAdapter log)
 
         Count += edits.Length;
         Last = string.Join(", ", edits);
-        log.Warning("something changed {0}; repaired: {1}", bridge, Last);
+        log.Warning("drift found in {0}; repaired: {1}", bridge, Last);
     }
 }

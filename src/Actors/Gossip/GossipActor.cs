@@ -7,27 +7,26 @@ using MeshNet.Protocol.Mesh;
 namespace MeshNet.Actors.Gossip;
 
 /// <summary>
-/// The shell of <see cref="MeshStateMachine"/>: hands it inputs, commits what it wants kept, and only then does what it wants done. Inputs that wait
-/// together share a commit.
-/// When a promise cannot be kept on disk, everyone who waits is told so, and once the disk takes rows again the brain is made anew from
-/// what it holds: a brain that is made anew asks the others for all that it lacks, so trying at once would mean asking without end.
+/// Runs <see cref="MeshStateMachine"/>: feeds it inputs, commits its writes, and only then executes its effects. Queued inputs share a commit. If a required write fails,
+/// all pending requests are refused, and the state machine is rebuilt from disk once the store is writable. Rebuilding triggers a resync with the peers, so doing it
+/// immediately would loop.
 /// </summary>
 public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long rows that carry no promise may wait for a commit to share.</summary>
+    /// <summary>How long writes that need no durability may wait to share a commit.</summary>
     private static readonly TimeSpan LazyInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>With this many rows waiting for a disk that takes none, memory must not grow further: what was learnt can be learnt again.</summary>
+    /// <summary>Bounds the memory used by lazy writes while the store is unwritable. Replicated rows can be fetched again.</summary>
     private const int LazyRowsMax = 200_000;
 
-    /// <summary>So many inputs share a commit at most, so that the first of them does not wait for ever.</summary>
+    /// <summary>Limit on inputs per group commit, which bounds the latency of the first.</summary>
     private const int InputsPerCommitMax = 256;
 
     private const int NoticesMax = 16;
 
-    /// <summary>Between two looks for dead members that never finished their join.</summary>
+    /// <summary>The interval between checks for dead members that never finished joining.</summary>
     private static readonly TimeSpan DismissInterval = TimeSpan.FromSeconds(5);
 
     private readonly GossipSetup _setup;
@@ -76,22 +75,22 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void Work()
     {
         Receive<Received>(
-            received => Turn(() => _machine.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
-        Receive<Received>(received => Turn(() => _machine.Receive(received.From, received.Message, Now)));
-        Receive<NewerKeyHeard>(heard => Turn(() => _machine.HearKey(heard.Key, Now)));
-        Receive<RejectReceived>(_ => Turn(() => _machine.Refused(Now)));
+            received => Process(() => _machine.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
+        Receive<Received>(received => Process(() => _machine.Receive(received.From, received.Message, Now)));
+        Receive<NewerKeyHeard>(heard => Process(() => _machine.HearKey(heard.Key, Now)));
+        Receive<RejectReceived>(_ => Process(() => _machine.Refused(Now)));
         Receive<IMeshRequest>(OnRequest);
         Receive<MembershipView>(OnMembership);
-        Receive<MembershipEvent.RemovedByOthers>(removed => Turn(() => _machine.ToldRemoved(removed.ToldBy, Now)));
-        Receive<RememberPeers>(peers => Turn(() => Remember(peers)));
+        Receive<MembershipEvent.RemovedByOthers>(removed => Process(() => _machine.ToldRemoved(removed.ToldBy, Now)));
+        Receive<RememberPeers>(peers => Process(() => Remember(peers)));
         Receive<DescribeHost>(OnDescribed);
         Receive<Commit>(_ => Flush());
         Receive<Tick>(_ => OnTick());
         Receive<GetGossipStatus>(_ => Sender.Tell(Status()));
     }
 
-    /// <summary>The brain knows what the disk does not: it rests until the disk can be written again and a new brain is made.</summary>
-    private void Rest()
+    /// <summary>Memory is ahead of the disk: refuses requests until the store is writable and the state machine is rebuilt.</summary>
+    private void AwaitWritableStore()
     {
         Receive<GetMeshView>(_ => Sender.Tell(_published!), _ => _published is not null);
         Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Error!)));
@@ -101,7 +100,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         {
             if (_setup.Health.TryAgain(_setup.Store, Now))
             {
-                _log.Info("the store takes rows again");
+                _log.Info("the state database is writable again");
                 Become(Work);
                 Begin();
             }
@@ -119,7 +118,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
         _machine.Describe(_setup.Described.Record, Now, _setup.Joins);
         _nextDismissal = Now + DismissInterval;
-        // After a restart by its supervisor it must not be without peers until the next change.
+        // Request the members, so that a restarted actor has peers before the next change.
         _setup.Membership.Tell(new GetMembershipView());
         _setup.Membership.Tell(new RecallPeers());
         Flush();
@@ -137,15 +136,15 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void OnTick()
     {
-        Turn(() => _machine.Tick(Now));
+        Process(() => _machine.Tick(Now));
         DismissFailedJoiners();
         if (_setup.Health.TryAgain(_setup.Store, Now))
         {
-            _log.Info("the store takes rows again");
+            _log.Info("the state database is writable again");
         }
     }
 
-    /// <summary>A joiner that was killed or cut off could not say goodbye.</summary>
+    /// <summary>A joiner that was killed or partitioned could not announce its leave.</summary>
     private void DismissFailedJoiners()
     {
         if (Now < _nextDismissal)
@@ -164,13 +163,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         long number = ++_lastRequest;
         _askers.Add(number, Sender);
-        Turn(() => _machine.Request(number, request, Now));
+        Process(() => _machine.Request(number, request, Now));
     }
 
     private void OnDescribed(DescribeHost host)
     {
         _setup.Described = host;
-        Turn(() => _machine.Redescribe(host.Record, Now));
+        Process(() => _machine.Redescribe(host.Record, Now));
     }
 
     private void OnMembership(MembershipView view)
@@ -184,7 +183,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _members = view;
         _machine.SetIdentity(view.Identity, view.Quarantine, Now);
         ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
-        Turn(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
+        Process(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
     }
 
     private void Remember(RememberPeers peers)
@@ -197,8 +196,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _peersWait |= peers.Rows.Count > 0;
     }
 
-    /// <summary>What waits in the mailbox already comes before the mark and shares its commit; an input that is alone meets the mark next.</summary>
-    private void Turn(Action input)
+    /// <summary>Group commit: queues a Commit message so that inputs already in the mailbox share one fsync.</summary>
+    private void Process(Action input)
     {
         input();
         if (!_machine.Outbox.MustWrite && !_peersWait)
@@ -225,7 +224,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
         foreach (Effect effect in _machine.Outbox.Effects)
         {
-            Do(effect);
+            Execute(effect);
         }
 
         _machine.Outbox.Effects.Clear();
@@ -238,7 +237,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
-    /// <summary>Every host logs the same id of a network.</summary>
+    /// <summary>Every host logs the same network id, so that the logs can be correlated.</summary>
     private void LogNetworks(MeshView? before, MeshView after)
     {
         foreach (MeshEvent happened in before is null ? [] : ViewEvents.Networks(before, after))
@@ -247,7 +246,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
-    /// <summary>False where a promise could not be kept: nothing of this turn may take effect.</summary>
+    /// <summary>False if a required write failed: no effect of this batch may be executed.</summary>
     private bool TryCommit()
     {
         Outbox outbox = _machine.Outbox;
@@ -260,7 +259,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _peersWait = false;
         try
         {
-            Keep(outbox);
+            Persist(outbox);
             outbox.Committed();
             _setup.Health.Accepted();
             return true;
@@ -269,7 +268,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         {
             if (_setup.Health.Error is null)
             {
-                _log.Warning("the store cannot be written: {0}", error.Message);
+                _log.Warning("the state database cannot be written: {0}", error.Message);
             }
 
             _setup.Health.Refused(error, Now);
@@ -277,16 +276,16 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
         if (!outbox.MustWrite && outbox.Writes.Count < LazyRowsMax)
         {
-            // Nothing was promised with these rows: they stay in memory and are tried again, and the rest of the node goes on.
+            // These rows need no durability: keep them in memory for a retry, and carry on.
             return true;
         }
 
         RefuseAll(_setup.Health.Error!);
-        Become(Rest);
+        Become(AwaitWritableStore);
         return false;
     }
 
-    private void Keep(Outbox outbox)
+    private void Persist(Outbox outbox)
     {
         if (outbox.MustWrite && !outbox.MustCommit)
         {
@@ -298,7 +297,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
-    private void Do(Effect effect)
+    private void Execute(Effect effect)
     {
         switch (effect)
         {

@@ -3,15 +3,15 @@ using MeshNet.Protocol.Random;
 
 namespace MeshNet.Actors.Gossip;
 
-/// <summary>To the gossip: this describes the host as it is now. Repeating it changes nothing.</summary>
-/// <param name="Record">What the others should know of it.</param>
+/// <summary>To the gossip actor: this host's current record. Idempotent.</summary>
+/// <param name="Record">The record to replicate.</param>
 public sealed record DescribeHost(NodeRecord Record);
 
-/// <summary>What the gossip actor is made with.</summary>
+/// <summary>The gossip actor's dependencies and settings.</summary>
 /// <param name="Epoch">The start epoch, already raised on disk (R7).</param>
-/// <param name="Founds">This node founds the cluster: its spaces are its own at birth.</param>
-/// <param name="Record">What the others should know of this host.</param>
-/// <param name="Secret">The one that this host came into the mesh with.</param>
+/// <param name="Founds">This host founds the mesh and initially owns all allocation spaces.</param>
+/// <param name="Record">This host's record, to replicate.</param>
+/// <param name="Secret">The secret that this host joined the mesh with.</param>
 /// <param name="Membership">Answers <see cref="GetMembershipView"/>.</param>
 public sealed record GossipSetup(
     NodeId Self,
@@ -25,15 +25,15 @@ public sealed record GossipSetup(
     IActorRef Transport,
     IActorRef Membership)
 {
-    /// <summary>Told how long a change of this node took to reach all live members.</summary>
+    /// <summary>Called with the time a local change took to reach all live members.</summary>
     public Action<TimeSpan> Spread { get; init; } = _ => { };
 
-    /// <summary>This start was made for a join.</summary>
+    /// <summary>This start is part of a join.</summary>
     public bool Joins { get; init; }
 
-    /// <summary>Outlives the actor: a promise that could not be kept on disk ends it.</summary>
+    /// <summary>Kept here so that it survives a restart of the actor.</summary>
     public StoreHealth Health { get; } = new();
 
-    /// <summary>This host as it was described last, which also outlives the actor.</summary>
+    /// <summary>This host's latest record, which also survives a restart of the actor.</summary>
     public DescribeHost Described { get; set; } = new(Record);
 }

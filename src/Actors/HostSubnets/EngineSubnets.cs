@@ -2,12 +2,12 @@ using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.HostSubnets;
 
-/// <summary>On the event stream: what the engine's networks of other drivers have, the whole of it.</summary>
+/// <summary>Published on the event stream: all subnets of other drivers' Docker networks.</summary>
 /// <param name="Taken">Subnets that the engine's own IPAM gave out.</param>
-/// <param name="IpamOnlyNetworks">Subnets of other drivers' networks whose addresses come from us: their routes are ours.</param>
+/// <param name="IpamOnlyNetworks">Subnets of IPAM-only networks. Routes to them are not conflicts.</param>
 public sealed record EngineSubnets(ImmutableArray<TakenSubnet> Taken, ImmutableArray<Block> IpamOnlyNetworks)
 {
-    /// <summary>Subnets of IPv6. Other drivers' networks get no such addresses from us.</summary>
+    /// <summary>IPv6 subnets. MeshNet allocates no IPv6 addresses for other drivers' networks.</summary>
     public ImmutableArray<TakenIpv6Subnet> Ipv6 { get; init; } = [];
 
     public static EngineSubnets Of(IEnumerable<EngineNetwork> networks)
@@ -39,5 +39,5 @@ public sealed record EngineSubnets(ImmutableArray<TakenSubnet> Taken, ImmutableA
         network.Subnets.Select(text => Block.TryParse(text, out Block subnet) ? subnet : (Block?)null).OfType<Block>();
 }
 
-/// <summary>On the event stream: <see cref="EngineSubnets"/> are to be told again, because somebody was not there when they were.</summary>
+/// <summary>Published by a late subscriber to have <see cref="EngineSubnets"/> published again.</summary>
 public sealed record EngineSubnetsWanted;

@@ -1,19 +1,16 @@
 namespace MeshNet.Actors.HostSubnets;
 
-/// <summary>
-/// Tells the mesh which subnets are already in use on this host: by its routes, whose changes the kernel reports, and by its engine's
-/// other networks, as the watch over the engine lists them.
-/// </summary>
+/// <summary>Reports to the mesh which subnets are already in use on this host, by kernel routes or by other Docker networks.</summary>
 public sealed class HostSubnetsActor : TaskActor, IWithTimers
 {
-    private const string LookTimer = "look";
+    private const string ScanTimer = "scan";
     private const string RoundTimer = "round";
 
-    /// <summary>Routes change in bursts: one look covers all changes within this time.</summary>
-    private static readonly TimeSpan Calm = TimeSpan.FromMilliseconds(100);
+    /// <summary>Routes change in bursts: one scan covers all changes within this delay.</summary>
+    private static readonly TimeSpan Debounce = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>By then a change whose event was lost is found, and what the mesh refused is told again.</summary>
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(30);
+    /// <summary>The resync interval: catches lost events and retries a refused report.</summary>
+    private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(30);
 
     private readonly IHostRoutes _routes;
     private readonly IActorRef _mesh;
@@ -21,9 +18,9 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
     private readonly CancellationTokenSource _ending = new();
     private HostSubnetsRecord? _seen;
 
-    /// <summary>Null until the engine has listed its networks: what the mesh knows of an earlier life of the daemon stands until then.</summary>
+    /// <summary>Null until Docker has listed its networks. Until then the mesh keeps the previous daemon's report.</summary>
     private EngineSubnets? _engine;
-    private HostSubnetsRecord? _told;
+    private HostSubnetsRecord? _reported;
     private bool _isWatching;
     private string _error = "";
 
@@ -31,24 +28,24 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
     {
         _routes = routes;
         _mesh = mesh;
-        Receive<Look>(_ => Await(_routes.ListAsync(), seen => new Seen(seen), failure => new Failed(failure.Message, WatchEnded: false)));
-        Receive<Changed>(_ => LookAfter(Calm));
+        Receive<Scan>(_ => Await(_routes.ListAsync(), seen => new Seen(seen), failure => new Failed(failure.Message, WatchEnded: false)));
+        Receive<Changed>(_ => ScanAfter(Debounce));
         Receive<Watched>(_ => _isWatching = false);
         Receive<Seen>(seen => OnSeen(seen.Routes));
         Receive<EngineSubnets>(engine =>
         {
             _engine = engine;
-            Tell();
+            Report();
         });
         Receive<NextRound>(_ =>
         {
-            // An engine that has not come in all this time is away, and its bridges still have their routes.
+            // Docker is down if it has not reported by now; the routes still cover its bridges.
             _engine ??= new([], []);
             OnRound();
         });
         Receive<Failed>(OnFailed);
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => _told = null);
+        Receive<Refused>(_ => _reported = null);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -57,7 +54,7 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
     {
         Context.System.EventStream.Subscribe<EngineSubnets>(Self);
         Context.System.EventStream.Publish(new EngineSubnetsWanted());
-        Timers.StartPeriodicTimer(RoundTimer, new NextRound(), Round);
+        Timers.StartPeriodicTimer(RoundTimer, new NextRound(), ResyncInterval);
         OnRound();
     }
 
@@ -77,17 +74,17 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
             Await(
                 _routes.WatchAsync(() => self.Tell(new Changed()), _ending.Token),
                 () => new Watched(),
-                failure => new Failed($"the watch over them broke: {failure.Message}", WatchEnded: true));
+                failure => new Failed($"the route watch failed: {failure.Message}", WatchEnded: true));
         }
 
-        LookAfter(TimeSpan.Zero);
+        ScanAfter(TimeSpan.Zero);
     }
 
-    private void LookAfter(TimeSpan time)
+    private void ScanAfter(TimeSpan time)
     {
-        if (!Timers.IsTimerActive(LookTimer))
+        if (!Timers.IsTimerActive(ScanTimer))
         {
-            Timers.StartSingleTimer(LookTimer, new Look(), time);
+            Timers.StartSingleTimer(ScanTimer, new Scan(), time);
         }
     }
 
@@ -95,7 +92,7 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
     {
         _error = "";
         _seen = routes;
-        Tell();
+        Report();
     }
 
     private void OnFailed(Failed failed)
@@ -104,11 +101,11 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
         if (failed.Reason != _error)
         {
             _error = failed.Reason;
-            _log.Warning("changes of this host's routes are not known for {0:0} s: {1}", Round.TotalSeconds, failed.Reason);
+            _log.Warning("changes to this host's routes may go unnoticed for {0:0} s: {1}", ResyncInterval.TotalSeconds, failed.Reason);
         }
     }
 
-    private void Tell()
+    private void Report()
     {
         if (_seen is not { } seen || _engine is not { } engine)
         {
@@ -116,16 +113,16 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
         }
 
         HostSubnetsRecord taken = TakenSubnets.Of(seen, engine);
-        if (_told is { } told && told.Subnets.SequenceEqual(taken.Subnets) && told.Ipv6.SequenceEqual(taken.Ipv6))
+        if (_reported is { } reported && reported.Subnets.SequenceEqual(taken.Subnets) && reported.Ipv6.SequenceEqual(taken.Ipv6))
         {
             return;
         }
 
-        _told = taken;
+        _reported = taken;
         _mesh.Tell(new DescribeHostSubnets(taken));
     }
 
-    private sealed record Look;
+    private sealed record Scan;
 
     private sealed record Changed;
 

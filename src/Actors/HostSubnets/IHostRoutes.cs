@@ -1,11 +1,11 @@
 namespace MeshNet.Actors.HostSubnets;
 
-/// <summary>This host's routes, as the kernel has them. The node implements it over netlink, the simulator by a model.</summary>
+/// <summary>This host's kernel routes: netlink in the daemon, a model in the simulator.</summary>
 public interface IHostRoutes
 {
-    /// <summary>Every subnet with a route, default routes, loopback and link-local addresses left out, and the interface that it leads through.</summary>
+    /// <summary>Every routed subnet with its interface, except default, loopback and link-local routes.</summary>
     Task<HostSubnetsRecord> ListAsync();
 
-    /// <summary>Begins to call <paramref name="changed"/> from any thread when routes may have changed; ends when the watch breaks.</summary>
+    /// <summary>Calls <paramref name="changed"/> from any thread when routes may have changed; completes when the watch breaks.</summary>
     Task WatchAsync(Action changed, CancellationToken cancellation);
 }

@@ -1,18 +1,15 @@
 namespace MeshNet.Actors.HostSubnets;
 
-/// <summary>Makes one list of what the kernel and the engine tell, of a bounded size.</summary>
+/// <summary>Merges the kernel's routes and Docker's subnets into one bounded list.</summary>
 public static class TakenSubnets
 {
-    /// <summary>Routes as wide as this are ways out, such as the two halves by which a VPN takes over the default route.</summary>
+    /// <summary>Routes this wide count as default routes, such as the two /1 routes of a VPN.</summary>
     private const byte EgressPrefix = 7;
 
-    /// <summary>The same for IPv6, where a route to all unique local addresses, fd00::/8, says as little of any one subnet.</summary>
+    /// <summary>The same for IPv6, where fd00::/8, the route to all unique local addresses, identifies no subnet either.</summary>
     private const byte Ipv6EgressPrefix = 8;
 
-    /// <summary>
-    /// The engine's name for a subnet rather than that of the bridge that it has made for it, and nothing that lies within another: whatever
-    /// overlaps the part overlaps the whole. Of too many the larger stay.
-    /// </summary>
+    /// <summary>Prefers Docker's network name to its bridge's name, and drops subnets nested in others, which add no overlap. Over the limit, the largest are kept.</summary>
     public static HostSubnetsRecord Of(HostSubnetsRecord routes, EngineSubnets engine)
     {
         IEnumerable<TakenSubnet> all = engine.Taken

@@ -3,23 +3,23 @@ using System.Text;
 
 namespace MeshNet.Actors.Identity;
 
-/// <summary>What tells a machine from a copy of its disk (R9). A part that the machine does not show is empty.</summary>
+/// <summary>Distinguishes a machine from a clone of its disk (R9). Unavailable parts are empty.</summary>
 /// <param name="Installation">The content of /etc/machine-id.</param>
 /// <param name="Board">The UUID of the board or virtual machine.</param>
 /// <param name="Disks">The serial numbers of its fixed disks, in ordinal order.</param>
 public sealed record MachineIdentity(string Installation, string Board, ImmutableArray<string> Disks)
 {
-    /// <summary>All that earlier versions keep of a machine and compare: a hash that includes the first of the disks.</summary>
+    /// <summary>The only value that earlier versions store and compare: a hash that includes the first disk.</summary>
     public string Fingerprint => FingerprintWith(Disks.Take(1));
 
-    /// <summary>What shows that this is not the machine that it was, in words; null where it is. Disks may come, go and be replaced.</summary>
+    /// <summary>Describes why this is a different machine; null if it is the same. Disks may be added, removed or replaced.</summary>
     public string? FindDifference(MachineIdentity former) =>
         Installation != former.Installation ? "/etc/machine-id has changed"
         : Board.Length > 0 && former.Board.Length > 0 ? Board == former.Board ? null : "the UUID of the board or virtual machine has changed"
         : Disks.IsEmpty || former.Disks.IsEmpty || Disks.Any(former.Disks.Contains) ? null
-        : "none of its disks is here";
+        : "none of its disks is present";
 
-    /// <summary>The same where only a <see cref="Fingerprint"/> was kept. Any of the disks may have been the first then, or none.</summary>
+    /// <summary>Compares with a stored <see cref="Fingerprint"/>, which may include any one of the disks, or none.</summary>
     public string? FindDifference(string fingerprint) =>
         FingerprintWith([]) == fingerprint || Disks.Any(disk => FingerprintWith([disk]) == fingerprint)
             ? null

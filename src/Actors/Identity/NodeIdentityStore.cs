@@ -4,8 +4,8 @@ using MeshNet.Protocol;
 namespace MeshNet.Actors.Identity;
 
 /// <summary>
-/// The node's identity on its disk, bound to the machine (R9): a disk that was copied to another machine, or put back from a backup, must
-/// not speak in the name of a node that may live elsewhere or has said more than the copy knows.
+/// Stores the host's identity, bound to the machine (R9). A cloned or restored disk must not act as a host that may still be running elsewhere, or has published more
+/// than the copy contains.
 /// </summary>
 public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness)
 {
@@ -20,7 +20,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
     private static readonly byte[] EpochKey = "epoch"u8.ToArray();
     private static readonly byte[] MachineKey = "machine"u8.ToArray();
 
-    /// <summary>Null on a machine that is in no cluster.</summary>
+    /// <summary>Null on a machine that is not in a mesh.</summary>
     /// <exception cref="StoreException">The row is not one that this program wrote.</exception>
     public NodeIdentity? Read()
     {
@@ -35,39 +35,39 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         }
         catch (WireFormatException damage)
         {
-            throw new StoreException($"this node's identity on the disk cannot be read: {damage.Message}", damage);
+            throw new StoreException($"this host's stored identity cannot be read: {damage.Message}", damage);
         }
     }
 
-    /// <summary>Keeps a new identity, synced.</summary>
-    /// <exception cref="StoreException">There is one already, or the disk does not take it.</exception>
+    /// <summary>Stores a new identity, with fsync.</summary>
+    /// <exception cref="StoreException">One exists already, or the write failed.</exception>
     public void Create(NodeIdentity identity)
     {
         if (Read() is { } present)
         {
             throw new StoreException(
-                $"this machine is already node {present.Name} ({present.Id.ToShortString()}) of mesh {present.Cluster}: "
-                + "take it out with 'meshnet leave', then 'meshnet reset'");
+                $"this machine is already host {present.Name} ({present.Id.ToShortString()}) of mesh {present.Cluster}: "
+                + "remove it with 'meshnet leave', then 'meshnet reset'");
         }
 
         store.Commit([new StoreWrite(Bucket, NodeKey, Encode(identity))]);
     }
 
-    /// <summary>Begins a start: checks the machine, raises the epoch and syncs it. To be called before the first datagram.</summary>
+    /// <summary>Verifies the machine, then raises the epoch with fsync. Call before sending the first datagram.</summary>
     /// <param name="machine">This machine, now.</param>
     /// <param name="step">
-    /// By how much the epoch rises, at least 1. Random: a disk and witness that are set back to one moment twice must not give two starts one
-    /// epoch, under which the others could not tell the records of the two apart.
+    /// The epoch increment, at least 1. Random, so that rolling back disk and witness to the same point twice does not reuse an epoch, which would make the two runs'
+    /// records indistinguishable.
     /// </param>
-    /// <exception cref="StoreException">No identity, another machine, a store older than the last start, or a disk that does not take it.</exception>
+    /// <exception cref="StoreException">No identity, another machine, a store older than the last start, or a failed write.</exception>
     public StartedIdentity Start(MachineIdentity machine, uint step = 1)
     {
         NodeIdentity identity = ReadMember();
         if (FindDifference(identity, machine) is { } difference)
         {
             throw new StoreException(
-                $"the state of node {identity.Name} ({identity.Id.ToShortString()}) was made on another machine: {difference}. If this is the same "
-                + "machine, or the other one is off for good, run 'meshnet confirm-machine' and start the daemon. If this is a copy, make it a new node: "
+                $"the state of host {identity.Name} ({identity.Id.ToShortString()}) was made on another machine: {difference}. If this is the same "
+                + "machine, or the other one is off for good, run 'meshnet confirm-machine' and start the daemon. If this is a copy, make it a new host: "
                 + "run 'meshnet reset --force', start the daemon, then run 'meshnet join'");
         }
 
@@ -76,8 +76,8 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         if (seen > last)
         {
             throw new StoreException(
-                $"the store of node {identity.Name} ends with start {last}, but there was a start {seen}: it was restored from an older copy, and other hosts may "
-                + "rely on promises that it has forgotten. Make this a new node: run 'meshnet reset --force', start the daemon, then run 'meshnet join'");
+                $"the state database of host {identity.Name} ends with start {last}, but there was a start {seen}: it was restored from an older copy, and other hosts may "
+                + "rely on state that it has lost. Make this a new host: run 'meshnet reset --force', start the daemon, then run 'meshnet join'");
         }
 
         uint epoch = last + step;
@@ -88,8 +88,8 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         return new StartedIdentity(identity with { Fingerprint = machine.Fingerprint }, epoch);
     }
 
-    /// <summary>Takes an operator's word that this machine is the one that the state belongs to.</summary>
-    /// <exception cref="StoreException">No identity, or a disk that does not take it.</exception>
+    /// <summary>Binds the state to this machine, on the operator's confirmation.</summary>
+    /// <exception cref="StoreException">No identity, or the write failed.</exception>
     public NodeIdentity Confirm(MachineIdentity machine)
     {
         NodeIdentity identity = ReadMember();
@@ -97,8 +97,8 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         return identity;
     }
 
-    /// <summary>Keeps the secret that the mesh has now instead of an earlier one, which may have leaked and need not lie around.</summary>
-    /// <exception cref="StoreException">The disk does not take it.</exception>
+    /// <summary>Overwrites the stored secret with the current one, because the old one may have leaked.</summary>
+    /// <exception cref="StoreException">The write failed.</exception>
     public void Renew(NodeIdentity identity, ClusterSecret secret)
     {
         if (!identity.Secret.Equals(secret))
@@ -109,7 +109,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
 
     private NodeIdentity ReadMember() => Read() ?? throw new StoreException("this machine is not in a mesh: run 'meshnet init' or 'meshnet join'");
 
-    /// <summary>The fingerprint is kept current too, for whoever goes back to an earlier version.</summary>
+    /// <summary>Also updates the fingerprint, so that a downgrade works.</summary>
     private static StoreWrite[] Binding(NodeIdentity identity, MachineIdentity machine) =>
         [new(Bucket, MachineKey, machine.Encode()), new(Bucket, NodeKey, Encode(identity with { Fingerprint = machine.Fingerprint }))];
 
@@ -173,7 +173,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         }
         catch (WireFormatException damage)
         {
-            throw new StoreException($"the number of this node's last start cannot be read: {damage.Message}", damage);
+            throw new StoreException($"the number of this host's last start cannot be read: {damage.Message}", damage);
         }
     }
 }

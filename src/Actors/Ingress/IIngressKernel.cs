@@ -3,29 +3,29 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
 
-/// <summary>The ports of this host that lead to services. Operations are idempotent, and report rather than throw what the kernel refuses.</summary>
+/// <summary>This host's ingress ports, which forward to services. Operations are idempotent; kernel errors are reported, not thrown.</summary>
 public interface IIngressKernel : IBlockingAdapter
 {
-    /// <summary>Finds out where this host reaches a container, by the way that its answers take.</summary>
-    /// <param name="processId">One of the container's.</param>
+    /// <summary>Finds the address at which this host reaches a container, from the route that its replies take.</summary>
+    /// <param name="processId">Any process of the container.</param>
     IngressPlace Locate(int processId);
 
-    /// <summary>Leads new connections as planned, trusting that nobody has touched the rules since the last call. Open ones stay where they are.</summary>
+    /// <summary>Forwards new connections as planned, assuming that the rules have not drifted. Established ones are unaffected.</summary>
     IngressReport Apply(ImmutableArray<IngressRoute> routes);
 
-    /// <summary>The same, trusting nothing.</summary>
+    /// <summary>Applies the routes and also checks for drift.</summary>
     IngressReport Reconcile(ImmutableArray<IngressRoute> routes);
 }
 
-/// <summary>Where this host reaches a container.</summary>
-/// <param name="Address">Null: it does not.</param>
-/// <param name="Error">Why not, as the end of a sentence about the container.</param>
+/// <summary>The address at which this host reaches a container.</summary>
+/// <param name="Address">Null if it is unreachable.</param>
+/// <param name="Error">Why it is unreachable, as the end of a message about the container.</param>
 public sealed record IngressPlace(uint? Address, string Error = "");
 
-/// <summary>What has become of a plan.</summary>
-/// <param name="Open">The ports that lead to their services now.</param>
-/// <param name="Edits">In words, one for each set of rules that was written or removed.</param>
-/// <param name="Faults">What could not be done; the key is a port's place where it is about one port.</param>
+/// <summary>The result of applying a plan.</summary>
+/// <param name="Open">The ports that now forward to their services.</param>
+/// <param name="Edits">One description per rule set that was written or removed.</param>
+/// <param name="Faults">Errors. One that concerns a single port is keyed by that port.</param>
 public sealed record IngressReport(ImmutableArray<PortRange> Open, ImmutableArray<string> Edits, ImmutableArray<KernelFault> Faults)
 {
     public static readonly IngressReport Nothing = new([], [], []);

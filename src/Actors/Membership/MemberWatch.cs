@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Membership;
 
-/// <summary>Tells somebody who is no actor how the members are, at first and after each change, and null once membership has ended here.</summary>
+/// <summary>Passes the current and every later membership view to a callback, and null once the membership actor has stopped.</summary>
 public sealed class MemberWatch : ReceiveActor
 {
     public MemberWatch(IActorRef membership, Action<MembershipView?> changed)

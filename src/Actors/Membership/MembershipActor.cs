@@ -8,8 +8,8 @@ using MeshNet.Protocol.Random;
 namespace MeshNet.Actors.Membership;
 
 /// <summary>
-/// Runs <see cref="Swim"/>: gives it messages and the time, and carries out its effects. Publishes each new <see cref="MembershipView"/> and each
-/// <see cref="MembershipEvent"/> on the event stream, and the members to remember: once it has begun it never waits for a disk.
+/// Runs <see cref="Swim"/>: feeds it messages and the time, and executes its effects. Publishes each <see cref="MembershipView"/>, each <see cref="MembershipEvent"/> and
+/// the peers to persist on the event stream, so it never blocks on the disk after its start.
 /// </summary>
 public sealed class MembershipActor : TransportReceiver, IWithTimers
 {
@@ -30,31 +30,31 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         _swim = new Swim(
             options,
             identity with { CloneReason = QuarantineRows.CloneReason(store.Read) },
-            PeerRows.Read(store, damage => _log.Warning("a remembered member on the disk cannot be read and is skipped: {0}", damage)),
+            PeerRows.Read(store, damage => _log.Warning("a stored peer cannot be read and is skipped: {0}", damage)),
             random);
 
         Receive<Received>(received =>
-            Carry(_swim.Receive(Now, received.From, received.StartNonce, received.Source, received.Message)));
+            Execute(_swim.Receive(Now, received.From, received.StartNonce, received.Source, received.Message)));
         Receive<WakeUp>(_ =>
         {
             _armedFor = null;
-            Carry(_swim.Advance(Now));
+            Execute(_swim.Advance(Now));
         });
-        Receive<RejectReceived>(reject => Carry(_swim.Rejected(Now, reject.Source)));
+        Receive<RejectReceived>(reject => Execute(_swim.Rejected(Now, reject.Source)));
         Receive<JoinCluster>(join =>
         {
             _joining.Add(Sender);
-            Carry(_swim.Join(Now, join.Contact));
+            Execute(_swim.Join(Now, join.Contact));
         });
         Receive<LeaveCluster>(_ =>
         {
             _leaving.Add(Sender);
-            Carry(_swim.Leave(Now));
+            Execute(_swim.Leave(Now));
         });
-        Receive<ForgetMember>(forget => Carry(_swim.Forget(Now, forget.Id)));
-        Receive<DismissJoiner>(dismiss => Carry(_swim.Dismiss(Now, dismiss.Id)));
-        Receive<ChangeAddress>(change => Carry(_swim.Readdress(Now, change.Address)));
-        Receive<MoveAdmin>(move => Carry(_swim.MoveAdmin(Now, move.Place)));
+        Receive<ForgetMember>(forget => Execute(_swim.Forget(Now, forget.Id)));
+        Receive<DismissJoiner>(dismiss => Execute(_swim.Dismiss(Now, dismiss.Id)));
+        Receive<ChangeAddress>(change => Execute(_swim.Readdress(Now, change.Address)));
+        Receive<MoveAdmin>(move => Execute(_swim.MoveAdmin(Now, move.Place)));
         Receive<GetMembershipView>(_ => Sender.Tell(_swim.View));
         Receive<GetMembershipStatus>(_ => Sender.Tell(_swim.Status));
         Receive<RecallPeers>(_ => Sender.Tell(_peers.All));
@@ -67,10 +67,10 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
     protected override void PreStart()
     {
         _transport.Tell(new Register(WireType.Probe, WireType.JoinRefusal, Self));
-        Carry(_swim.Start(Now));
+        Execute(_swim.Start(Now));
     }
 
-    private void Carry(IReadOnlyList<SwimEffect> effects)
+    private void Execute(IReadOnlyList<SwimEffect> effects)
     {
         List<StoreWrite> rows = [];
         foreach (SwimEffect effect in effects)
@@ -111,7 +111,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         }
         else if (happened is MembershipEvent.Suspected)
         {
-            // Most suspicions end within a second, by the suspect's own word.
+            // Most suspicions are refuted within a second.
             _log.Debug("{0}", happened);
         }
         else
@@ -140,7 +140,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         waiting.Clear();
     }
 
-    /// <summary>Most inputs move the next wake-up later, and an early one does no harm: so the timer is only ever moved earlier.</summary>
+    /// <summary>Only moves the timer earlier: most inputs postpone the next wake-up, and an early one is harmless.</summary>
     private void Arm()
     {
         TimeSpan due = _swim.NextWakeUp;
@@ -157,7 +157,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         }
         else
         {
-            // A timer would wait for the scheduler's next tick, and news that is due would wait with it at every host on its way.
+            // A timer would wait for the scheduler's next tick, and delay a due broadcast at every hop.
             Self.Tell(new WakeUp());
         }
     }

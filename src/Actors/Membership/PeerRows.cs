@@ -4,20 +4,20 @@ using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Actors.Membership;
 
-/// <summary>To the owner of the store: keep these rows. They help after a power cut but promise nothing, so nobody waits.</summary>
+/// <summary>To the store's owner: persist these rows. They only help after a power cut, so the sender does not wait.</summary>
 public sealed record RememberPeers(IReadOnlyCollection<StoreWrite> Rows);
 
-/// <summary>To membership, from the store's owner, which may have lost some: all rows again. Answer: <see cref="RememberPeers"/>.</summary>
+/// <summary>To membership, from the store's owner, which may have lost rows: resend all. Reply: <see cref="RememberPeers"/>.</summary>
 public sealed record RecallPeers;
 
-/// <summary>The members as rows of the store: those that were there at the start, and the newest of each member since.</summary>
+/// <summary>The members as store rows: those read at the start, and each member's newest row since.</summary>
 internal sealed class PeerRows
 {
     private readonly SortedDictionary<UInt128, StoreWrite> _rows = [];
 
     public RememberPeers All => new([.. _rows.Values]);
 
-    /// <param name="skipped">Told why a row cannot be read. The others tell of that member again, which replaces the row.</param>
+    /// <param name="skipped">Called with the reason for each unreadable row. Gossip about that member later replaces the row.</param>
     public static IReadOnlyList<RememberedPeer> Read(IDurableStore store, Action<string> skipped)
     {
         List<RememberedPeer> peers = [];

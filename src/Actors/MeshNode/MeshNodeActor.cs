@@ -13,8 +13,8 @@ using MeshNet.Actors.Tunnel;
 namespace MeshNet.Actors.MeshNode;
 
 /// <summary>
-/// The guardian of one node in its mesh: makes all other actors, in the order in which they need each other, and restarts one that
-/// fails without touching the rest. Stopping it takes the node out of the mesh's conversation and leaves the data path alone (I3).
+/// The root actor of a host in a mesh: creates the other actors in dependency order, and restarts a failed one without touching the rest. Stopping it ends gossip but
+/// leaves the data path intact (I3).
 /// </summary>
 public sealed class MeshNodeActor : ReceiveActor
 {

@@ -11,7 +11,7 @@ using MeshNet.Actors.Tunnel;
 
 namespace MeshNet.Actors.MeshNode;
 
-/// <summary>The world that a node's actors touch. The executable gives them the real one, the simulator models of it.</summary>
+/// <summary>The I/O adapters of a host's actors: real ones in the daemon, models in the simulator.</summary>
 public sealed record MeshNodeAdapters(
     IDurableStore Store,
     IPacketNetwork Network,

@@ -8,12 +8,12 @@ using MeshNet.Protocol.Random;
 
 namespace MeshNet.Actors.MeshNode;
 
-/// <summary>What one node's actors are made of.</summary>
-/// <param name="Founds">This node founded the cluster: the spaces are its own at birth.</param>
-/// <param name="Record">What the others should know of this host.</param>
-/// <param name="Secret">The one that this host came into the mesh with.</param>
-/// <param name="Transport">The caller's, to dispose of after the actors: it outlives each of them.</param>
-/// <param name="Random">A generator for each part that names itself.</param>
+/// <summary>The dependencies and settings of one host's actors.</summary>
+/// <param name="Founds">This host founded the mesh and initially owns all allocation spaces.</param>
+/// <param name="Record">This host's record, to replicate.</param>
+/// <param name="Secret">The secret that this host joined the mesh with.</param>
+/// <param name="Transport">Outlives the actors; the caller disposes of it after they stop.</param>
+/// <param name="Random">Returns the random generator of a named component.</param>
 public sealed record MeshNodeSetup(
     SwimIdentity Identity,
     bool Founds,
@@ -28,6 +28,6 @@ public sealed record MeshNodeSetup(
     Func<string, IRandomSource> Random,
     MeshNodeAdapters Adapters)
 {
-    /// <summary>Told how long a change of this node took to reach all live members.</summary>
+    /// <summary>Called with the time a local change took to reach all live members.</summary>
     public Action<TimeSpan> Spread { get; init; } = _ => { };
 }

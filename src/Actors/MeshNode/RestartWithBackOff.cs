@@ -4,16 +4,15 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.MeshNode;
 
 /// <summary>
-/// Restarts a child that failed, whatever the reason: at once the first time, later after delays that double as long as it goes on failing.
-/// Until then it is suspended and keeps its mailbox, so what others have sent and wait for is answered late, not lost. It is never given up:
-/// a node without one of its actors would look alive and do half its work.
+/// Restarts a failed child, immediately the first time and then with exponential back-off. Meanwhile the child is suspended and keeps its mailbox, so requests are
+/// delayed, not lost. It never gives up: a host that lacks an actor would look alive but do half its work.
 /// </summary>
 internal sealed class RestartWithBackOff() : OneForOneStrategy(_ => Directive.Restart)
 {
     private static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>A child that has worked for this long is well again.</summary>
+    /// <summary>The back-off resets after a child has run this long.</summary>
     private static readonly TimeSpan Recovered = TimeSpan.FromMinutes(1);
 
     private readonly SortedDictionary<string, History> _histories = new(StringComparer.Ordinal);

@@ -3,9 +3,9 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
-/// One IpamDriver.RequestAddress. A container that starts again should get the address that it had, and never a neighbour's. Docker 29 names
-/// the container that asks. Earlier engines do not, but they have mounted its file system and hold its lock, so that it cannot be inspected. If
-/// that is true of just one container that needs an address on the network, it is that one. Otherwise nobody is named, which gets an unused address.
+/// Handles one IpamDriver.RequestAddress. A restarted container should get its previous address, never another's. Docker 29 names the requesting container. Earlier
+/// engines do not, but have mounted its file system and hold its lock, which blocks inspection. If exactly one candidate is in that state, it is the requester; otherwise
+/// the request is anonymous and gets an unused address.
 /// </summary>
 internal sealed class AddressRequestActor(
     MeshActors mesh, IEngine engine, IContainerProcesses processes, PluginOptions options, RequestAddress request, IActorRef caller)
@@ -17,7 +17,7 @@ internal sealed class AddressRequestActor(
     private readonly CancellationTokenSource _probes = new();
 
     protected override void Begin() =>
-        Ask<FormerContainers>(mesh.Mesh, new GetFormerContainers(request.PoolId, request.Name), OnFormer, _ => Go(""));
+        Ask<FormerContainers>(mesh.Mesh, new GetFormerContainers(request.PoolId, request.Name), OnFormer, _ => ForwardToMesh(""));
 
     protected override void Fail(string reason)
     {
@@ -35,12 +35,12 @@ internal sealed class AddressRequestActor(
     {
         if (former.Containers.IsEmpty || former.Named.Length > 0)
         {
-            Go(former.Named);
+            ForwardToMesh(former.Named);
         }
         else if (request.Name.Length > 0)
         {
-            // It is new, or was renamed while it did not run.
-            LookUp(FindNamedAsync(), named => Go(named.FirstOrDefault("")));
+            // The container is new, or was renamed while stopped.
+            LookUp(FindNamedAsync(), named => ForwardToMesh(named.FirstOrDefault("")));
         }
         else
         {
@@ -52,12 +52,12 @@ internal sealed class AddressRequestActor(
     {
         if (former is not [var only])
         {
-            Go("");
+            ForwardToMesh("");
             return;
         }
 
-        // While dockerd starts, its API does not answer, and so nobody can have made a new container either.
-        LookUp(ListOthersAsync(network, only), others => FindStarting(others, starting => Go(starting.IsEmpty ? only : "")));
+        // The API of a starting dockerd does not respond, so no new container can have been created either.
+        LookUp(ListOthersAsync(network, only), others => FindStarting(others, starting => ForwardToMesh(starting.IsEmpty ? only : "")));
     }
 
     private async Task<ImmutableArray<string>> FindNamedAsync() =>
@@ -78,7 +78,7 @@ internal sealed class AddressRequestActor(
             reference.FixedAddress.Length == 0 && (reference.NetworkId == network.Id || reference.NetworkName == network.Name || reference.NetworkName == network.Id))
         && !network.Attachments.Any(attachment => attachment.ContainerName == container.Name);
 
-    /// <summary>An engine that fails, or does not answer soon, has found none.</summary>
+    /// <summary>An engine error or timeout counts as an empty result.</summary>
     private void LookUp(Task<ImmutableArray<string>> containers, Action<ImmutableArray<string>> then)
     {
         containers.PipeTo(NextReply, success: found => new Found(found));
@@ -88,10 +88,10 @@ internal sealed class AddressRequestActor(
     private void FindStarting(ImmutableArray<string> containers, Action<ImmutableArray<string>> then)
     {
         processes.FindMountedAsync(containers, _probes.Token).PipeTo(NextReply, success: mounted => new Found(mounted));
-        Await<Found>("the host's mounts", mounted => FindLocked(mounted.Containers, then), _ => Go(""));
+        Await<Found>("the host's mounts", mounted => FindLocked(mounted.Containers, then), _ => ForwardToMesh(""));
     }
 
-    /// <summary>A container that can be inspected is not starting. An engine that cannot be reached says nothing about any.</summary>
+    /// <summary>A container that can be inspected is not starting. A failed inspection proves nothing.</summary>
     private void FindLocked(ImmutableArray<string> containers, Action<ImmutableArray<string>> then)
     {
         if (containers.IsEmpty)
@@ -128,8 +128,8 @@ internal sealed class AddressRequestActor(
             _options.LockProbe);
     }
 
-    /// <summary>The mesh answers Docker's caller itself: it may have to ask other hosts first.</summary>
-    private void Go(string container)
+    /// <summary>The mesh replies to the caller directly, because it may have to ask other hosts first.</summary>
+    private void ForwardToMesh(string container)
     {
         mesh.Mesh.Tell(request with { Container = container }, caller);
         Finish();

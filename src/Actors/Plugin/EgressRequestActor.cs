@@ -2,7 +2,7 @@ using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.Plugin;
 
-/// <summary>Gives a plugin container its way out by our gateway bridge, once its process is up, which is after Docker's join.</summary>
+/// <summary>Connects a plugin container to MeshNet's gateway bridge once its process exists, which is after Docker's Join.</summary>
 internal sealed class EgressRequestActor(
     IActorRef gateway, IContainerProcesses processes, PluginOptions options, SandboxWithoutGateway sandbox)
     : RequestActor(options.Timeout)
@@ -13,7 +13,7 @@ internal sealed class EgressRequestActor(
     {
         if (sandbox.ContainerId.Length == 0)
         {
-            Fail("the engine has not said which container it is");
+            Fail("Docker did not identify the container");
             return;
         }
         processes.FindAsync(sandbox.ContainerId, CancellationToken.None)
@@ -33,7 +33,7 @@ internal sealed class EgressRequestActor(
 
     protected override void Fail(string reason)
     {
-        _log.Warning("endpoint {0}: it cannot reach the outside through the gateway bridge: {1}", sandbox.Endpoint.ToShortString(), reason);
+        _log.Warning("endpoint {0}: no egress through the gateway bridge: {1}", sandbox.Endpoint.ToShortString(), reason);
         Finish();
     }
 

@@ -6,8 +6,8 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
-/// One NetworkDriver.Join: the container's name, the endpoint in the mesh, its veth on this host; then the answer, and after it what
-/// needs the sandbox, which Docker makes only once it has the answer.
+/// Handles one NetworkDriver.Join: looks up the container, registers the endpoint, creates the veth and replies. Steps that need the sandbox come last, because Docker
+/// creates it only after the reply.
 /// </summary>
 internal sealed class JoinRequestActor(
     MeshActors mesh, IEngine engine, PluginOptions options, JoinSandbox join, IActorRef caller)
@@ -17,15 +17,15 @@ internal sealed class JoinRequestActor(
 
     private readonly PluginOptions _options = options;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private ContainerFound _container = ContainerFound.Nobody;
+    private ContainerFound _container = ContainerFound.None;
     private bool _answered;
 
-    /// <summary>The engine holds the container's lock meanwhile, so only lists may be read. A late name follows with the start.</summary>
+    /// <summary>Docker holds the container's lock, so only list calls work. If the lookup times out, the start event supplies the name.</summary>
     protected override void Begin()
     {
-        Timers.StartSingleTimer(LookUpTimer, ContainerFound.Nobody, _options.LookUp);
+        Timers.StartSingleTimer(LookUpTimer, ContainerFound.None, _options.LookUp);
         LookUpAsync().PipeTo(
-            NextReply, success: found => found, failure: failure => ContainerFound.Nobody with { Failure = failure.Message });
+            NextReply, success: found => found, failure: failure => ContainerFound.None with { Failure = failure.Message });
         Await<ContainerFound>("the engine", found =>
         {
             Timers.Cancel(LookUpTimer);
@@ -42,7 +42,7 @@ internal sealed class JoinRequestActor(
                 return;
             }
 
-            Join(reason => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => JoinAfterTheDead(view, reason)));
+            Join(reason => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ReplaceStaleEndpoint(view, reason)));
         });
     }
 
@@ -64,21 +64,21 @@ internal sealed class JoinRequestActor(
         mesh.Mesh, new JoinEndpoint(join.Endpoint, _container.Name, _container.Id), Prepare, otherwise);
 
     /// <summary>
-    /// The name may belong to an endpoint of this host whose end nobody was told: the plugin was away when its container stopped. The
-    /// engine lists every endpoint that it has, so one that it does not list is ended here instead of at the next comparison.
+    /// The name may belong to a stale local endpoint, whose container stopped while the plugin was down. Docker lists all of its endpoints, so an unlisted one is deleted
+    /// now instead of at the next reconcile.
     /// </summary>
-    private void JoinAfterTheDead(MeshView view, string reason)
+    private void ReplaceStaleEndpoint(MeshView view, string reason)
     {
-        EndpointView? dead = view.Bindings.TryGetValue(join.EngineNetworkId, out NetworkId id) && view.Networks.TryGetValue(id, out NetworkView? network)
+        EndpointView? stale = view.Bindings.TryGetValue(join.EngineNetworkId, out NetworkId id) && view.Networks.TryGetValue(id, out NetworkView? network)
             ? network.Endpoints.Values.FirstOrDefault(endpoint => IsUnlisted(view, endpoint))
             : null;
-        if (dead is null)
+        if (stale is null)
         {
             Fail(reason);
             return;
         }
 
-        IsLabelledAsync(dead).PipeTo(NextReply, success: isLabelled => new Evaluated(isLabelled));
+        IsLabelledAsync(stale).PipeTo(NextReply, success: isLabelled => new Evaluated(isLabelled));
         Await<Evaluated>(
             "the engine",
             evaluated =>
@@ -89,14 +89,14 @@ internal sealed class JoinRequestActor(
                     return;
                 }
 
-                mesh.Driver.Tell(new RemoveLink(id, dead.Id), ActorRefs.NoSender);
-                mesh.Names.Tell(new ReleaseSandbox(dead.Id), ActorRefs.NoSender);
-                Ask<Acknowledged>(mesh.Mesh, new DeleteEndpoint(dead.Id), _ => Join(Fail));
+                mesh.Driver.Tell(new RemoveLink(id, stale.Id), ActorRefs.NoSender);
+                mesh.Names.Tell(new ReleaseSandbox(stale.Id), ActorRefs.NoSender);
+                Ask<Acknowledged>(mesh.Mesh, new DeleteEndpoint(stale.Id), _ => Join(Fail));
             },
             _ => Fail(reason));
     }
 
-    /// <summary>The engine knows nothing of an endpoint that a container has by its label.</summary>
+    /// <summary>Docker does not list endpoints that are attached by label.</summary>
     private async Task<bool> IsLabelledAsync(EndpointView endpoint) =>
         endpoint.Record.ContainerId.Length > 0
         && await engine.FindContainerAsync(endpoint.Record.ContainerId, CancellationToken.None) is { } container
@@ -128,13 +128,13 @@ internal sealed class JoinRequestActor(
                 }
             });
 
-    /// <summary>A container has one such route, and Docker would not start it with two.</summary>
+    /// <summary>Only a container's first such network gets the route: Docker would not start it with two.</summary>
     private bool IsFirst(MeshView view, NetworkId joined, Func<NetworkRecord, bool> isOfThatKind) => _container.Id.Length > 0 && !view.Networks.Values.Any(network =>
         network.Id != joined
         && isOfThatKind(network.Record)
         && network.Endpoints.Values.Any(endpoint => endpoint.Owner == view.Self && endpoint.Record.ContainerId == _container.Id));
 
-    /// <summary>With the answer Docker looks for docker_gwbridge, unless the container gets its way out from us.</summary>
+    /// <summary>Waits for docker_gwbridge, which Docker uses right after the reply, unless MeshNet provides egress.</summary>
     private void Answer(EndpointBound created, LinkReady prepared, bool routesMulticast, IPAddress? gateway)
     {
         SandboxJoined joined = new(prepared.InterfaceName, _options.OwnGateway)
@@ -171,7 +171,7 @@ internal sealed class JoinRequestActor(
             _ => Finish(),
             late =>
             {
-                // A busy engine makes the sandbox later than this waits, and what is wrong with names their actor says itself.
+                // A busy engine may create the sandbox after this timeout, and the DNS actor reports its own errors.
                 _log.Debug("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), _container.Name, late);
                 Finish();
             });
@@ -183,7 +183,7 @@ internal sealed class JoinRequestActor(
         EngineAttachment? attachment = network?.Attachments.FirstOrDefault(attachment => attachment.EndpointId == join.EngineEndpointId);
         if (attachment is null)
         {
-            return ContainerFound.Nobody with { Failure = "the engine does not list it" };
+            return ContainerFound.None with { Failure = "Docker does not list it" };
         }
 
         string id = attachment.ContainerId.Length != 0
@@ -191,12 +191,12 @@ internal sealed class JoinRequestActor(
             : (await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None))?.Id ?? "";
         return new(attachment.ContainerName, id, [.. network!.Attachments.Select(listed => EndpointId.Parse(listed.EndpointId))])
         {
-            Unpublished = network.Internal && await PublishesInVainAsync(id) ? network.Name : null,
+            Unpublished = network.Internal && await CannotPublishAsync(id) ? network.Name : null,
         };
     }
 
-    /// <summary>Ports are published by any of a container's networks, so one that is on others too may have its way out there.</summary>
-    private async Task<bool> PublishesInVainAsync(string containerId) =>
+    /// <summary>Any of a container's networks can publish its ports, so this is an error only if it has no other network.</summary>
+    private async Task<bool> CannotPublishAsync(string containerId) =>
         !join.Ports.IsEmpty
         && containerId.Length > 0
         && await engine.FindContainerAsync(containerId, CancellationToken.None) is { NetworkCount: 1 };
@@ -206,11 +206,11 @@ internal sealed class JoinRequestActor(
     /// <param name="Listed">The endpoints that the engine has on the network.</param>
     private sealed record ContainerFound(string Name, string Id, ImmutableSortedSet<EndpointId> Listed)
     {
-        public static readonly ContainerFound Nobody = new("", "", []);
+        public static readonly ContainerFound None = new("", "", []);
 
         public string Failure { get; init; } = "";
 
-        /// <summary>The internal network on which the container's ports cannot be published, where it is its only one.</summary>
+        /// <summary>The container's only network, if that is internal and so cannot publish its ports.</summary>
         public string? Unpublished { get; init; }
     }
 }

@@ -4,8 +4,8 @@ using MeshNet.Actors.MeshNode;
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
-/// Docker's calls, as messages: what concerns the replicated state goes on to the mesh, a join is an errand of its own. There from
-/// the daemon's first moment: until it is known whether this host is in a mesh, calls wait.
+/// Dispatches Docker's plugin calls: those about replicated state go to the mesh, and each join gets a request actor. It runs from the daemon's start, and stashes calls
+/// until it is known whether this host is in a mesh.
 /// </summary>
 public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
 {
@@ -17,8 +17,8 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     private readonly ILoggingAdapter _log;
     private MeshView? _view;
 
-    /// <summary>What was last said about this host's place; null while nothing was.</summary>
-    private object? _place;
+    /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null before the first.</summary>
+    private object? _meshState;
 
     private PluginActor(IEngine engine, IContainerProcesses processes, PluginOptions options)
     {
@@ -42,13 +42,13 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
     }
 
-    /// <summary>The mesh is announced once: an actor that its supervisor restarts would make all of Docker's calls wait for it.</summary>
+    /// <summary>The mesh is announced only once, so replay that message: otherwise the restarted actor would stall all of Docker's calls.</summary>
     protected override void PreRestart(Exception reason, object? message)
     {
         base.PreRestart(reason, message);
-        if (_place is not null)
+        if (_meshState is not null)
         {
-            Self.Tell(_place, ActorRefs.NoSender);
+            Self.Tell(_meshState, ActorRefs.NoSender);
         }
     }
 
@@ -73,7 +73,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         });
     }
 
-    /// <summary>A dockerd that starts makes its calls one after the other, and would wait out a timeout for each.</summary>
+    /// <summary>Fails fast: a starting dockerd makes its calls sequentially, and would wait out a timeout for each.</summary>
     private void Late()
     {
         Transitions();
@@ -85,14 +85,14 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         Receive<StartIsLate>(_ => { });
         Receive<MeshEntered>(entered =>
         {
-            _place = entered;
+            _meshState = entered;
             Become(() => Inside(entered.Actors));
             entered.Actors.Mesh.Tell(GetMeshView.Instance);
             Stash.UnstashAll();
         });
         Receive<MeshAbsent>(absent =>
         {
-            _place = absent;
+            _meshState = absent;
             _view = null;
             Become(Outside);
             Stash.UnstashAll();
@@ -101,8 +101,8 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     }
 
     /// <summary>
-    /// Whatever asks for something is refused. What gives something back succeeds, for there is nothing here that it could still
-    /// be given back to, and a refused removal would leave dockerd with networks that it can never remove.
+    /// Outside a mesh, allocations are refused and releases succeed: nothing is left to release, and a refusal would leave dockerd with networks that it can never
+    /// remove.
     /// </summary>
     private void Outside()
     {
@@ -153,7 +153,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         Context.ActorOf(PropsFactory.Create(() => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, unbind, caller)));
     }
 
-    /// <summary>Docker does not wait for the 16 ms that removing a link takes; a failure is mended by the next reconcile.</summary>
+    /// <summary>Replies without waiting the 16 ms that removing a link takes; the next reconcile repairs a failure.</summary>
     private void Leave(MeshActors mesh, LeaveSandbox leave)
     {
         mesh.Names.Tell(new ReleaseSandbox(leave.Endpoint));

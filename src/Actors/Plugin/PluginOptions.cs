@@ -4,23 +4,21 @@ namespace MeshNet.Actors.Plugin;
 public sealed record PluginOptions
 {
     /// <summary>
-    /// <c>gateway = meshnet</c>: plugin containers get their way out from our own gateway bridge instead of docker_gwbridge. Saves
-    /// about 100 ms of each start; Docker does not know the published ports then.
+    /// <c>gateway = meshnet</c>: plugin containers use MeshNet's gateway bridge for egress instead of docker_gwbridge. Saves about 100 ms per start, but Docker does not
+    /// see the published ports.
     /// </summary>
     public bool OwnGateway { get; init; }
 
-    /// <summary>The gateway bridge carries IPv6: there, as by IPv4, containers have their way out.</summary>
+    /// <summary>The gateway bridge provides IPv6 egress as well as IPv4.</summary>
     public bool HasIpv6Egress { get; init; }
 
-    /// <summary>How long to wait for one answer from another actor.</summary>
+    /// <summary>The timeout of one request to another actor.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(9);
 
-    /// <summary>How long a join waits for the engine to tell the container's name. Without it the name follows with the start.</summary>
+    /// <summary>How long a join waits for the container's name from Docker. After a timeout, the start event supplies it.</summary>
     public TimeSpan LookUp { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// How long containers that may be starting have to show that they are not: the engine answers within 3 ms or not before the start is over.
-    /// </summary>
+    /// <summary>The inspection timeout that identifies a starting container: Docker replies within 3 ms, or not until the start is over.</summary>
     public TimeSpan LockProbe { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How many joins may be under way at once.</summary>

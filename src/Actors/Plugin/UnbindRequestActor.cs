@@ -4,14 +4,13 @@ using MeshNet.Actors.Docker.References;
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
-/// One NetworkDriver.DeleteNetwork. The mesh is told first what this engine's containers refer to now, since the engine's events may be a
-/// moment behind, and another host gets a moment to take back what has just ended there. dockerd writes a plugin's refusal to its own log,
-/// removes the network all the same and tells the user that it did: so a refusal is also said where the user can find it.
+/// Handles one NetworkDriver.DeleteNetwork. It first reports the local containers' network references, because Docker's events may lag, and waits briefly for other hosts
+/// to withdraw stale ones. dockerd only logs a plugin's refusal, removes the network anyway and reports success, so a refusal is also published as a notice.
 /// </summary>
 internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpan timeout, UnbindNetwork unbind, IActorRef caller)
     : RequestActor(timeout)
 {
-    /// <summary>How often others are waited for; a container's end is known to all within milliseconds.</summary>
+    /// <summary>Limit on waits for other hosts; a container's removal reaches all of them within milliseconds.</summary>
     private const int WaitsMax = 10;
     private const string AgainTimer = "again";
 
@@ -30,7 +29,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         End(new Refused(reason));
     }
 
-    /// <summary>Neither waits for a lock that dockerd holds while it waits for us.</summary>
+    /// <summary>Neither call needs a lock that dockerd holds during the plugin call.</summary>
     private async Task<Listed> ListAsync() => new(
         await engine.ListNetworksAsync(CancellationToken.None), await engine.ListContainersAsync(CancellationToken.None));
 

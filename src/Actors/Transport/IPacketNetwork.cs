@@ -1,20 +1,20 @@
 namespace MeshNet.Actors.Transport;
 
 /// <summary>
-/// The underlay: moves sealed bytes between addresses, may lose, delay, duplicate and reorder them. The node implements it over
-/// sockets, the simulator over a queue. Sending never blocks and never fails to the caller; losses are counted.
+/// The underlay: carries encrypted packets, and may lose, delay, duplicate or reorder them. The daemon implements it with sockets, the simulator with a queue. Sending
+/// never blocks or throws; losses are counted.
 /// </summary>
 public interface IPacketNetwork
 {
-    /// <summary>The largest sealed message that a stream carries.</summary>
+    /// <summary>The largest encrypted message that a stream carries.</summary>
     const int StreamBytesMax = 64 * 1024 * 1024;
 
     PacketNetworkStatus Status { get; }
 
-    /// <summary>Begins to deliver. Called once, before anything is sent.</summary>
+    /// <summary>Starts delivery. Called once, before anything is sent.</summary>
     void Start(IPacketHandler handler);
 
-    /// <summary>Sends one UDP datagram; the bytes are taken before the call returns.</summary>
+    /// <summary>Sends one UDP datagram; the buffer may be reused once the call returns.</summary>
     void SendDatagram(IPEndPoint to, ReadOnlyMemory<byte> packet);
 
     /// <summary>Queues one message for the TCP connection to the peer; the memory belongs to the network from now on.</summary>
@@ -30,7 +30,7 @@ public interface IPacketHandler
     void Receive(PacketKind kind, IPEndPoint source, ReadOnlySpan<byte> packet);
 }
 
-/// <summary>How a sealed message travels. Each kind has keys of its own, so that one cannot be passed off as the other.</summary>
+/// <summary>How an encrypted message travels. Each kind has its own keys, so that one cannot be passed off as the other.</summary>
 public enum PacketKind : byte
 {
     /// <summary>One UDP datagram: small, may be lost.</summary>
@@ -39,11 +39,11 @@ public enum PacketKind : byte
     /// <summary>One length-prefixed message on a TCP connection: up to <see cref="IPacketNetwork.StreamBytesMax"/>.</summary>
     Stream = 1,
 
-    /// <summary>The unsealed hint "I cannot open what you sent", never larger than what it answers.</summary>
+    /// <summary>A cleartext hint that a packet could not be decrypted; never larger than that packet.</summary>
     Reject = 2,
 }
 
-/// <summary>What the sockets have met since the start. Counters only rise.</summary>
+/// <summary>Socket statistics since the start. Counters are monotonic.</summary>
 public sealed record PacketNetworkStatus
 {
     public static readonly PacketNetworkStatus Empty = new();

@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Transport;
 
 /// <summary>
-/// What the transport has sent to one actor and that actor has not taken in yet. Bounded in messages and in bytes (I8), for each actor by itself:
-/// one that is slow, or waits for a disk, loses its own messages and nobody else's. An actor's inbox ends with the actor.
+/// Accounts for the messages that the transport has queued for one actor. Bounded in count and bytes (I8) per actor, so a slow actor drops only its own messages. The
+/// inbox ends with the actor.
 /// </summary>
 internal sealed class Inbox(IActorRef receiver)
 {
@@ -16,26 +16,26 @@ internal sealed class Inbox(IActorRef receiver)
 
     public IActorRef Receiver => receiver;
 
-    /// <summary>A place for a message of so many bytes; null when the inbox is full.</summary>
+    /// <summary>Reserves a slot for a message of this size; null if the inbox is full.</summary>
     public IDisposable? TryTake(int bytes)
     {
-        Place place = new(this, bytes);
+        Slot slot = new(this, bytes);
         if (Interlocked.Increment(ref _messages) <= MessagesMax & Interlocked.Add(ref _bytes, bytes) <= BytesMax)
         {
-            return place;
+            return slot;
         }
 
-        place.Dispose();
+        slot.Dispose();
         return null;
     }
 
-    private sealed class Place(Inbox inbox, int bytes) : IDisposable
+    private sealed class Slot(Inbox inbox, int bytes) : IDisposable
     {
-        private int _given;
+        private int _released;
 
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _given, 1) == 0)
+            if (Interlocked.Exchange(ref _released, 1) == 0)
             {
                 Interlocked.Decrement(ref inbox._messages);
                 Interlocked.Add(ref inbox._bytes, -bytes);
@@ -44,7 +44,7 @@ internal sealed class Inbox(IActorRef receiver)
     }
 }
 
-/// <summary>An actor that the transport delivers to. A message keeps its place in the inbox until the actor has handled it, or has failed at it.</summary>
+/// <summary>An actor that the transport delivers to. A message holds its inbox slot until the handler returns or throws.</summary>
 public abstract class TransportReceiver : ReceiveActor
 {
     protected override bool AroundReceive(Receive receive, object message)

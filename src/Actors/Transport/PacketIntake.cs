@@ -30,7 +30,7 @@ internal sealed class PacketIntake(IActorRef transport) : IPacketHandler
         transport.Tell(new InboundPacket(kind, source, buffer, packet.Length), ActorRefs.NoSender);
     }
 
-    /// <summary>The transport has read it.</summary>
+    /// <summary>Releases a packet that the transport has read.</summary>
     public void Done(InboundPacket packet)
     {
         packet.Return();
@@ -44,7 +44,7 @@ internal sealed class PacketIntake(IActorRef transport) : IPacketHandler
     }
 }
 
-/// <summary>A packet on its way from the sockets to the transport, in a borrowed buffer.</summary>
+/// <summary>A packet queued for the transport, in a pooled buffer.</summary>
 internal sealed class InboundPacket(PacketKind kind, IPEndPoint source, byte[] buffer, int length)
 {
     public PacketKind Kind => kind;

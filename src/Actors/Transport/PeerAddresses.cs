@@ -1,9 +1,9 @@
 namespace MeshNet.Actors.Transport;
 
-/// <summary>Where a node can be reached: as membership says; until it says anything, from where the node was last heard.</summary>
+/// <summary>Resolves a host's address from membership, falling back to the source of its last packet.</summary>
 internal sealed class PeerAddresses(int defaultPort)
 {
-    /// <summary>Senders that membership does not know yet. It learns of them within a second, so few are here at a time.</summary>
+    /// <summary>Limit on senders not yet in membership. It learns of them within a second, so there are few.</summary>
     private const int HeardMax = 4096;
 
     private readonly Dictionary<NodeId, IPEndPoint> _heard = [];
@@ -22,7 +22,7 @@ internal sealed class PeerAddresses(int defaultPort)
         return _heard.TryGetValue(id, out address!);
     }
 
-    /// <summary>The address to answer to. A stream's source port is nobody's: its sender listens on the port that membership knows.</summary>
+    /// <summary>The reply address. A stream's source port is ephemeral, so the port from membership is used.</summary>
     public IPEndPoint Source(NodeId from, PacketKind kind, IPEndPoint source)
     {
         if (kind == PacketKind.Datagram)

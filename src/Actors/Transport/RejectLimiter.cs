@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Transport;
 
-/// <summary>At most this many rejects a second: a hint for people who type tokens, not an echo for those who flood.</summary>
+/// <summary>Rate-limits rejects: enough to diagnose a mistyped token, too few to reflect a flood.</summary>
 internal sealed class RejectLimiter
 {
     private const int PerSecond = 10;

@@ -4,8 +4,8 @@ using MeshNet.Protocol.Keys;
 namespace MeshNet.Actors.Transport;
 
 /// <summary>
-/// Seals what the other actors send and opens what arrives. What fits is a datagram, the rest a stream; what does not open is counted by its reason and
-/// dropped before any decoding (I6). What must outlive a failure of its own is in its <see cref="TransportSession"/>.
+/// Encrypts outgoing messages and decrypts incoming ones. Small messages go by UDP, the rest by TCP. Packets that fail authentication are counted by reason and dropped
+/// before decoding (I6). State that must survive an actor restart is in <see cref="TransportSession"/>.
 /// </summary>
 public sealed class TransportActor : ReceiveActor
 {
@@ -88,7 +88,7 @@ public sealed class TransportActor : ReceiveActor
         }
     }
 
-    /// <summary>A change is pushed to everybody in turn: the message is encoded once.</summary>
+    /// <summary>Caches the last encoding, because a change is pushed to every peer in turn.</summary>
     private void Encode(IWireMessage message)
     {
         if (!ReferenceEquals(message, _encoded))
@@ -108,14 +108,14 @@ public sealed class TransportActor : ReceiveActor
             if (opened.Dropped is { } reason)
             {
                 Refuse(packet, reason);
-                TellOfReplay(packet, opened, key);
+                SendReplayNotice(packet, opened, key);
                 return;
             }
 
             _session.Nonces.Heard(opened, Context.System.Scheduler.MonotonicClock);
             if (opened.Plain is { IsEmpty: false, Span: var plain } && !_session.Keys.Accepts(key, (WireType)plain[0]))
             {
-                TellOfNewKey(packet, opened, key);
+                SendNewKey(packet, opened, key);
             }
             else
             {
@@ -129,10 +129,8 @@ public sealed class TransportActor : ReceiveActor
         }
     }
 
-    /// <summary>
-    /// The sender missed that the mesh has another key. To a member its letter is sent to where it is now; a stranger is told that the mesh is not his.
-    /// </summary>
-    private void TellOfNewKey(InboundPacket packet, OpenedPacket opened, HeldKey key)
+    /// <summary>The sender missed a key rotation. A member is sent its wrapped key at its current address; any other sender gets a reject.</summary>
+    private void SendNewKey(InboundPacket packet, OpenedPacket opened, HeldKey key)
     {
         _counters.Drop(DropReason.RetiredKey);
         TimeSpan now = Context.System.Scheduler.MonotonicClock;
@@ -146,8 +144,8 @@ public sealed class TransportActor : ReceiveActor
         }
     }
 
-    /// <summary>The notice goes to where the member is, not to where the packet came from: anybody can send a replay.</summary>
-    private void TellOfReplay(InboundPacket packet, OpenedPacket opened, HeldKey key)
+    /// <summary>Sends the notice to the member's known address, not the packet's source, because anyone can replay a packet.</summary>
+    private void SendReplayNotice(InboundPacket packet, OpenedPacket opened, HeldKey key)
     {
         if (opened is { Dropped: DropReason.Replayed, Highest: >= PacketHeader.FirstCounter } && !key.IsRetired
             && _session.Addresses.TryFind(opened.Sender, out IPEndPoint address) && _replayNotices.TryTake(Context.System.Scheduler.MonotonicClock))
@@ -161,8 +159,8 @@ public sealed class TransportActor : ReceiveActor
         if (_session.Keys.SealerOf(key.Id)!.CatchUp(notice))
         {
             Context.GetLogger().Warning(
-                "other hosts have seen packets that this daemon has not sent yet: this machine was reverted to a snapshot with its memory. It is heard "
-                + "again from now on, and goes into quarantine if it has lost records that they hold");
+                "other hosts have seen packets that this daemon has not sent yet: this machine was reverted to a memory snapshot. Its packets are accepted "
+                + "again from now on, and it goes into quarantine if it has lost records that they hold");
         }
     }
 
@@ -184,12 +182,12 @@ public sealed class TransportActor : ReceiveActor
         }
         catch (WireFormatException)
         {
-            // A member of a later version may send what this one cannot read: the count shows in status.
+            // A later version may send messages that this one cannot decode; the status shows the count.
             _counters.Drop(DropReason.Undecodable);
             return;
         }
 
-        _counters.DisposeStack(message.Type, packet.Length);
+        _counters.Decoded(message.Type, packet.Length);
         if (message is ReplayNotice notice)
         {
             CatchUp(notice, key);
@@ -244,9 +242,9 @@ public sealed class TransportActor : ReceiveActor
         }
     }
 
-    private void Reject(IPEndPoint stranger)
+    private void Reject(IPEndPoint source)
     {
         _counters.RejectsSent++;
-        _network.SendDatagram(stranger, _session.Keys.Sealer.Reject());
+        _network.SendDatagram(source, _session.Keys.Sealer.Reject());
     }
 }

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Transport;
 
-/// <summary>The transport's running figures. For its thread only.</summary>
+/// <summary>The transport's counters. Not thread-safe.</summary>
 internal sealed class TransportCounters
 {
     private readonly SortedDictionary<DropReason, long> _dropped = [];
@@ -32,8 +32,8 @@ internal sealed class TransportCounters
         _streamsReceived += kind == PacketKind.Stream ? 1 : 0;
     }
 
-    /// <summary>What was received has been opened: only now its type is known.</summary>
-    public void DisposeStack(WireType type, int bytes)
+    /// <summary>Counts a received message by type, which is known only after decryption.</summary>
+    public void Decoded(WireType type, int bytes)
     {
         Traffic before = _traffic.GetValueOrDefault(type);
         _traffic[type] = before with { MessagesReceived = before.MessagesReceived + 1, BytesReceived = before.BytesReceived + bytes };

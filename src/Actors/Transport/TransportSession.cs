@@ -3,9 +3,8 @@ using MeshNet.Actors.Transport.Sealing;
 namespace MeshNet.Actors.Transport;
 
 /// <summary>
-/// What one start of a node must not lose when the supervisor restarts its transport actor: the counters behind the nonces and
-/// the keys that they belong to (R18), what was heard already, who listens, where the others are, and that the sockets are open. The
-/// node owns it and disposes of it after the actor; for the actor's thread only.
+/// State that must survive a restart of the transport actor: keys and their nonce counters (R18), replay windows, receivers, peer addresses and the open sockets. The
+/// owner disposes of it after the actor stops. Not thread-safe.
 /// </summary>
 public sealed class TransportSession(TransportSettings settings) : IDisposable
 {
@@ -16,10 +15,10 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
 
     internal PacketKeys Keys { get; } = new(settings.Cluster, settings.Keys, settings.Self, settings.StartNonce);
 
-    /// <summary>What members are told that speak a retired key; null while there is no other than the first.</summary>
+    /// <summary>The reply to members that use a retired key; null until the first rotation.</summary>
     internal KeyNews? KeyNews { get; set; }
 
-    /// <summary>The key that the last <see cref="NewerKeyHeard"/> told of.</summary>
+    /// <summary>The key of the last <see cref="NewerKeyHeard"/>.</summary>
     internal KeyId NewerKey { get; set; }
 
     internal NonceChoice Nonces { get; } = new();
@@ -32,7 +31,7 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
 
     public void Dispose() => Keys.Dispose();
 
-    /// <summary>Opens the network for the actor, once: a restarted actor has the mailbox of the one before it.</summary>
+    /// <summary>Starts the network only once, because a restarted actor keeps its mailbox.</summary>
     internal void Start(IPacketNetwork network, IActorRef transport)
     {
         if (_intake is null)
@@ -43,7 +42,7 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
         }
     }
 
-    /// <summary>An actor has one inbox, however often it registers: started anew, it has what waits in the mailbox of the one before it.</summary>
+    /// <summary>An actor keeps one inbox however often it registers, because its mailbox survives a restart.</summary>
     internal void Register(Register register)
     {
         Inbox inbox = Array.Find(_inboxes, known => known is not null && known.Receiver.Equals(register.Receiver)) ?? new Inbox(register.Receiver);

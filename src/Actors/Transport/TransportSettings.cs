@@ -2,12 +2,12 @@ using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Actors.Transport;
 
-/// <summary>Who this node is on the wire.</summary>
+/// <summary>This host's identity and settings on the wire.</summary>
 /// <param name="Keys">The mesh's secrets that this host has at its start.</param>
 /// <param name="StartNonce">From a cryptographic source, new for each start: the keys of this start depend on it (R18).</param>
 /// <param name="Port">The port that members listen on unless they say otherwise.</param>
 public sealed record TransportSettings(ClusterId Cluster, Keyring Keys, NodeId Self, ulong StartNonce, int Port)
 {
-    /// <summary>The largest sealed datagram; longer messages go by stream. The default leaves room for IPv6, UDP and tunnels.</summary>
+    /// <summary>The largest encrypted datagram; longer messages go by TCP. The default leaves room for IPv6, UDP and tunnels.</summary>
     public int DatagramBytesMax { get; init; } = 1400;
 }

@@ -3,7 +3,7 @@ namespace MeshNet.Actors.Transport;
 /// <summary>To the transport: answer with a <see cref="TransportStatus"/>.</summary>
 public sealed record GetTransportStatus;
 
-/// <summary>What the transport has done since its start. Counters only rise.</summary>
+/// <summary>Transport statistics since the start. Counters are monotonic.</summary>
 public sealed record TransportStatus(
     long DatagramsSent,
     long DatagramsReceived,
@@ -20,7 +20,7 @@ public sealed record TransportStatus(
     public ImmutableSortedDictionary<WireType, Traffic> Traffic { get; init; } = ImmutableSortedDictionary<WireType, Traffic>.Empty;
 }
 
-/// <summary>Messages of one type, and their bytes as sealed.</summary>
+/// <summary>Counts of one message type, with their encrypted size.</summary>
 public readonly record struct Traffic(long MessagesSent, long BytesSent, long MessagesReceived, long BytesReceived);
 
 /// <summary>Why an inbound packet was dropped (I6). Everything up to <see cref="Replayed"/> is dropped before any decoding.</summary>
@@ -32,25 +32,25 @@ public enum DropReason
     /// <summary>Longer than its kind may be.</summary>
     TooLong,
 
-    /// <summary>Another version of the sealing.</summary>
+    /// <summary>An unknown packet format version.</summary>
     UnknownVersion,
 
-    /// <summary>Not the kind of packet that travels this way.</summary>
+    /// <summary>The header's kind does not match how the packet arrived.</summary>
     WrongKind,
 
-    /// <summary>The cluster tag is not ours: another cluster, or a wrong token.</summary>
+    /// <summary>The cluster tag is not ours: another mesh, or a wrong token.</summary>
     ForeignCluster,
 
-    /// <summary>Sealed with a key that this node does not have (yet).</summary>
+    /// <summary>Encrypted with a key that this host does not have (yet).</summary>
     UnknownKey,
 
-    /// <summary>The tag says our cluster, the seal does not open: garbled on the way, or forged.</summary>
+    /// <summary>The cluster tag matches but authentication failed: corrupted or forged.</summary>
     NotAuthentic,
 
-    /// <summary>Sealed with a key that the mesh has replaced: the sender is told of the new one, if it is a member.</summary>
+    /// <summary>Encrypted with a retired key. A member is sent the new one.</summary>
     RetiredKey,
 
-    /// <summary>Seen before, or too old to tell.</summary>
+    /// <summary>Seen before, or older than the replay window.</summary>
     Replayed,
 
     /// <summary>This node's own packet came back.</summary>

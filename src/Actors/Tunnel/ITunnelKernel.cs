@@ -8,20 +8,20 @@ public interface ITunnelKernel : IBlockingAdapter
     /// <summary>The UDP port at which other hosts reach it.</summary>
     ushort Port { get; }
 
-    /// <summary>Why this host can have none, and what to do about it; null when it can.</summary>
+    /// <summary>Why WireGuard is unavailable on this host, with the remedy; null if it is available.</summary>
     string? FindError();
 
-    /// <summary>Makes it as planned. It is idempotent, and reports rather than throws what the kernel refuses.</summary>
-    /// <param name="rotatesKey">Besides, it gets a new key pair.</param>
+    /// <summary>Applies the plan. Idempotent; kernel errors are reported, not thrown.</summary>
+    /// <param name="rotatesKey">Also generate a new key pair.</param>
     TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey);
 
     /// <summary>Removes it, if there is one.</summary>
     TunnelReport Remove();
 }
 
-/// <summary>What has become of a plan.</summary>
-/// <param name="Key">The device's own; null where there is none.</param>
-/// <param name="Edits">In words.</param>
+/// <summary>The result of applying a plan.</summary>
+/// <param name="Key">The device's public key; null if there is no device.</param>
+/// <param name="Edits">Descriptions of the changes.</param>
 public sealed record TunnelReport(WireGuardKey? Key, ImmutableArray<string> Edits, ImmutableArray<KernelFault> Faults)
 {
     public static readonly TunnelReport Nothing = new(null, [], []);

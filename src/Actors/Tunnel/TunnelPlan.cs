@@ -3,18 +3,18 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.Tunnel;
 
 /// <summary>
-/// This host's end of the tunnels between all hosts, through which encrypted networks go: a function of the mesh's view. Within the tunnels hosts
-/// have the addresses that they have outside, so an overlay's tables are the same either way.
+/// The desired state of this host's WireGuard tunnels for encrypted networks: a pure function of the mesh view. Hosts use their underlay addresses inside the tunnels
+/// too, so an overlay's tables are the same with or without encryption.
 /// </summary>
 /// <param name="Vtep">This host's address.</param>
-/// <param name="Mtu">Bytes that the tunnels carry.</param>
-/// <param name="Secret">Both ends of a tunnel have to know it.</param>
+/// <param name="Mtu">The tunnel MTU.</param>
+/// <param name="Secret">The shared secret that both ends need.</param>
 public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPeer> Peers, ClusterSecret Secret)
 {
-    /// <summary>After a start, a host that is not in the view may be a member all the same.</summary>
+    /// <summary>Keep unknown peers: until the replica is synced, they may be members.</summary>
     public bool KeepsUnknown { get; init; }
 
-    /// <returns>Null while the mesh has no encrypted network, or this host no place in the mesh.</returns>
+    /// <returns>Null while the mesh has no encrypted network, or this host has no record in it.</returns>
     public static TunnelPlan? Of(MeshView view)
     {
         if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self) || view.Secret is not { } secret || !view.Networks.Values.Any(network => network.IsEncrypted))
@@ -46,5 +46,5 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
     public override int GetHashCode() => HashCode.Combine(Vtep, Mtu, Peers.Length);
 }
 
-/// <summary>Another host's end.</summary>
+/// <summary>A WireGuard peer.</summary>
 public sealed record TunnelPeer(WireGuardKey Key, IPAddress Vtep, ushort Port);

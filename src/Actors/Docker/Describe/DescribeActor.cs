@@ -4,7 +4,7 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>Keeps the mesh's names, aliases and health of containers as the engine has them: many events, one inspection.</summary>
+/// <summary>Syncs container names, aliases and health from Docker to the mesh. A burst of events costs one inspection.</summary>
 internal sealed class DescribeActor : TaskActor, IWithTimers
 {
     private const string RetryTimer = "retry";
@@ -17,27 +17,27 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _inspecting = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
-    private ImmutableSortedSet<string> _strangers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private ImmutableSortedSet<string> _unknownEndpoints = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private readonly OwnEndpoints _own = new();
     private MeshView? _view;
 
-    /// <summary>Where the engine keeps its files; empty until it has been asked.</summary>
+    /// <summary>Docker's data root; empty until the first listing.</summary>
     private string _engineRoot = "";
 
     private const int Kill = 9;
     private const int Terminate = 15;
 
-    /// <summary>How long after its note a signal's event is awaited; it comes within some 100 ms.</summary>
+    /// <summary>How long to wait for a signal's event after Docker's state write; it usually takes about 100 ms.</summary>
     private static readonly TimeSpan s_signalTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A container that still runs after this time goes on in spite of the signal.</summary>
+    /// <summary>A container that still runs after this long has survived the signal.</summary>
     private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
 
-    /// <summary>Since when, by the monotonic clock.</summary>
+    /// <summary>When each container began to stop, on the monotonic clock.</summary>
     private readonly SortedDictionary<string, TimeSpan> _stopping = new(StringComparer.Ordinal);
 
-    /// <summary>Containers that went on after a signal. The engine's notes about them say nothing new until they start again.</summary>
-    private readonly SortedSet<string> _wentOn = new(StringComparer.Ordinal);
+    /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
+    private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
     private IDisposable? _signals;
 
     public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -49,7 +49,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         Receive<EngineEvent>(OnEvent);
         Receive<SignalNoted>(noted => OnNoted(noted.Id));
         Receive<SignalEvaluated>(OnEvaluated);
-        Receive<NoSignal>(none => TakeBack(none.Id));
+        Receive<NoSignal>(none => Undrain(none.Id));
         Receive<EngineListed>(listed =>
         {
             if (_view is null)
@@ -132,7 +132,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
         catch (IOException failure)
         {
-            Context.Parent.Tell(new Notice($"container {containerId[..12]} may not find its own name: {failure.Message}"));
+            Context.Parent.Tell(new Notice($"container {containerId[..12]} may be unable to resolve its own name: {failure.Message}"));
         }
     }
 
@@ -145,24 +145,24 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 && (container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains)));
             _wanted.UnionWith(concerned.Select(container => container.Id));
         }
-        ImmutableSortedSet<string>.Builder strangers = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
+        ImmutableSortedSet<string>.Builder unknown = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         foreach (EngineNetwork network in listing.Ours)
         {
             foreach (EngineAttachment attachment in network.Attachments.Where(attachment => attachment.ContainerId.Length != 0))
             {
-                Compare(view, network, attachment, strangers);
+                Compare(view, network, attachment, unknown);
             }
         }
-        _strangers = strangers.ToImmutable();
-        TakeBackSurvivors();
+        _unknownEndpoints = unknown.ToImmutable();
+        UndrainSurvivors();
         Inspect();
     }
 
     /// <summary>
-    /// An endpoint that the mesh does not know may be joining this moment; one that it still does not know at the next list was made
-    /// before this node's store was lost, and only a new start gives it an address of the mesh's.
+    /// An endpoint that is unknown to the mesh may be joining right now. If it is still unknown at the next listing, it predates the loss of the state database, and only
+    /// a restart gives it a mesh address.
     /// </summary>
-    private void Compare(MeshView view, EngineNetwork network, EngineAttachment attachment, ImmutableSortedSet<string>.Builder strangers)
+    private void Compare(MeshView view, EngineNetwork network, EngineAttachment attachment, ImmutableSortedSet<string>.Builder unknown)
     {
         EndpointId endpoint = EndpointId.Parse(attachment.EndpointId);
         EndpointView? known = view.Networks.Values
@@ -170,11 +170,11 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             .FirstOrDefault(one => one is not null && one.Owner == view.Self);
         if (known is null)
         {
-            strangers.Add(attachment.EndpointId);
-            if (_strangers.Contains(attachment.EndpointId))
+            unknown.Add(attachment.EndpointId);
+            if (_unknownEndpoints.Contains(attachment.EndpointId))
             {
                 Context.Parent.Tell(new Notice(
-                    $"container {attachment.ContainerName} is on network {network.Name} in this host's engine, but the mesh does not know it: "
+                    $"container {attachment.ContainerName} is on network {network.Name} in Docker on this host, but the mesh does not know it: "
                     + $"restart it with 'docker restart {attachment.ContainerName}'"));
             }
         }
@@ -198,8 +198,8 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             return;
         }
 
-        int room = Math.Max(0, _options.ContainersMax - _inspecting.Count);
-        foreach (string id in _wanted.Where(id => !_inspecting.Contains(id)).Take(room).ToArray())
+        int slots = Math.Max(0, _options.ContainersMax - _inspecting.Count);
+        foreach (string id in _wanted.Where(id => !_inspecting.Contains(id)).Take(slots).ToArray())
         {
             _wanted.Remove(id);
             _inspecting.Add(id);
@@ -233,36 +233,36 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             details.Labels.TryGetValue(EngineNames.AllowLabel, out string? label) ? AllowLabel.Read(label) : null;
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
-        DescribeEndpoint[] news =
+        DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], _view!)];
-        Array.ForEach(news, _mesh.Mesh.Tell);
+        Array.ForEach(changes, _mesh.Mesh.Tell);
         foreach (EngineEndpoint linked in details.Endpoints.Where(endpoint => endpoint is { Links.IsEmpty: false, EndpointId.Length: > 0 }))
         {
             _mesh.Names.Tell(new LinkNames(EndpointId.Parse(linked.EndpointId), linked.Links));
         }
 
-        if (news.Length > 0 && ports.Length > ExposedPorts.RangesMax)
+        if (changes.Length > 0 && ports.Length > ExposedPorts.RangesMax)
         {
             Context.Parent.Tell(new Notice(
-                $"container {details.Name} exposes {ports.Length} ranges of ports, of which the first {ExposedPorts.RangesMax} have SRV records"));
+                $"container {details.Name} exposes {ports.Length} port ranges; only the first {ExposedPorts.RangesMax} have SRV records"));
         }
 
-        if (news.Length > 0 && EndpointDescription.FindExcess(details) is { } excess)
+        if (changes.Length > 0 && EndpointDescription.FindExcess(details) is { } excess)
         {
-            Context.Parent.Tell(new Notice($"container {EndpointRecord.ShortId(details.Id)} does not answer to all of its names: {excess}"));
+            Context.Parent.Tell(new Notice($"container {EndpointRecord.ShortId(details.Id)} is missing some of its DNS names: {excess}"));
         }
 
-        if (news.Length > 0)
+        if (changes.Length > 0)
         {
-            TellProblem(details, EngineNames.AllowLabel, allow?.Problem);
+            ReportProblem(details, EngineNames.AllowLabel, allow?.Problem);
         }
 
-        // A container that asks for nothing that can be had is like one that asks for nothing.
-        TellProblem(details, EngineNames.IngressLabel, ingress?.Problem);
+        // Reported even if nothing changed: a wholly invalid label gives the same description as no label.
+        ReportProblem(details, EngineNames.IngressLabel, ingress?.Problem);
         if (ingress is { Ports.IsEmpty: false } && !IsOnMesh(details))
         {
             Context.Parent.Tell(new Notice(
-                $"container {details.Name}: the label {EngineNames.IngressLabel} does nothing, because the container is on no network of meshnet's: "
+                $"container {details.Name}: the label {EngineNames.IngressLabel} does nothing, because the container is not on a meshnet network: "
                 + $"connect it with 'docker network connect NETWORK {details.Name}'"));
         }
     }
@@ -270,17 +270,17 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private bool IsOnMesh(EngineContainerDetails container) =>
         container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Endpoints.Any(endpoint => _view!.Bindings.ContainsKey(endpoint.NetworkId));
 
-    private static void TellProblem(EngineContainerDetails container, string label, string? problem)
+    private static void ReportProblem(EngineContainerDetails container, string label, string? problem)
     {
         if (problem is not null)
         {
             Context.Parent.Tell(new Notice(
-                $"container {container.Name}: the label {label} {problem}. To mend it: 'docker rm -f {container.Name}', "
+                $"container {container.Name}: the label {label} {problem}. To fix it: 'docker rm -f {container.Name}', "
                 + "then create it again with another label"));
         }
     }
 
-    /// <summary>A start that takes long keeps the container's lock for as long: its own event comes when it is over.</summary>
+    /// <summary>A slow start holds the container's lock, so the inspection fails; the start event triggers another.</summary>
     private void OnNotInspected(NotInspected failed)
     {
         _inspecting.Remove(failed.Id);
@@ -309,7 +309,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
     private sealed record Retry;
 
-    // A stopping container leaves shared names, if possible before the signal. The engine's note announces a signal; its event says which.
+    // Drain a stopping container from shared DNS names, if possible before the signal. Docker's state write announces a signal; its event says which.
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     private void WatchSignals(string engineRoot)
@@ -331,19 +331,19 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
 
         void Unwatched(string reason) => parent.Tell(
-            new Notice($"containers that are stopped leave the names that they share a moment after the signal, not before: {reason}"), self);
+            new Notice($"stopping containers are removed from shared DNS names just after the stop signal instead of before it: {reason}"), self);
     }
 
     private void OnNoted(string id)
     {
-        if (!_stopping.ContainsKey(id) && !_wentOn.Contains(id) && EndpointsSharingNames(id).Any())
+        if (!_stopping.ContainsKey(id) && !_survivors.Contains(id) && EndpointsSharingNames(id).Any())
         {
             Drain(id);
             Timers.StartSingleTimer(id, new NoSignal(id), s_signalTimeout);
         }
     }
 
-    /// <summary>Others than the two that end everything are also sent for other reasons, such as to have a configuration read again.</summary>
+    /// <summary>Signals other than SIGTERM and SIGKILL do not always stop a container: they may reload its configuration.</summary>
     private void OnSignal(string id, int signal)
     {
         Timers.Cancel(id);
@@ -367,11 +367,11 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
         else
         {
-            TakeBack(evaluated.Id);
+            Undrain(evaluated.Id);
         }
     }
 
-    /// <summary>There is no time to have the engine describe the container.</summary>
+    /// <summary>Marks the container's endpoints as stopping, from the view: there is no time to inspect it.</summary>
     private void Drain(string id)
     {
         if (!_stopping.TryAdd(id, Now))
@@ -391,20 +391,20 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
     }
 
-    private void TakeBack(string id)
+    private void Undrain(string id)
     {
-        _wentOn.Add(id);
+        _survivors.Add(id);
         if (_stopping.Remove(id))
         {
             Want(id);
         }
     }
 
-    private void TakeBackSurvivors()
+    private void UndrainSurvivors()
     {
         foreach (string id in _stopping.Where(one => Now - one.Value > s_stoppingMax).Select(one => one.Key).ToArray())
         {
-            TakeBack(id);
+            Undrain(id);
         }
     }
 
@@ -412,18 +412,18 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     {
         Timers.Cancel(id);
         _stopping.Remove(id);
-        _wentOn.Remove(id);
+        _survivors.Remove(id);
     }
 
     private void ForgetSignals()
     {
-        foreach (string id in _stopping.Keys.Concat(_wentOn).ToArray())
+        foreach (string id in _stopping.Keys.Concat(_survivors).ToArray())
         {
             ForgetSignal(id);
         }
     }
 
-    /// <summary>Most containers share no name with another: their end alone is news.</summary>
+    /// <summary>Only these need draining. Most containers share no DNS name, so their removal is enough.</summary>
     private IEnumerable<EndpointView> EndpointsSharingNames(string containerId) =>
         from own in _own.All
         where own.Endpoint.Record.ContainerId == containerId && SharesName(own.Network, own.Endpoint)
@@ -440,7 +440,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
     private sealed record SignalNoted(string Id);
 
-    /// <param name="IsEnd">The signal is the one that ends this container.</param>
+    /// <param name="IsEnd">The signal is this container's stop signal.</param>
     private sealed record SignalEvaluated(string Id, bool IsEnd);
 
     private sealed record NoSignal(string Id);

@@ -4,13 +4,13 @@ using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>What an inspected container says about its endpoints, in the mesh's words.</summary>
+/// <summary>Converts an inspected container into descriptions of its mesh endpoints.</summary>
 public static class EndpointDescription
 {
     /// <summary>The descriptions that differ from what the view has.</summary>
-    /// <param name="ports">That the container exposes.</param>
-    /// <param name="allow">What it lets in; null: it does not say.</param>
-    /// <param name="ingress">The ports by which every host is to lead to it.</param>
+    /// <param name="ports">The ports that the container exposes.</param>
+    /// <param name="allow">Its allow rules; null if it has no policy label.</param>
+    /// <param name="ingress">Its ingress ports, which every host forwards to it.</param>
     public static IEnumerable<DescribeEndpoint> Of(
         EngineContainerDetails container,
         ImmutableArray<PortRange> ports,
@@ -18,7 +18,7 @@ public static class EndpointDescription
         ImmutableArray<IngressPort> ingress,
         MeshView view)
     {
-        // The container runs already: what is too long is left out, so that the rest of it is known.
+        // The container is already running, so omit oversized names rather than reject the whole description.
         string name = TextLimits.Fitting([container.Name]).FirstOrDefault("");
         string[] services = container.Labels.Items(EngineNames.ServiceLabel);
         foreach (EngineEndpoint endpoint in container.Endpoints)
@@ -60,12 +60,12 @@ public static class EndpointDescription
             };
     }
 
-    /// <summary>Why one of the container's names is left out, as a sentence; null where none is.</summary>
+    /// <summary>Why one of the container's names is omitted; null if none is.</summary>
     public static string? FindExcess(EngineContainerDetails container) =>
         TextLimits.Check("container name", [container.Name])
         ?? TextLimits.Check("alias", container.Endpoints.SelectMany(endpoint => endpoint.Aliases).Concat(container.Labels.Items(EngineNames.ServiceLabel)));
 
-    /// <summary>The aliases with the container's short id, which Docker answers to as well.</summary>
+    /// <summary>The aliases plus the container's short id, which Docker also resolves.</summary>
     public static ImmutableArray<string> Names(string containerName, string containerId, ImmutableArray<string> aliases) =>
     [
         .. aliases
@@ -74,7 +74,7 @@ public static class EndpointDescription
             .Distinct(NameComparer.Instance),
     ];
 
-    /// <summary>An endpoint that the view does not have yet is described too: the view may be a moment behind.</summary>
+    /// <summary>False for an endpoint that is not in the view yet, because the view may lag.</summary>
     private static bool Agrees(MeshView view, NetworkId network, DescribeEndpoint described) =>
         view.Networks.TryGetValue(network, out NetworkView? known)
             && known.Endpoints.TryGetValue(described.Endpoint, out EndpointView? endpoint)

@@ -3,7 +3,7 @@ namespace MeshNet.Actors.Docker.Describe;
 /// <summary>The ports that a container exposes. An image may expose ten thousand in a row, which are one range.</summary>
 internal static class ExposedPorts
 {
-    /// <summary>Ranges that a record has; what follows is left out.</summary>
+    /// <summary>Limit on ranges per record; the rest are dropped.</summary>
     public const int RangesMax = 64;
 
     /// <param name="ports">In Docker's notation: <c>80/tcp</c>.</param>
@@ -25,7 +25,7 @@ internal static class ExposedPorts
         return [.. ranges];
     }
 
-    /// <summary>Port 0: the engine would not expose it.</summary>
+    /// <summary>Returns port 0 for text that Docker would not expose.</summary>
     private static (string Protocol, ushort Port) Read(string text) =>
         text.Split('/') is [var number, var protocol] && ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
             ? (protocol, port)

@@ -5,12 +5,11 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>
-/// Attaches one labelled container: endpoints and addresses, their interfaces, the way out, the names. While the container starts, its
-/// process is found before the engine tells it, and held until all is there; the ports follow with the engine's word.
-/// Every step finds what an earlier attempt, or an earlier life of the daemon, has made.
+/// Attaches one labelled container: endpoints and addresses, interfaces, egress, DNS. A starting container's process is found before the engine reports it, and is held
+/// until all of that is ready; ports are published after the inspection. Every step is idempotent, across retries and daemon restarts.
 /// </summary>
-/// <param name="process">The search for the process of a container that starts; null for one that runs.</param>
-/// <param name="resolverFile">Where its resolv.conf lies unless the engine says otherwise; null when it has none.</param>
+/// <param name="process">The search for a starting container's process; null if it is already running.</param>
+/// <param name="resolverFile">The default host path of its resolv.conf; null if it has none.</param>
 internal sealed class AttachRequestActor(
     IEngine engine, MeshActors mesh, TimeSpan timeout, LabelTarget container, Task<StartingProcess>? process, string? resolverFile)
     : RequestActor(timeout)
@@ -47,14 +46,14 @@ internal sealed class AttachRequestActor(
 
     protected override void Fail(string reason) => End(reason);
 
-    /// <summary>What one network refuses is no reason to leave out the others.</summary>
+    /// <summary>A failure on one network does not keep the container off the others.</summary>
     private void Create(int index)
     {
         if (index < Request.Networks.Length)
         {
             Ask<EndpointBound>(
                 mesh.Mesh,
-                Question(index),
+                AttachRequest(index),
                 created =>
                 {
                     _created.Add(created);
@@ -77,7 +76,7 @@ internal sealed class AttachRequestActor(
         }
     }
 
-    private AttachContainer Question(int index) => new(
+    private AttachContainer AttachRequest(int index) => new(
         Request.Networks[index],
         _container.Endpoints[index],
         _container.Name,
@@ -104,7 +103,7 @@ internal sealed class AttachRequestActor(
     {
         if (found.Error.Length != 0)
         {
-            TellThatItRan($"it cannot be held while it starts ({found.Error})");
+            WarnRanEarly($"it could not be paused during its start ({found.Error})");
         }
 
         if (found.Id == 0)
@@ -117,15 +116,15 @@ internal sealed class AttachRequestActor(
         }
     }
 
-    private void TellThatItRan(string why) =>
-        Context.System.EventStream.Publish(new Notice($"container {_container.Name} may have run a moment without its network: {why}"));
+    private void WarnRanEarly(string why) =>
+        Context.System.EventStream.Publish(new Notice($"container {_container.Name} may have run briefly without its network: {why}"));
 
-    /// <summary>The engine's word is the last: it waits for the end of the start, and the start waits for the process that is held.</summary>
+    /// <summary>Releases the process first: the inspection waits for the start to finish, and the start waits for the held process.</summary>
     private void Inspect(Action then)
     {
         if (_process is { IsCompletedSuccessfully: true, Result.HasGoneOn: { } hasGoneOn } && hasGoneOn())
         {
-            TellThatItRan("that took longer than driver.start-patience");
+            WarnRanEarly("attaching it took longer than driver.start-patience");
         }
 
         Starts.LetGo(_process);
@@ -161,7 +160,7 @@ internal sealed class AttachRequestActor(
             mesh.Driver, new AttachLink(network, new(endpoint, address, mac), process), _ => Attach(process, index + 1, otherwise), otherwise);
     }
 
-    /// <summary>One way out for all networks, over the first that has one. A port that is taken costs the port, not the way.</summary>
+    /// <summary>Sets up one egress for all networks, on the first that is not internal. A port conflict loses the published ports but not egress.</summary>
     private void Connect(Action then)
     {
         PublishedPorts published = PublishedPorts.Read([.. _container.IsBare ? _details?.Ports ?? [] : [], .. Request.Ports]);
@@ -170,7 +169,7 @@ internal sealed class AttachRequestActor(
         {
             if (!Request.Ports.IsEmpty)
             {
-                _problems.Add($"the label {EngineNames.PublishLabel} does nothing on an internal network, which nothing outside reaches: leave it out");
+                _problems.Add($"the label {EngineNames.PublishLabel} does nothing on an internal network, which is unreachable from outside: remove the label");
             }
 
             then();
@@ -215,14 +214,14 @@ internal sealed class AttachRequestActor(
         }
 
         string? file = ResolverFile;
-        bool isBeside = !_container.IsBare && _details is { SandboxPath.Length: > 0 };
+        bool hasDockerSandbox = !_container.IsBare && _details is { SandboxPath.Length: > 0 };
         Ask<Acknowledged>(
             mesh.Names,
             new ServeSandbox(
                 _created[index].Endpoint,
                 _created[index].Network,
-                // A network of the plugin's has its names in the same sandbox, and knows it by this file.
-                isBeside ? _details!.SandboxPath : $"/proc/{_processId}/ns/net",
+                // A plugin network serves DNS in the same sandbox, and identifies it by this path.
+                hasDockerSandbox ? _details!.SandboxPath : $"/proc/{_processId}/ns/net",
                 _container.HasEngineResolver,
                 file)
             {
@@ -247,7 +246,7 @@ internal sealed class AttachRequestActor(
         string? assumed = ResolverFile;
         Inspect(() =>
         {
-            // Only now does it show that another file is mounted over the engine's.
+            // Only the inspection shows whether another file is mounted over the engine's resolv.conf.
             Action next = ResolverFile == assumed ? Complete : () => Serve(0);
             if (_details!.Ports.IsEmpty || !_container.IsBare)
             {
@@ -279,8 +278,8 @@ internal sealed class AttachRequestActor(
     private sealed record Inspected(EngineContainerDetails? Details);
 }
 
-/// <param name="Address">Those that it has; empty when it got none.</param>
-/// <param name="Error">Why it could not be attached, or what it lacks, as a sentence; empty when all is well.</param>
+/// <param name="Address">The container's addresses; empty if it got none.</param>
+/// <param name="Error">Why the attach failed or is incomplete; empty on success.</param>
 internal sealed record AttachDone(string ContainerId, string Address, string Error)
 {
     /// <summary>The engine says that the container does not run.</summary>

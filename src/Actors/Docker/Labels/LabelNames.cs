@@ -13,17 +13,17 @@ public static class LabelNames
         (EngineNames.NetworkLabel, "front,back", "The networks to attach the container to."),
         (EngineNames.AddressLabel, "10.1.0.9,10.2.0.9", "Static IPv4 or IPv6 addresses, each for the network whose subnet contains it."),
         (EngineNames.MacLabel, "02:42:ac:11:00:02", "MAC addresses, in the order of the networks."),
-        (EngineNames.AliasLabel, "www,shop", "Further DNS names on those networks."),
+        (EngineNames.AliasLabel, "www,shop", "Additional DNS names on those networks."),
         (EngineNames.AliasesLabel, "www,shop", $"The same as `{EngineNames.AliasLabel}`."),
         (EngineNames.PublishLabel, "8080:80/tcp,127.0.0.1:53:53/udp,80", "Published ports as for `-p`, without ranges. A lone port gets a free host port."),
         (EngineNames.ServiceLabel, "web", "The services that the container belongs to, on all of its networks."),
         (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
-        (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports on every host that lead to the container's service. `80` means `80:80/tcp`."),
+        (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports that every host forwards to the container's service. `80` means `80:80/tcp`."),
     ];
 
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>A label about a container that joins by labels. One that says what a container is means something on every network.</summary>
+    /// <summary>True for labels that apply only to attaching by label. Service, policy and ingress labels apply on every network.</summary>
     public static bool IsForJoining(string label) => IsOurs(label) && label is not (EngineNames.ServiceLabel or EngineNames.AllowLabel or EngineNames.IngressLabel);
 
     public static bool IsKnown(string label) => All.Any(known => known.Name == label);

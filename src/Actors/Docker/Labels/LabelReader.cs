@@ -2,7 +2,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>Reads one container's labels, and says of each that cannot be followed what to write instead.</summary>
+/// <summary>Parses one container's labels, with an error and a remedy for each invalid one.</summary>
 internal sealed class LabelReader(string containerName, string networkMode, ImmutableSortedDictionary<string, string> labels)
 {
     private const int NetworksMax = 16;
@@ -35,7 +35,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
             Fail($"the labels {EngineNames.AddressLabel} and {EngineNames.MacLabel} have at most one entry for each network");
         }
 
-        return new(networks, addresses, macs, aliases, [.. Ports()], _error, [.. _problems.Select(Sentence)]);
+        return new(networks, addresses, macs, aliases, [.. Ports()], _error, [.. _problems.Select(WithRemedy)]);
     }
 
     private void ResolveNameConflicts()
@@ -65,7 +65,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
         }
         else if (networkMode == HostMode || networkMode.StartsWith(ContainerMode, StringComparison.Ordinal))
         {
-            Fail($"it has the label {EngineNames.NetworkLabel} but the network mode {networkMode}, so that its interfaces belong to others: "
+            Fail($"it has the label {EngineNames.NetworkLabel} but the network mode {networkMode}, so it has no network namespace of its own: "
                 + "use --network none or a network");
         }
     }
@@ -74,7 +74,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
     {
         foreach (string text in labels.Items(EngineNames.AddressLabel))
         {
-            // The short forms that the parser takes (10.1 for 10.0.0.1) are more often a slip here than intended.
+            // Reject the short forms that the parser accepts (10.1 for 10.0.0.1): they are usually typos.
             bool isWhole = IPAddress.TryParse(text, out IPAddress? parsed)
                 && (parsed.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 || parsed.ToString() == text);
             if (isWhole && !parsed!.IsIPv6LinkLocal)
@@ -98,7 +98,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
             }
             else
             {
-                Fail($"the label {EngineNames.MacLabel} is '{text}', which is not the MAC address of an interface: write it like 02:42:ac:11:00:02");
+                Fail($"the label {EngineNames.MacLabel} is '{text}', which is not a unicast MAC address: write it like 02:42:ac:11:00:02");
             }
         }
     }
@@ -124,15 +124,15 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
             }
             else
             {
-                _problems.Add($"the label {EngineNames.PublishLabel} has '{text}', which is not published: write it like 8080:80/tcp");
+                _problems.Add($"the label {EngineNames.PublishLabel} has '{text}', which cannot be published: write it like 8080:80/tcp");
             }
         }
     }
 
-    /// <summary>Only the first is kept: the others may follow from it.</summary>
-    private void Fail(string reason) => _error = _error.Length == 0 ? Sentence(reason) : _error;
+    /// <summary>Keeps only the first error: later ones may follow from it.</summary>
+    private void Fail(string reason) => _error = _error.Length == 0 ? WithRemedy(reason) : _error;
 
-    /// <summary>Adds what to do about it: Docker cannot change the labels of a container that exists.</summary>
-    private string Sentence(string reason) =>
-        $"container {containerName}: {reason}{(reason.EndsWith('?') ? "" : ".")} To mend it: 'docker rm -f {containerName}', then create it again with other labels";
+    /// <summary>Appends the remedy. Docker cannot change the labels of an existing container.</summary>
+    private string WithRemedy(string reason) =>
+        $"container {containerName}: {reason}{(reason.EndsWith('?') ? "" : ".")} To fix it: 'docker rm -f {containerName}', then create it again with other labels";
 }

@@ -2,11 +2,11 @@ namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>What a container's labels ask for.</summary>
 /// <param name="Networks">Each once, in the label's order.</param>
-/// <param name="Addresses">Each for the network whose subnet has it.</param>
+/// <param name="Addresses">Each applies to the network whose subnet contains it.</param>
 /// <param name="Macs">The first for the first network, and so on.</param>
-/// <param name="Ports">What is to be published besides what Docker knows of.</param>
-/// <param name="Error">Why nothing can be done about it, as a sentence; empty when it can.</param>
-/// <param name="Problems">What is left out of it, each as a sentence.</param>
+/// <param name="Ports">Ports to publish in addition to Docker's own bindings.</param>
+/// <param name="Error">Why the request is invalid; empty if it is valid.</param>
+/// <param name="Problems">One message per ignored part.</param>
 public sealed record LabelRequest(
     ImmutableArray<string> Networks,
     ImmutableArray<IPAddress> Addresses,
@@ -16,11 +16,11 @@ public sealed record LabelRequest(
     string Error,
     ImmutableArray<string> Problems)
 {
-    /// <summary>The networks as one text, for people.</summary>
+    /// <summary>The network names, joined for display.</summary>
     public string NetworkName => string.Join(',', Networks);
 
-    /// <summary>Null when the container carries no label of ours that is about joining.</summary>
-    /// <param name="networkMode">The container's: with Docker's networks, ours come besides.</param>
+    /// <summary>Null if the container has no label for attaching.</summary>
+    /// <param name="networkMode">The container's network mode. Mesh networks are added to Docker's.</param>
     public static LabelRequest? Read(string containerName, string networkMode, ImmutableSortedDictionary<string, string> labels) =>
         labels.Keys.Any(LabelNames.IsForJoining) ? new LabelReader(containerName, networkMode, labels).Read() : null;
 

@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>What the labels' actor knows of one container. Its own errand, at most one at a time, does the work.</summary>
+/// <summary>The labels actor's state for one container. At most one request actor works on it at a time.</summary>
 internal sealed class LabelledContainer(LabelTarget target)
 {
     /// <summary>Replaced when it is renamed.</summary>
@@ -14,7 +14,7 @@ internal sealed class LabelledContainer(LabelTarget target)
 
     public LabelState State { get; set; }
 
-    /// <summary>The kernel's monotonic clock when it came into <see cref="State"/>.</summary>
+    /// <summary>When it entered <see cref="State"/>, on the monotonic clock.</summary>
     public TimeSpan Since { get; set; }
 
     public IActorRef RequestActor { get; set; } = ActorRefs.Nobody;
@@ -24,10 +24,10 @@ internal sealed class LabelledContainer(LabelTarget target)
 
     public int Failures { get; set; }
 
-    /// <summary>When a failed one is tried again; null when nothing can come of it.</summary>
+    /// <summary>When to retry after a failure; null if a retry cannot help.</summary>
     public TimeSpan? NotBefore { get; set; }
 
-    /// <summary>How many of its networks were there when it failed: the appearance of another is a reason to try at once.</summary>
+    /// <summary>How many of its networks existed when it failed. A new one triggers an immediate retry.</summary>
     public int NetworksKnown { get; set; }
 
     public string Address { get; set; } = "";
@@ -36,9 +36,9 @@ internal sealed class LabelledContainer(LabelTarget target)
 
     public bool IsBusy => State is LabelState.Attaching or LabelState.Releasing;
 
-    public LabelStatus Status => new(Name, Request.NetworkName, Address, Word, Error);
+    public LabelStatus Status => new(Name, Request.NetworkName, Address, StateName, Error);
 
-    private string Word => State switch
+    private string StateName => State switch
     {
         LabelState.Queued or LabelState.Attaching => "attaching",
         LabelState.Attached => "attached",
@@ -47,15 +47,15 @@ internal sealed class LabelledContainer(LabelTarget target)
     };
 }
 
-/// <summary>Where a labelled container stands.</summary>
+/// <summary>The attach state of a labelled container.</summary>
 internal enum LabelState
 {
-    /// <summary>It will be attached when others are done.</summary>
+    /// <summary>Waiting for other containers to finish attaching.</summary>
     Queued,
     Attaching,
     Attached,
 
-    /// <summary>It could not be attached, or not completely; it is tried again.</summary>
+    /// <summary>The attach failed or is incomplete, and will be retried.</summary>
     Failed,
     Releasing,
 }
@@ -63,5 +63,5 @@ internal enum LabelState
 /// <summary>The state of a container that asks by label to be attached.</summary>
 /// <param name="Address">Empty while it has none.</param>
 /// <param name="State"><c>attaching</c>, <c>attached</c>, <c>failed</c> or <c>releasing</c>.</param>
-/// <param name="Error">What is wrong, as a sentence; empty when nothing is.</param>
+/// <param name="Error">Empty if there is none.</param>
 public sealed record LabelStatus(string Container, string Network, string Address, string State, string Error);

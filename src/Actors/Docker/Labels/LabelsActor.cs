@@ -16,7 +16,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private IDisposable? _watch;
     private EngineDescription _description = new("", "/var/lib/docker");
     private MeshView? _view;
-    private ImmutableArray<LabelStatus> _told = [];
+    private ImmutableArray<LabelStatus> _reported = [];
 
     public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
     {
@@ -35,7 +35,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         Receive<AttachDone>(OnAttached);
         Receive<ReleaseDone>(OnReleased);
         Receive<Terminated>(OnTerminated);
-        Receive<Retry>(_ => Tend());
+        Receive<Retry>(_ => Schedule());
         Receive<ListingWanted>(Context.Parent.Tell);
     }
 
@@ -60,7 +60,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
         void Unwatched(string reason) => parent.Tell(
             new Notice(
-                $"containers that start cannot be seen in time, so those that join by label may run a moment without their network: {reason}"),
+                $"container starts cannot be detected in time, so containers that attach by label may run briefly without their network: {reason}"),
             self);
     }
 
@@ -70,14 +70,14 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         _starts.LetGoAll();
     }
 
-    /// <summary>An errand that fails by a defect has reported nothing; its end is the report.</summary>
+    /// <summary>A request actor that crashes sends no result, so stop it and treat its termination as the failure.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
         _description = listed.Listing.Engine;
-        TimeSpan judgedUntil = listed.Began - _options.Grace;
+        TimeSpan cutoff = listed.Began - _options.Grace;
         Dictionary<string, EngineContainer> listing = listed.Listing.Containers.ToDictionary(container => container.Id, StringComparer.Ordinal);
         _starts.ForgetAllBut(listing.ContainsKey);
         foreach (EngineContainer container in listed.Listing.Containers)
@@ -99,12 +99,12 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         foreach (LabelledContainer known in _containers.Values.ToArray())
         {
             bool runs = listing.TryGetValue(known.Id, out EngineContainer? container) && container.Running;
-            if (!runs && !known.IsBusy && known.Since < judgedUntil)
+            if (!runs && !known.IsBusy && known.Since < cutoff)
             {
                 Release(known);
             }
         }
-        Tend();
+        Schedule();
     }
 
     private void Adopt(LabelTarget target, bool first)
@@ -117,7 +117,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             return;
         }
         known.Target = known.Target with { Name = target.Name };
-        // After a break nobody knows whether it is the same run: attaching finds out, and changes nothing if it is.
+        // The container may have restarted while the engine was unreachable. Attaching is idempotent, so repeat it.
         if (first && !known.IsBusy)
         {
             Queue(known);
@@ -139,7 +139,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
         if (isDue)
         {
-            Tend();
+            Schedule();
         }
     }
 
@@ -153,7 +153,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         container.Address = done.Address;
         if (done.HasEnded)
         {
-            // Its end may have been reported before its start was, and then no event follows. The list finds a run that has begun since.
+            // Its die event may have preceded its start event, so no other will follow. A listing finds any newer run.
             Release(container);
             Context.Parent.Tell(new ListingWanted());
         }
@@ -173,7 +173,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             container.NotBefore = Now + _options.Again.After(++container.Failures);
             Fail(container, $"container {container.Name}: {done.Error}");
         }
-        Tend();
+        Schedule();
     }
 
     private void OnTerminated(Terminated ended)
@@ -186,7 +186,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
         container.NotBefore = Now + _options.Again.After(++container.Failures);
         Fail(container, $"container {container.Name}: internal error, see the daemon's log");
-        Tend();
+        Schedule();
     }
 
     private void OnReleased(ReleaseDone done)
@@ -197,17 +197,17 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
 
         _containers.Remove(container.Id);
-        // Looked up again: it may have been renamed, or ended. If it is starting, its process comes up in the next moments.
+        // Look it up again: it may have been renamed or stopped. If it is starting, its process appears shortly.
         if (container.Again)
         {
             LookUp(container.Id, container.Target.IsBare ? StartPhase.Begun : StartPhase.Started);
         }
 
-        Tend();
+        Schedule();
     }
 
-    /// <summary>Begins what is due and what waited for room, and reports the state of all.</summary>
-    private void Tend()
+    /// <summary>Starts due retries and queued containers, up to the concurrency limit, and reports the status.</summary>
+    private void Schedule()
     {
         TimeSpan now = Now;
         foreach (LabelledContainer due in _containers.Values.Where(container => container.State == LabelState.Failed && container.NotBefore <= now))
@@ -215,8 +215,8 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             due.State = LabelState.Queued;
         }
 
-        int room = _options.ContainersMax - _containers.Values.Count(container => container.IsBusy);
-        foreach (LabelledContainer queued in _containers.Values.Where(container => container.State == LabelState.Queued).Take(Math.Max(0, room)).ToArray())
+        int slots = _options.ContainersMax - _containers.Values.Count(container => container.IsBusy);
+        foreach (LabelledContainer queued in _containers.Values.Where(container => container.State == LabelState.Queued).Take(Math.Max(0, slots)).ToArray())
         {
             Attach(queued, starting: false);
         }
@@ -227,7 +227,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             Timers.StartSingleTimer(RetryTimer, new Retry(), at > now ? at - now : TimeSpan.Zero);
         }
 
-        Tell();
+        ReportStatus();
     }
 
     private void Queue(LabelledContainer container)
@@ -274,7 +274,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
             PropsFactory.Create(() => new ReleaseRequestActor(_mesh, _options.Timeout, target.Id, target.Endpoints))));
-        Tell();
+        ReportStatus();
     }
 
     private void Fail(LabelledContainer container, string error)
@@ -295,20 +295,20 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         container.Error = error;
     }
 
-    private void Tell()
+    private void ReportStatus()
     {
         ImmutableArray<LabelStatus> status =
             [.. _containers.Values.Select(container => container.Status).OrderBy(line => line.Container, StringComparer.Ordinal)];
-        if (status.SequenceEqual(_told))
+        if (status.SequenceEqual(_reported))
         {
             return;
         }
 
-        _told = status;
+        _reported = status;
         Context.Parent.Tell(status);
     }
 
-    /// <summary>How many of its networks are there.</summary>
+    /// <summary>How many of the requested networks exist.</summary>
     private int KnownOf(LabelRequest request) => _view is null ? 0 : request.Networks.Count(name => _view.Networks.Values.OpenByName(name) is not null);
 
     private bool IsOwn(EndpointId endpoint) =>
@@ -339,7 +339,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
                 Recall(id, StartPhase.Started);
                 break;
             case EngineEventKind.ContainerDied or EngineEventKind.ContainerDestroyed when _containers.TryGetValue(id, out LabelledContainer? ended):
-                // Short runs can follow each other faster than a release takes: the run that waited for it is over too.
+                // Short runs can outpace a release: the run that was waiting for it has ended too.
                 ended.Again = false;
                 _starts.LetGo(id);
                 Release(ended);
@@ -347,7 +347,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>Comes some 70 ms before the first instruction. What has not ended yet, as far as is known here, did not start again.</summary>
+    /// <summary>Called about 70 ms before the first instruction. Ignored for a container that is not known to have stopped.</summary>
     private void OnStarting(string id)
     {
         if (!_containers.TryGetValue(id, out LabelledContainer? known))
@@ -360,7 +360,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>Goes on at once where the labels are known already.</summary>
+    /// <summary>Uses cached labels if there are any, which saves an engine call.</summary>
     private void Recall(string id, StartPhase phase)
     {
         if (!_starts.TryGet(id, out LabelTarget? target))
@@ -373,7 +373,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>The event does not tell the labels, and the list does, without waiting for the container's lock.</summary>
+    /// <summary>Events lack the labels. The list call has them, and does not wait for the container's lock.</summary>
     private void LookUp(string id, StartPhase phase) => Await(
         _engine.FindContainerAsync(id, CancellationToken.None), container => new Seen(id, container, phase), _ => new Unseen(id));
 
@@ -397,7 +397,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void OnTarget(LabelTarget target, StartPhase phase)
     {
-        // Docker numbers the interfaces of one that it gives networks itself: ours come after them.
+        // If Docker adds networks too, let it number its interfaces first.
         if (phase == StartPhase.Begun && !target.IsBare)
         {
             return;
@@ -415,14 +415,14 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
         else if (phase == StartPhase.Connected && known.State is LabelState.Attached or LabelState.Failed)
         {
-            // It starts, so what is known of it belongs to an earlier run whose end was missed.
+            // The container is starting, so this state is from a previous run whose exit was missed.
             known.Again = true;
             Release(known);
         }
-        Tell();
+        ReportStatus();
     }
 
-    /// <summary>It starts while what it had is being released.</summary>
+    /// <summary>The container restarts while its previous run is being released.</summary>
     private void Restarts(LabelledContainer known)
     {
         known.Again = true;

@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>Docker's port bindings as what the gateway bridge publishes.</summary>
-/// <param name="Errors">A sentence for each binding that cannot be published.</param>
+/// <summary>Converts Docker's port bindings into ports for the gateway bridge to publish.</summary>
+/// <param name="Errors">One message per binding that cannot be published.</param>
 public sealed record PublishedPorts(ImmutableArray<PublishedPort> Ports, ImmutableArray<string> Errors)
 {
     /// <summary>The gateway bridge chooses a free one, as Docker does.</summary>

@@ -1,10 +1,10 @@
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>Takes down what <see cref="AttachRequestActor"/> made, in reverse. A part that fails stops nothing: its reconcile returns.</summary>
+/// <summary>Undoes <see cref="AttachRequestActor"/> in reverse order. A failed step is skipped and left to the next reconcile.</summary>
 internal sealed class ReleaseRequestActor(MeshActors mesh, TimeSpan timeout, string containerId, ImmutableArray<EndpointId> endpoints)
     : RequestActor(timeout)
 {
-    private readonly Queue<(IActorRef Target, object Question)> _steps = new();
+    private readonly Queue<(IActorRef Target, object Request)> _steps = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     protected override void Begin() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, Plan, Skip);
@@ -35,15 +35,15 @@ internal sealed class ReleaseRequestActor(MeshActors mesh, TimeSpan timeout, str
 
     private void Next()
     {
-        if (_steps.TryDequeue(out (IActorRef Target, object Question) step))
+        if (_steps.TryDequeue(out (IActorRef Target, object Request) step))
         {
-            Ask<Acknowledged>(step.Target, step.Question, _ => Next(), Skip);
+            Ask<Acknowledged>(step.Target, step.Request, _ => Next(), Skip);
             return;
         }
 
         foreach (EndpointId endpoint in endpoints)
         {
-            _log.Info("endpoint {0}: ended", endpoint.ToShortString());
+            _log.Info("endpoint {0}: released", endpoint.ToShortString());
         }
 
         Context.Parent.Tell(new ReleaseDone(containerId));

@@ -1,9 +1,6 @@
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>
-/// What is known of containers before they run: their labels, which no container ever changes, and the processes of those that the
-/// engine is starting. So a start needs no call to the engine.
-/// </summary>
+/// <summary>Caches containers' labels, which are immutable, and tracks the processes of starting containers, so that a start needs no engine call.</summary>
 internal sealed class Starts(IContainerProcesses processes)
 {
     /// <summary>By id; null for a container that carries no label of ours.</summary>
@@ -17,10 +14,10 @@ internal sealed class Starts(IContainerProcesses processes)
             ? new(container.Id, container.Name, container.NetworkMode, request)
             : null;
 
-    /// <returns>False when the engine has to be asked.</returns>
+    /// <returns>False on a cache miss.</returns>
     public bool TryGet(string id, out LabelTarget? target) => _known.TryGetValue(id, out target);
 
-    /// <summary>Its name may have changed, or it is gone.</summary>
+    /// <summary>Call when the container is renamed or removed.</summary>
     public void Forget(string id)
     {
         _known.Remove(id);
@@ -35,7 +32,7 @@ internal sealed class Starts(IContainerProcesses processes)
         }
     }
 
-    /// <summary>Begins to look for the process of a container that starts, which then stands still until somebody lets it go.</summary>
+    /// <summary>Starts looking for a starting container's process, which is then held until it is released.</summary>
     public void Begin(string id)
     {
         if (!_processes.ContainsKey(id))
@@ -44,7 +41,7 @@ internal sealed class Starts(IContainerProcesses processes)
         }
     }
 
-    /// <summary>Whoever takes it has to let it go.</summary>
+    /// <summary>The caller must release the process.</summary>
     public Task<StartingProcess> Take(string id)
     {
         Begin(id);
@@ -70,7 +67,7 @@ internal sealed class Starts(IContainerProcesses processes)
         }
     }
 
-    /// <summary>Whenever it is found: a search that failed found nothing that could be held.</summary>
+    /// <summary>Releases the process once it is found. A failed search holds nothing.</summary>
     public static void LetGo(Task<StartingProcess> process) => process.ContinueWith(
         found => found.Result.Dispose(),
         CancellationToken.None,
@@ -78,16 +75,16 @@ internal sealed class Starts(IContainerProcesses processes)
         TaskScheduler.Default);
 }
 
-/// <summary>How far the engine has come with starting a container.</summary>
+/// <summary>The phases of a container's start.</summary>
 internal enum StartPhase
 {
-    /// <summary>It was only made.</summary>
+    /// <summary>Only created.</summary>
     None,
 
-    /// <summary>containerd, or Podman, prepares it.</summary>
+    /// <summary>containerd or Podman is preparing it.</summary>
     Begun,
 
-    /// <summary>The engine made its endpoint: about 15 ms before its first instruction, or 150.</summary>
+    /// <summary>The engine created its endpoint, about 15 or 150 ms before its first instruction.</summary>
     Connected,
 
     /// <summary>It runs.</summary>

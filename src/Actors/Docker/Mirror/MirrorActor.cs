@@ -2,7 +2,7 @@ using MeshNet.Actors.HostSubnets;
 
 namespace MeshNet.Actors.Docker.Mirror;
 
-/// <summary>Carries out what <see cref="NetworkMirror"/> decides. The engine calls our plugin meanwhile, so nothing waits.</summary>
+/// <summary>Executes the steps that <see cref="NetworkMirror"/> plans. It never blocks, because the engine calls the plugin meanwhile.</summary>
 internal sealed class MirrorActor : TaskActor, IWithTimers
 {
     private const string RetryTimer = "retry";
@@ -13,8 +13,8 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     private readonly NetworkMirror _mirror;
     private bool _away = true;
 
-    /// <summary>The engine can have no network of ours.</summary>
-    private bool _isBarred;
+    /// <summary>The engine supports no network plugins (Podman).</summary>
+    private bool _lacksPlugins;
 
     public MirrorActor(IEngine engine, MeshActors mesh, DockerOptions options)
     {
@@ -26,16 +26,16 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         Receive<EngineListed>(listed => Step(() =>
         {
             _away = false;
-            _isBarred = listed.Listing.Engine.IsPodman;
+            _lacksPlugins = listed.Listing.Engine.IsPodman;
             _mirror.Observe(listed.Listing.Networks);
-            TellSubnets();
+            PublishSubnets();
         }));
         Receive<EngineAway>(_ => Step(() =>
         {
             _away = true;
             _mirror.Interrupt();
         }));
-        Receive<EngineEvent>(happened => LookAt(happened.NetworkId), happened => happened.Kind == EngineEventKind.NetworkCreated);
+        Receive<EngineEvent>(happened => Inspect(happened.NetworkId), happened => happened.Kind == EngineEventKind.NetworkCreated);
         Receive<EngineEvent>(
             happened => Step(() => Vanish(happened)), happened => happened.Kind == EngineEventKind.NetworkDestroyed);
         Receive<EngineEvent>(_ => { });
@@ -47,8 +47,8 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         Receive<MirrorFailed>(failed => Step(() => OnFailed(failed)));
         Receive<Retry>(_ => Step(() => { }));
         Receive<ListingWanted>(Context.Parent.Tell);
-        // Before the first list there is nothing to tell, and after it all is told.
-        Receive<EngineSubnetsWanted>(_ => TellSubnets(), _ => !_away);
+        // Ignored before the first listing, which publishes the subnets anyway.
+        Receive<EngineSubnetsWanted>(_ => PublishSubnets(), _ => !_away);
         Receive<EngineSubnetsWanted>(_ => { });
     }
 
@@ -78,11 +78,11 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     private void Step(Action observe)
     {
         observe();
-        if (!_away && !_isBarred)
+        if (!_away && !_lacksPlugins)
         {
             foreach (MirrorStep step in _mirror.Begin(Now))
             {
-                Carry(step);
+                Execute(step);
             }
 
             if (_mirror.NextAttempt is { } next && next > Now)
@@ -93,7 +93,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         Context.Parent.Tell(_mirror.Report());
     }
 
-    private void Carry(MirrorStep step)
+    private void Execute(MirrorStep step)
     {
         switch (step)
         {
@@ -142,7 +142,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
             }
             : throw new EngineException(
                 EngineFault.Refused,
-                $"it has the subnets '{string.Join(", ", network.Subnets)}', and the mesh keeps one of IPv4: create it again with one --subnet");
+                $"it has the subnets '{string.Join(", ", network.Subnets)}', but the mesh supports exactly one IPv4 subnet for it: create it again with one --subnet");
 
     private static NameNetwork Name(EngineNetwork network)
     {
@@ -156,7 +156,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         if (step is MirrorStep.Discard discard)
         {
             Context.Parent.Tell(new Notice(
-                $"network {discard.Name}, which was made on this host, was removed from its engine again: {discard.Reason}"));
+                $"network {discard.Name}, which was created on this host, was removed from Docker again: {discard.Reason}"));
         }
         if (step is MirrorStep.GiveWay path)
         {
@@ -175,7 +175,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     private void OnFailed(MirrorFailed failed)
     {
         _mirror.Failed(failed.Step, failed.Reason, Now);
-        // A network may have been bound before its creation failed, and only a list tells that it is not there.
+        // A network may have been bound before its creation failed, and only a listing shows that it does not exist.
         if (failed.Step is MirrorStep.Create)
         {
             Context.Parent.Tell(new ListingWanted());
@@ -187,7 +187,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         _mirror.Appeared(network);
         if (network.Driver != EngineNames.Driver)
         {
-            TellSubnets();
+            PublishSubnets();
         }
     }
 
@@ -196,13 +196,13 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         _mirror.Vanished(destroyed.NetworkId);
         if (destroyed.Driver != EngineNames.Driver)
         {
-            TellSubnets();
+            PublishSubnets();
         }
     }
 
-    private void TellSubnets() => Context.System.EventStream.Publish(_mirror.Subnets());
+    private void PublishSubnets() => Context.System.EventStream.Publish(_mirror.Subnets());
 
-    private void LookAt(string engineNetworkId) => Await(
+    private void Inspect(string engineNetworkId) => Await(
         _engine.InspectNetworkAsync(engineNetworkId, CancellationToken.None),
         network => network is null ? new Retry() : new Appeared(network),
         _ => new ListingWanted());

@@ -2,13 +2,13 @@ using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Mirror;
 
-/// <summary>How the networks stand at one moment. Its lines are made when somebody asks, which is far less often than they change.</summary>
-/// <param name="errors">By the keys of the steps that failed.</param>
+/// <summary>A snapshot of the networks' sync state. Lines are built lazily, because they are read far less often than they change.</summary>
+/// <param name="errors">Keyed by the failed step's key.</param>
 internal sealed class MirrorReport(MirrorState state, ImmutableSortedDictionary<string, string> errors)
 {
     private ImmutableArray<MirrorStatus>? _lines;
 
-    /// <summary>One for each open network of the mesh and each other network of our driver, or with an error, in the engine, by name.</summary>
+    /// <summary>One per open mesh network, and one per other engine network that uses our driver or has an error. Sorted by name.</summary>
     public ImmutableArray<MirrorStatus> Lines => _lines ??= state.View is { } view ? LinesOf(view) : [];
 
     private ImmutableArray<MirrorStatus> LinesOf(MeshView view)

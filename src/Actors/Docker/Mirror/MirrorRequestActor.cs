@@ -1,30 +1,30 @@
 namespace MeshNet.Actors.Docker.Mirror;
 
-/// <summary>Looks a network of the engine up as it is now, and tells the mesh about it.</summary>
-/// <param name="request">What the mesh is told about it; throws if there is nothing to tell.</param>
+/// <summary>Inspects an engine network and reports it to the mesh.</summary>
+/// <param name="request">Builds the request to the mesh; throws if the network is unsuitable.</param>
 internal sealed class MirrorRequestActor(
     IEngine engine, IActorRef mesh, TimeSpan timeout, MirrorStep step, string engineNetworkId, Func<EngineNetwork, IMeshRequest> request)
     : RequestActor(timeout)
 {
     protected override void Begin()
     {
-        engine.InspectNetworkAsync(engineNetworkId, CancellationToken.None).PipeTo(NextReply, success: Look);
-        Await<Looked>("the engine", looked =>
+        engine.InspectNetworkAsync(engineNetworkId, CancellationToken.None).PipeTo(NextReply, success: ToInspected);
+        Await<Inspected>("the engine", inspected =>
         {
-            if (looked.Request is null)
+            if (inspected.Request is null)
             {
                 End(new MirrorGone(step, engineNetworkId));
             }
             else
             {
-                Ask<NetworkBound>(mesh, looked.Request, _ => End(new MirrorDone(step)));
+                Ask<NetworkBound>(mesh, inspected.Request, _ => End(new MirrorDone(step)));
             }
         });
     }
 
     protected override void Fail(string reason) => End(new MirrorFailed(step, reason));
 
-    private Looked Look(EngineNetwork? network) => new(network is null ? null : request(network));
+    private Inspected ToInspected(EngineNetwork? network) => new(network is null ? null : request(network));
 
     private void End(object outcome)
     {
@@ -32,10 +32,10 @@ internal sealed class MirrorRequestActor(
         Finish();
     }
 
-    private sealed record Looked(IMeshRequest? Request);
+    private sealed record Inspected(IMeshRequest? Request);
 }
 
-/// <summary>Has the mesh expect the engine's calls for a network that is about to be made there.</summary>
+/// <summary>Prepares the mesh for the plugin calls that creating a mirror will trigger.</summary>
 internal sealed class ExpectRequestActor(IActorRef mesh, TimeSpan timeout, MirrorStep.Create step) : RequestActor(timeout)
 {
     protected override void Begin() =>

@@ -3,8 +3,8 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Docker.Mirror;
 
 /// <summary>
-/// The mesh's networks and the engine's, and which of them do not match yet. Each change updates only what it touches, so that a network costs
-/// the same however many there are. Immutable, so that the status can be worked out when somebody asks.
+/// The mesh's networks, the engine's, and the mismatches between them. Updates are incremental, so the cost per network is constant. Immutable, so that the status can be
+/// computed lazily.
 /// </summary>
 internal sealed record MirrorState
 {
@@ -16,7 +16,7 @@ internal sealed record MirrorState
     public ImmutableSortedDictionary<string, EngineNetwork> Engine { get; private init; } =
         ImmutableSortedDictionary.Create<string, EngineNetwork>(StringComparer.Ordinal);
 
-    /// <summary>The engine's networks that concern us and are not simply the one copy of an open network.</summary>
+    /// <summary>Engine networks that use our network or IPAM driver and are not the sole copy of an open network.</summary>
     public ImmutableSortedSet<string> Unsettled { get; private init; } = s_noIds;
 
     /// <summary>The mesh's open networks that no network of the engine is bound to.</summary>
@@ -36,7 +36,7 @@ internal sealed record MirrorState
 
     public IEnumerable<EngineNetwork> EngineNamed(string name) => EngineByName.GetValueOrDefault(name, s_noIds).Select(id => Engine[id]);
 
-    /// <summary>The open network of the mesh that one of the engine equals.</summary>
+    /// <summary>The open mesh network that matches an engine network.</summary>
     public NetworkView? OriginalOf(EngineNetwork engine) =>
         MeshByName.GetValueOrDefault(engine.Name, []).Select(id => View!.Networks[id]).WhereOpen().FirstOrDefault(network => MirroredNetworks.IsCopy(engine, network));
 
@@ -71,7 +71,7 @@ internal sealed record MirrorState
         return rebound.Aggregate(touched.Aggregate(state, (all, id) => all.Evaluate(id)), (all, id) => all.Evaluate(id));
     }
 
-    /// <summary>With these as all that the engine has.</summary>
+    /// <summary>Replaces the engine's networks.</summary>
     public MirrorState With(ImmutableArray<EngineNetwork> networks) => networks.Aggregate(
         this with { Engine = Engine.Clear(), EngineByName = EngineByName.Clear(), Unsettled = s_noIds }, (state, network) => state.With(network.Id, network));
 

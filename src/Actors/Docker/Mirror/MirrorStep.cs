@@ -1,39 +1,39 @@
 namespace MeshNet.Actors.Docker.Mirror;
 
-/// <summary>One thing to do so that the engine's networks and the mesh's come to agree.</summary>
+/// <summary>One step towards reconciling the engine's networks with the mesh's.</summary>
 public abstract record MirrorStep
 {
     private MirrorStep()
     {
     }
 
-    /// <summary>What the step is about: two steps of one key exclude each other.</summary>
+    /// <summary>Identifies the network. Steps with the same key are mutually exclusive.</summary>
     public abstract string Key { get; }
 
-    /// <summary>The network's name, for people.</summary>
+    /// <summary>The network's name, for display.</summary>
     public abstract string Name { get; }
 
     internal static string KeyOf(NetworkId network) => $"mesh {network}";
 
     internal static string KeyOf(string engineNetworkId) => $"engine {engineNetworkId}";
 
-    /// <summary>What is wrong after it has failed, as a sentence.</summary>
-    /// <param name="namesake">The engine's network of another driver that has the name.</param>
+    /// <summary>The error message for a failure of this step.</summary>
+    /// <param name="namesake">A network of another driver with the same name.</param>
     internal string Complaint(string reason, EngineNetwork? namesake) => this switch
     {
         Create when namesake is { } other =>
-            $"network {Name} is missing in this host's engine, because a network with driver {other.Driver} has that name: "
+            $"network {Name} is missing in Docker on this host, because a network with driver {other.Driver} has that name: "
             + $"remove that one with 'docker network rm {other.Id[..12]}', or the mesh's with 'meshnet network rm {ShellCommand.Word(Name)}'",
-        Create => $"network {Name} cannot be made in this host's engine: {reason}",
-        Remove => $"network {Name} was deleted but is still in this host's engine: {reason}",
-        GiveWay path => $"{path.Cause}: it has to go from this host's engine, but is in use: {reason}",
-        Discard(_, var conflict) => $"network {Name} in this host's engine is not part of the mesh: {conflict}. "
+        Create => $"network {Name} cannot be created in Docker on this host: {reason}",
+        Remove => $"network {Name} was deleted but still exists in Docker on this host: {reason}",
+        GiveWay path => $"{path.Cause}: it must be removed from Docker on this host, but is in use: {reason}",
+        Discard(_, var conflict) => $"network {Name} on this host is not part of the mesh: {conflict}. "
             + $"It cannot be removed, because it is in use: {reason}",
-        Lodge => $"network {Name} in this host's engine gets no addresses from meshnet: {reason}",
-        _ => $"network {Name} in this host's engine is not part of the mesh: {reason}",
+        Lodge => $"network {Name} on this host gets no addresses from meshnet: {reason}",
+        _ => $"network {Name} on this host is not part of the mesh: {reason}",
     };
 
-    /// <summary>Make the mesh's network in the engine.</summary>
+    /// <summary>Create the mesh's network in the engine.</summary>
     public sealed record Create(NetworkId Network, EngineNetworkSpec Spec) : MirrorStep
     {
         public override string Key => KeyOf(Network);
@@ -49,9 +49,9 @@ public abstract record MirrorStep
         public override string Name => Engine.Name;
     }
 
-    /// <summary>Remove an empty network for one with the better claim to its name (R16), or for its own mirror (R15).</summary>
-    /// <param name="Cause">Why, as a sentence.</param>
-    /// <param name="Outcome">What follows from it once it is done.</param>
+    /// <summary>Remove an unused network in favour of the winner of its name (R16), or of its own mirror (R15).</summary>
+    /// <param name="Cause">Why it must be removed.</param>
+    /// <param name="Outcome">The consequence, reported afterwards.</param>
     public sealed record GiveWay(EngineNetwork Engine, string Cause, string Outcome) : MirrorStep
     {
         /// <summary>What is reported when it is done.</summary>
@@ -62,7 +62,7 @@ public abstract record MirrorStep
         public override string Name => Engine.Name;
     }
 
-    /// <summary>Tell the mesh the name of a network that a user made in the engine.</summary>
+    /// <summary>Report the name of a user-created network to the mesh.</summary>
     public sealed record Announce(EngineNetwork Engine) : MirrorStep
     {
         public override string Key => KeyOf(Engine.Id);
@@ -70,7 +70,7 @@ public abstract record MirrorStep
         public override string Name => Engine.Name;
     }
 
-    /// <summary>Tell the mesh of another driver's network whose addresses come from us.</summary>
+    /// <summary>Register an IPAM-only network with the mesh.</summary>
     public sealed record Lodge(EngineNetwork Engine) : MirrorStep
     {
         public override string Key => KeyOf(Engine.Id);
@@ -78,7 +78,7 @@ public abstract record MirrorStep
         public override string Name => Engine.Name;
     }
 
-    /// <summary>Tie the engine's network to the mesh's that it equals.</summary>
+    /// <summary>Bind the engine's network to the matching mesh network.</summary>
     public sealed record Rebind(EngineNetwork Engine, NetworkId Network) : MirrorStep
     {
         public override string Key => KeyOf(Engine.Id);
@@ -86,8 +86,8 @@ public abstract record MirrorStep
         public override string Name => Engine.Name;
     }
 
-    /// <summary>Remove a network that a user made while another host made one of the same name, unless it is in use.</summary>
-    /// <param name="Reason">The mesh's sentence about the conflict.</param>
+    /// <summary>Remove a user-created network that lost a name race with another host, unless it is in use.</summary>
+    /// <param name="Reason">The mesh's message about the conflict.</param>
     public sealed record Discard(EngineNetwork Engine, string Reason) : MirrorStep
     {
         public override string Key => KeyOf(Engine.Id);
@@ -106,7 +106,7 @@ internal sealed record MirrorFailed(MirrorStep Step, string Reason);
 /// <summary>The engine does not have the network any more.</summary>
 internal sealed record MirrorGone(MirrorStep Step, string EngineNetworkId);
 
-/// <summary>How one network stands between the mesh and the local engine.</summary>
+/// <summary>The sync state of one network between the mesh and the local engine.</summary>
 /// <param name="EngineNetworkId">The engine's id of it; empty while the engine has none.</param>
-/// <param name="Error">Why the two do not agree, as a sentence; empty when they do or are about to.</param>
+/// <param name="Error">Why they differ; empty if they match or are about to.</param>
 public sealed record MirrorStatus(string Name, string EngineNetworkId, string Error);

@@ -4,12 +4,11 @@ using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Mirror;
 
-/// <summary>Which network of the mesh one of the engine's is, and what the engine's copy of one has to look like.</summary>
+/// <summary>Matches engine networks to mesh networks, and specifies the engine's mirror of a mesh network.</summary>
 internal static class MirroredNetworks
 {
     /// <summary>
-    /// What Docker tells no driver while a network is being made, so that it can only be refused afterwards: its name, and a subnet of IPv6
-    /// without <c>--ipv6</c>.
+    /// Validates what Docker does not pass to a driver at creation, and so can only be rejected afterwards: the name, labels, and an IPv6 subnet without <c>--ipv6</c>.
     /// </summary>
     public static string? Unfit(EngineNetwork engine) =>
         NetworkName.Check(engine.Name)
@@ -18,16 +17,13 @@ internal static class MirroredNetworks
             ? $"Docker ignores the subnet {ignored} without --ipv6: create the network with --ipv6, or without that subnet"
             : null);
 
-    /// <summary>The open network that has its name, where that is not its own.</summary>
+    /// <summary>Another open mesh network with the same name, if any.</summary>
     public static NetworkView? Rival(MeshView view, EngineNetwork engine) =>
         view.Networks.Values.OpenByName(engine.Name) is { } network && (!view.Bindings.TryGetValue(engine.Id, out NetworkId own) || own != network.Id)
             ? network
             : null;
 
-    /// <summary>
-    /// Whether an unbound network of the engine is this one of the mesh: the engine keeps no id of ours, but two networks of one name and one
-    /// subnet cannot both be in the mesh.
-    /// </summary>
+    /// <summary>Whether an unbound engine network is a copy of this mesh network. The engine stores no mesh id, but name and subnet together are unique in the mesh.</summary>
     public static bool IsCopy(EngineNetwork engine, NetworkView network) =>
         network.Record.Name == engine.Name
         && HasSubnetsOf(engine, network.Record)
@@ -41,7 +37,7 @@ internal static class MirroredNetworks
             ? new NetworkId(id)
             : null;
 
-    /// <summary>Just what the network's maker typed: tools compare it with what they would type.</summary>
+    /// <summary>Exactly the options that the network was created with, because tools compare them with their own configuration.</summary>
     public static EngineNetworkSpec Spec(NetworkView network)
     {
         NetworkRecord record = network.Record;
@@ -69,7 +65,7 @@ internal static class MirroredNetworks
         };
     }
 
-    /// <summary>Where only subnets of IPv4 were typed, Docker lists no other. <c>docker network create</c> passes several on in any order.</summary>
+    /// <summary>If only IPv4 subnets were given, Docker lists no IPv6 one. <c>docker network create</c> passes subnets in any order.</summary>
     private static bool HasSubnetsOf(EngineNetwork engine, NetworkRecord record) =>
         engine.EnablesIpv6 == (record.Ipv6 is not null)
         && engine.Subnets.Where(subnet => !IsIpv6(subnet)).ToHashSet().SetEquals(record.Ipv4Texts)

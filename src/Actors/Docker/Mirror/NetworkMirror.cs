@@ -5,24 +5,23 @@ using static MeshNet.Actors.Docker.Mirror.MirroredNetworks;
 namespace MeshNet.Actors.Docker.Mirror;
 
 /// <summary>
-/// Decides what brings the engine's networks in line with the mesh's (R15): each open network of the mesh has one network in the
-/// engine, each network of our driver in the engine is known to the mesh, closed ones are gone. Level-triggered: it compares
-/// what is with what should be, whatever happened before, and a network that cannot be brought in line holds up no other.
+/// Plans the steps that reconcile the engine's networks with the mesh's (R15): each open mesh network has one mirror, each engine network of our driver is known to the
+/// mesh, and closed ones are removed. Level-triggered, and a failing network blocks no other.
 /// </summary>
 /// <remarks>Pure: takes views, lists and results of steps, gives steps.</remarks>
 public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage = Sabotage.None)
 {
     private readonly SortedDictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 
-    /// <summary>Users' networks that lost their name to another host's, by engine id, with the mesh's sentence.</summary>
+    /// <summary>User-created networks that lost a name race, by engine id, with the mesh's message.</summary>
     private readonly SortedDictionary<string, string> _losers = new(StringComparer.Ordinal);
 
-    /// <summary>Networks that the mesh was told of, by engine id, with the view's revision then: a later view shows what came of it.</summary>
-    private readonly SortedDictionary<string, ulong> _told = new(StringComparer.Ordinal);
+    /// <summary>Networks reported to the mesh, by engine id, with the view's revision at the time. A later view shows the result.</summary>
+    private readonly SortedDictionary<string, ulong> _reported = new(StringComparer.Ordinal);
 
     private MirrorState _state = new();
 
-    /// <summary>When the next step that failed may be tried again; null when none waits.</summary>
+    /// <summary>When the next failed step may be retried; null if none is waiting.</summary>
     public TimeSpan? NextAttempt => _attempts.Values
         .Where(attempt => attempt.Running is null)
         .Select(attempt => (TimeSpan?)attempt.NotBefore)
@@ -30,24 +29,24 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
 
     public void Observe(MeshView view) => _state = _state.With(view);
 
-    /// <summary>False where a view brings nothing but endpoints, as with every container anywhere, and nothing is under way.</summary>
+    /// <summary>False if the view changes only endpoints, as any container start does, and no step is pending.</summary>
     public bool IsMoved(MeshView view) =>
         _state.View is not { } last
-        || _attempts.Count + _told.Count + _losers.Count + _state.Unsettled.Count > 0
+        || _attempts.Count + _reported.Count + _losers.Count + _state.Unsettled.Count > 0
         || !ReferenceEquals(view.Bindings, last.Bindings)
         || view.Networks.Count != last.Networks.Count
         || view.Networks.KeysChangedSince(
             last.Networks,
             (former, now) => (former.Closing, former.NameLoses) == (now.Closing, now.NameLoses) && ReferenceEquals(former.Record, now.Record)).Count > 0;
 
-    /// <summary>The engine's networks of all drivers, as a whole.</summary>
+    /// <summary>Takes the complete list of the engine's networks, of all drivers.</summary>
     public void Observe(ImmutableArray<EngineNetwork> networks)
     {
-        _told.Clear();
+        _reported.Clear();
         _state = _state.With(networks);
     }
 
-    /// <summary>What the engine's networks of other drivers have.</summary>
+    /// <summary>The subnets of other drivers' networks.</summary>
     public EngineSubnets Subnets() => EngineSubnets.Of(_state.Engine.Values);
 
     public void Appeared(EngineNetwork network) => _state = _state.With(network.Id, network);
@@ -55,7 +54,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
     public void Vanished(string engineNetworkId)
     {
         _losers.Remove(engineNetworkId);
-        _told.Remove(engineNetworkId);
+        _reported.Remove(engineNetworkId);
         if (!_state.Engine.ContainsKey(engineNetworkId))
         {
             return;
@@ -63,14 +62,14 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
 
         _state = _state.With(engineNetworkId, null);
 
-        // It may have been what stood in another network's way.
+        // It may have been blocking another network, so retry now.
         foreach (Attempt waiting in _attempts.Values)
         {
             waiting.NotBefore = TimeSpan.Zero;
         }
     }
 
-    /// <summary>The engine went away: the steps in progress are lost, and that counts as no failure.</summary>
+    /// <summary>The engine disconnected: steps in progress are dropped and do not count as failures.</summary>
     public void Interrupt() => _attempts.Clear();
 
     /// <summary>The steps to begin now. Each is in progress until its result is reported.</summary>
@@ -129,18 +128,18 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
                 Vanished(id);
                 break;
             case MirrorStep.Announce { Engine.Id: var id }:
-                _told[id] = _state.View?.Revision ?? 0;
+                _reported[id] = _state.View?.Revision ?? 0;
                 break;
             case MirrorStep.Lodge { Engine.Id: var id }:
-                _told[id] = _state.View?.Revision ?? 0;
+                _reported[id] = _state.View?.Revision ?? 0;
                 break;
             case MirrorStep.Rebind { Engine.Id: var id }:
-                _told[id] = _state.View?.Revision ?? 0;
+                _reported[id] = _state.View?.Revision ?? 0;
                 break;
         }
     }
 
-    /// <summary>The engine made the network: it counts as there before the list or the view tell of it.</summary>
+    /// <summary>Records a created network before a listing or a view shows it.</summary>
     public void Created(MirrorStep.Create step, string engineNetworkId)
     {
         _attempts.Remove(step.Key);
@@ -157,12 +156,12 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
     {
         if (step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && Rival(view, loser) is not null)
         {
-            // Waiting does not fix this: the name has an owner. The next step gives way to it.
+            // Another network owns the name, so a retry cannot help. The next step discards this one.
             _losers[loser.Id] = reason;
             _attempts.Remove(step.Key);
             return;
         }
-        // The engine may have been away meanwhile, and the same have been begun again.
+        // A stale result: the engine may have reconnected and the step been restarted.
         if (!_attempts.TryGetValue(step.Key, out Attempt? attempt) || !ReferenceEquals(attempt.Running, step))
         {
             return;
@@ -182,13 +181,13 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         _attempts.Where(entry => entry.Value.Error.Length > 0).ToImmutableSortedDictionary(entry => entry.Key, entry => entry.Value.Error, StringComparer.Ordinal));
 
     /// <summary>
-    /// Hosts that were cut off from each other may have made two networks with one subnet. The engine asks for subnets without a name, so it would get the
-    /// one network for the other if both were made at once.
+    /// During a partition, hosts may have created two networks with the same subnet. Docker's pool request carries no network name, so creating both at once could mix
+    /// them up.
     /// </summary>
     private bool IsSubnetBusy(MirrorStep step) => step is MirrorStep.Create { Spec: var wanted }
         && _attempts.Values.Any(attempt => attempt.Running is MirrorStep.Create { Spec: var running } && running.Ipv4Subnets.Intersect(wanted.Ipv4Subnets).Any());
 
-    /// <summary>What may need a step, by key, each with the way to find the step that it needs now.</summary>
+    /// <summary>The networks that may need a step, by key, each with a function that computes its current step.</summary>
     private IEnumerable<(string Key, Func<MirrorStep?> Wanted)> Unmatched() =>
         _state.Unsettled.Select(id => (MirrorStep.KeyOf(id), (Func<MirrorStep?>)(() => StepFor(id))))
             .Concat(_state.Unbound.Select(id => (MirrorStep.KeyOf(id), (Func<MirrorStep?>)(() => CreationOf(id)))));
@@ -212,7 +211,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         : AwaitsView(engineId) ? null
         : new MirrorStep.Lodge(_state.Engine[engineId]);
 
-    private bool AwaitsView(string engineId) => _told.TryGetValue(engineId, out ulong revision) && _state.View!.Revision <= revision;
+    private bool AwaitsView(string engineId) => _reported.TryGetValue(engineId, out ulong revision) && _state.View!.Revision <= revision;
 
     private MirrorStep? StepFor(MeshView view, EngineNetwork engine)
     {
@@ -224,7 +223,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         }
         if (isBound)
         {
-            // It ended before the others had heard of this host, and so without waiting for it to close here.
+            // The network was deleted before the others knew of this host, so they did not wait for it to close here.
             return view.IsSynced ? new MirrorStep.Remove(engine) : null;
         }
         if (AwaitsView(engine.Id))
@@ -238,7 +237,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         }
         if (_state.OriginalOf(engine) is { } original)
         {
-            // The engine may have died while it removed the network that a refusal kept, and have it beside the copy that was made since.
+            // The engine may have crashed while removing a network whose removal was refused, and now have both it and the new mirror.
             return _state.CopiesOf(original.Id).IsEmpty ? new MirrorStep.Rebind(engine, original.Id)
                 : IsSurplus(original, engine, _ => true) ? Twice(engine)
                 : null;
@@ -258,31 +257,31 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         {
             return new(
                 engine,
-                $"network {engine.Name} was made on this host with the subnet {string.Join(", ", network.Record.Ipv4Texts)} at the moment in which network "
-                    + $"{network.Record.Name}, whose subnet that is, was being made here",
+                $"network {engine.Name} was created on this host with the subnet {string.Join(", ", network.Record.Ipv4Texts)} while network "
+                    + $"{network.Record.Name}, which has that subnet, was being created here",
                 "use another subnet");
         }
 
         if (network.NameLoses && !network.Endpoints.Values.Any(endpoint => endpoint.Owner == view.Self))
         {
             return new(
-                engine, $"network {engine.Name} was made on two hosts at once", "this host had no container on its own and now has the other one");
+                engine, $"network {engine.Name} was created on two hosts at once", "this host had no containers on its copy and now uses the other one");
         }
 
-        // The engine may carry out a creation that we have given up waiting for, after another has succeeded.
+        // The engine may complete a creation that timed out here, after a retry has succeeded.
         return IsSurplus(network, engine, other => !other.Attachments.IsEmpty || string.CompareOrdinal(other.Id, engine.Id) < 0)
             ? Twice(engine)
             : null;
     }
 
-    /// <summary>Without containers, and beside another copy of the network, which the mesh knows and which <paramref name="stays"/>.</summary>
+    /// <summary>True if it has no containers and the mesh knows another copy that <paramref name="stays"/>.</summary>
     private bool IsSurplus(NetworkView network, EngineNetwork engine, Func<EngineNetwork, bool> stays) =>
         sabotage != Sabotage.MirrorTwice
         && engine.Attachments.IsEmpty
         && _state.CopiesOf(network.Id).Any(id => id != engine.Id && _state.Engine.TryGetValue(id, out EngineNetwork? other) && stays(other));
 
     private static MirrorStep.GiveWay Twice(EngineNetwork engine) =>
-        new(engine, $"network {engine.Name} was in this host's engine twice", "the one without containers was removed");
+        new(engine, $"network {engine.Name} existed twice in Docker on this host", "the one without containers was removed");
 
     private EngineNetwork? Namesake(string name) => _state.EngineNamed(name).FirstOrDefault(network => network.Driver != EngineNames.Driver);
 

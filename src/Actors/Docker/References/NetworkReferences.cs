@@ -4,8 +4,8 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Docker.References;
 
 /// <summary>
-/// What the engine's containers refer to, running or not: by the engine's id of a network once they have been started, before that by its
-/// name, or by a label. A pure function of what the engine lists and of the view.
+/// Resolves the networks that the engine's containers refer to, running or not: by engine id once started, otherwise by name, or by label. A pure function of the listing
+/// and the view.
 /// </summary>
 public sealed class NetworkReferences
 {
@@ -22,7 +22,7 @@ public sealed class NetworkReferences
         }
     }
 
-    /// <param name="networks">The same by id; not copied.</param>
+    /// <param name="networks">The engine's networks by id; not copied.</param>
     internal NetworkReferences(SortedDictionary<string, EngineNetwork> networks, MeshView view) => (_networks, _view) = (networks, view);
 
     /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
@@ -50,10 +50,7 @@ public sealed class NetworkReferences
             pair => pair.Key, pair => NetworkUse.Of(pair.Value.Names) with { Fixed = [.. pair.Value.Fixed.Take(NetworkUse.FixedMax)] });
     }
 
-    /// <summary>
-    /// The references that the engine would not follow at the next start, because their network was made anew under another id, each with
-    /// the network that now stands in its place.
-    /// </summary>
+    /// <summary>The references that would fail at the next start because their network was recreated under another id, each with the replacement network.</summary>
     public IEnumerable<(EngineReference Reference, EngineNetwork Present)> Broken(EngineContainer container)
     {
         foreach (EngineReference reference in container.References.Where(IsDangling))
@@ -70,7 +67,7 @@ public sealed class NetworkReferences
     private bool IsDangling(EngineReference reference) =>
         reference.NetworkId.Length > 0 && !_networks.ContainsKey(reference.NetworkId) && !_view.Bindings.ContainsKey(reference.NetworkId);
 
-    /// <summary>Each with the container's fixed address there, if it has one.</summary>
+    /// <summary>The container's networks, each with its static address, if any.</summary>
     private IEnumerable<(NetworkId Network, uint? Fixed)> NetworksOf(EngineContainer container)
     {
         foreach (EngineReference reference in container.References)

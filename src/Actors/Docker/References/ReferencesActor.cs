@@ -1,15 +1,14 @@
 namespace MeshNet.Actors.Docker.References;
 
 /// <summary>
-/// Tells the mesh which networks this engine's containers refer to, running or not, so that no other host removes such a network (R13);
-/// and puts right the references that a network's new copy in the engine has left behind (R14). While the engine is away the mesh keeps
-/// what it was told last.
+/// Reports to the mesh which networks local containers refer to, running or not, so that no other host removes them (R13), and repairs references left stale by a
+/// recreated network (R14). While the engine is down, the mesh keeps the last report.
 /// </summary>
 internal sealed class ReferencesActor : TaskActor, IWithTimers
 {
     private const string SuspectTimer = "suspects";
 
-    /// <summary>A container that is removed as soon as it ends is gone by then, and need not be looked at.</summary>
+    /// <summary>A container run with <c>--rm</c> is gone after this delay and needs no lookup.</summary>
     private static readonly TimeSpan SuspectDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly IEngine _engine;
@@ -17,19 +16,19 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     private readonly SortedDictionary<string, EngineContainer> _containers = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, EngineNetwork> _networks = new(StringComparer.Ordinal);
 
-    /// <summary>Containers that came or went, and when: a list that was begun before does not tell of it.</summary>
+    /// <summary>When containers were created or destroyed. A listing that began earlier misses the change.</summary>
     private readonly SortedDictionary<string, (TimeSpan At, bool Gone)> _recent = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _suspects = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _mending = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _repairing = new(StringComparer.Ordinal);
 
-    /// <summary>Tried since the last list, and not seen to be right since: the next list is the occasion to try again.</summary>
+    /// <summary>Containers with an unconfirmed repair attempt. They are retried after the next listing.</summary>
     private readonly SortedSet<string> _tried = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _problems = new(StringComparer.Ordinal);
     private MeshView? _view;
 
-    /// <summary>When the last list was begun; null before the first.</summary>
+    /// <summary>When the last listing began; null before the first.</summary>
     private TimeSpan? _listed;
-    private ImmutableSortedDictionary<NetworkId, NetworkUse>? _told;
+    private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
 
     public ReferencesActor(IEngine engine, MeshActors mesh)
     {
@@ -40,11 +39,11 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         Receive<EngineEvent>(OnEvent);
         Receive<Seen>(OnSeen);
         Receive<NetworkSeen>(OnNetworkSeen);
-        Receive<LookAtSuspects>(_ => OnSuspects());
+        Receive<CheckSuspects>(_ => OnSuspects());
         Receive<MeshView>(OnView);
         Receive<Repaired>(OnRepaired);
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => _told = null);
+        Receive<Refused>(_ => _reported = null);
         Receive<ListingWanted>(Context.Parent.Tell);
     }
 
@@ -62,8 +61,8 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     {
         _view ??= listed.View;
         _listed = listed.Began;
-        // Whatever became of the last report: this one is taken or refused by itself.
-        _told = null;
+        // Report again after every listing, whatever happened to the last report.
+        _reported = null;
         foreach (string old in _recent.Where(pair => pair.Value.At < listed.Began).Select(pair => pair.Key).ToArray())
         {
             _recent.Remove(old);
@@ -133,7 +132,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     {
         if (seen.Began < _listed)
         {
-            // The list is younger. A container that was removed before it would come back as a ghost, and keep its network until the next.
+            // The listing is newer. This stale result could resurrect a removed container and pin its network until the next listing.
             return;
         }
 
@@ -158,13 +157,13 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>Its networks or its state may have changed. Most that are suspected have just been started or removed, as is known.</summary>
+    /// <summary>Schedules a lookup, as its networks or state may have changed. Most such containers were merely started or removed.</summary>
     private void Suspect(string id)
     {
         _suspects.Add(id);
         if (!Timers.IsTimerActive(SuspectTimer))
         {
-            Timers.StartSingleTimer(SuspectTimer, new LookAtSuspects(), SuspectDelay);
+            Timers.StartSingleTimer(SuspectTimer, new CheckSuspects(), SuspectDelay);
         }
     }
 
@@ -188,7 +187,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>Views come with every container that starts anywhere: only what a reference can lead to matters.</summary>
+    /// <summary>Every container start in the mesh changes the view, but only networks and bindings affect references.</summary>
     private static bool IsMoved(MeshView last, MeshView view) =>
         !ReferenceEquals(last.Bindings, view.Bindings)
         || last.Networks.Count != view.Networks.Count
@@ -203,9 +202,9 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
         NetworkReferences references = new(_networks, _view);
         ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(_containers.Values);
-        if (_told is null || !uses.SequenceEqual(_told))
+        if (_reported is null || !uses.SequenceEqual(_reported))
         {
-            _told = uses;
+            _reported = uses;
             _mesh.Mesh.Tell(new ReportNetworkUses(uses));
         }
 
@@ -229,29 +228,29 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         if (over.Length > 0)
         {
             Array.ForEach(over, id => _problems.Remove(id));
-            TellProblems();
+            ReportProblems();
         }
     }
 
-    /// <summary>The engine would try to give a new endpoint to one that runs or restarts, beside the one that it is making.</summary>
+    /// <summary>Reconnecting a running or restarting container would give it a second endpoint.</summary>
     private bool IsIdle(EngineContainer container) =>
-        !container.Running && !container.Restarting && !_mending.Contains(container.Id);
+        !container.Running && !container.Restarting && !_repairing.Contains(container.Id);
 
     private void Repair(EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
     {
-        _mending.Add(container.Id);
+        _repairing.Add(container.Id);
         string names = string.Join(", ", broken.Select(one => one.Present.Name));
         Await(
             RepairAsync(container, broken),
-            told => new Repaired(container.Id, told, ""),
+            message => new Repaired(container.Id, message, ""),
             failure => new Repaired(
                 container.Id,
                 "",
-                $"container {container.Name} refers to network {names} as it was before this host's engine got it anew, and cannot be "
-                    + $"connected to the present one: {failure.Message}. Remove the container and create it again"));
+                $"container {container.Name} refers to an old copy of network {names}, which Docker has since recreated, and cannot be "
+                    + $"connected to the current one: {failure.Message}. Remove the container and create it again"));
     }
 
-    /// <summary>The engine is asked again before anything is changed: the references were read some time ago.</summary>
+    /// <summary>Inspects again before changing anything, because the references may be stale.</summary>
     private async Task<string> RepairAsync(
         EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
     {
@@ -276,47 +275,47 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
             return "";
         }
 
-        string told = $"container {container.Name} referred to a network as it was before this host's engine got it anew, and was put right: "
+        string message = $"container {container.Name} referred to an old copy of a recreated network and was reconnected: "
             + "it can be started";
         if (details.NeverRan || details.RestartPolicy is not ("always" or "unless-stopped") || details.StartError.Length == 0)
         {
-            return told;
+            return message;
         }
 
         await _engine.StartContainerAsync(container.Id, CancellationToken.None);
-        return $"{told}, and has been, because its restart policy asks for it";
+        return $"{message}, and has been, because its restart policy asks for it";
     }
 
     private void OnRepaired(Repaired repaired)
     {
-        _mending.Remove(repaired.Id);
+        _repairing.Remove(repaired.Id);
         if (!_containers.ContainsKey(repaired.Id))
         {
             return;
         }
 
-        if (repaired.Told.Length > 0)
+        if (repaired.Message.Length > 0)
         {
-            Context.Parent.Tell(new Notice(repaired.Told));
+            Context.Parent.Tell(new Notice(repaired.Message));
             LookUp(repaired.Id);
         }
         else if (repaired.Problem.Length > 0)
         {
             _problems[repaired.Id] = repaired.Problem;
-            TellProblems();
+            ReportProblems();
         }
     }
 
-    private void TellProblems() => Context.Parent.Tell(new ReferenceProblems([.. _problems.Values]));
+    private void ReportProblems() => Context.Parent.Tell(new ReferenceProblems([.. _problems.Values]));
 
     private sealed record Seen(string Id, EngineContainer? Container, TimeSpan Began);
 
     private sealed record NetworkSeen(EngineNetwork? Network);
 
-    private sealed record Repaired(string Id, string Told, string Problem);
+    private sealed record Repaired(string Id, string Message, string Problem);
 
-    private sealed record LookAtSuspects;
+    private sealed record CheckSuspects;
 }
 
-/// <summary>To the parent: containers whose references could not be put right, as sentences.</summary>
+/// <summary>To the parent: one message per container whose references could not be repaired.</summary>
 internal sealed record ReferenceProblems(ImmutableArray<string> Sentences);

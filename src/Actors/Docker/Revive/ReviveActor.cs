@@ -1,30 +1,29 @@
 namespace MeshNet.Actors.Docker.Revive;
 
 /// <summary>
-/// Starts what Docker should have started. dockerd tries a container with a restart policy once when it comes up, and once when it has ended;
-/// without the plugin, or without an address, that start fails and is never repeated. So containers of our networks whose start failed for
-/// want of the network are started again, until they run.
+/// Retries container starts that Docker gave up on. dockerd tries a container with a restart policy once at its own start and once after an exit; if the plugin or an
+/// address is unavailable, it never tries again. This actor restarts containers whose start failed for a network reason until they run.
 /// </summary>
 internal sealed class ReviveActor : TaskActor, IWithTimers
 {
     private const string RetryTimer = "retry";
     private const int QuietFailures = 5;
 
-    /// <summary>Docker puts this before the words of a network or IPAM plugin.</summary>
+    /// <summary>Docker's prefix for errors from a network or IPAM plugin.</summary>
     private const string PluginRefusal = "remote: ";
 
     private readonly IEngine _engine;
     private readonly DockerOptions _options;
     private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
 
-    /// <summary>What could not be looked at or started, and how often in a row.</summary>
+    /// <summary>Consecutive inspection or start failures per container.</summary>
     private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Containers that do not run and that Docker does not restart: they were looked at, and nothing has happened to them since. The others are
-    /// looked at with every list, because no event tells of a restart that was refused.
+    /// Stopped containers that Docker will not restart, already checked and with no event since. All others are checked at every listing, because a failed restart sends
+    /// no event.
     /// </summary>
-    private readonly SortedSet<string> _recentlyReleased = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _leftStopped = new(StringComparer.Ordinal);
 
     private bool _isAttempting;
 
@@ -34,7 +33,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         _options = options;
         Receive<EngineListed>(listed => OnListed(listed.Listing));
         Receive<EngineAway>(_ => Forget());
-        Receive<EngineEvent>(happened => { _recentlyReleased.Remove(happened.ContainerId); });
+        Receive<EngineEvent>(happened => { _leftStopped.Remove(happened.ContainerId); });
         Receive<Retry>(_ => OnRetry());
         Receive<Attempted>(OnAttempted);
         Receive<AttemptFailed>(OnAttemptFailed);
@@ -46,7 +45,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     {
         if (listing.First)
         {
-            _recentlyReleased.Clear();
+            _leftStopped.Clear();
         }
 
         ImmutableSortedSet<string> ours = listing.Ours.SelectMany(network => new[] { network.Id, network.Name }).ToImmutableSortedSet(StringComparer.Ordinal);
@@ -61,13 +60,13 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         ImmutableSortedSet<string> ended = listing.Containers
             .Where(container => !container.Running && (IsInMesh(container) || shared.Contains(container.NetworkMode)))
             .Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal);
-        _recentlyReleased.IntersectWith(ended);
+        _leftStopped.IntersectWith(ended);
         foreach (string id in _failures.Keys.Where(id => !ended.Contains(id)).ToArray())
         {
             _failures.Remove(id);
         }
 
-        _wanted.UnionWith(ended.Except(_recentlyReleased).Except(_failures.Keys));
+        _wanted.UnionWith(ended.Except(_leftStopped).Except(_failures.Keys));
         Attempt();
     }
 
@@ -105,10 +104,10 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             if (outcome.Failed)
             {
                 int failures = _failures[outcome.Id] = _failures.GetValueOrDefault(outcome.Id) + 1;
-                // A container that is starting this moment cannot be looked at: that is worth reporting only if it never can.
+                // A starting container cannot be inspected, so report that only if it persists.
                 if (outcome.Seen || failures == QuietFailures)
                 {
-                    Context.Parent.Tell(new Notice(outcome.Sentence));
+                    Context.Parent.Tell(new Notice(outcome.Message));
                 }
 
                 continue;
@@ -117,11 +116,11 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             _failures.Remove(outcome.Id);
             if (outcome.Seen)
             {
-                Context.Parent.Tell(new Notice(outcome.Sentence));
+                Context.Parent.Tell(new Notice(outcome.Message));
             }
             else if (!outcome.MayRestart)
             {
-                _recentlyReleased.Add(outcome.Id);
+                _leftStopped.Add(outcome.Id);
             }
         }
 
@@ -136,7 +135,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             _failures[id] = _failures.GetValueOrDefault(id) + 1;
         }
 
-        Context.Parent.Tell(new Notice($"whether containers have to be started after Docker could not be found out: {failed.Reason}"));
+        Context.Parent.Tell(new Notice($"could not check for containers that Docker failed to restart: {failed.Reason}"));
         Repeat();
     }
 
@@ -150,7 +149,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         Attempt();
     }
 
-    /// <summary>They are started one at a time: only then can the plugin tell which one asks for an address, and give it its former one.</summary>
+    /// <summary>Starts them one at a time, so that the plugin can identify the one that requests an address and return its previous one.</summary>
     private async Task<ImmutableArray<Outcome>> ReviveAsync(ImmutableArray<string> candidates)
     {
         ImmutableArray<Outcome>.Builder outcomes = ImmutableArray.CreateBuilder<Outcome>();
@@ -194,7 +193,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     }
 
     private static Outcome NotStarted(string id, string name, bool seen, EngineException failure) =>
-        new(id, Failed: true, seen, $"container {name} should perhaps be running, but could not be started: {failure.Message}");
+        new(id, Failed: true, seen, $"container {name} may need to be running, but could not be started: {failure.Message}");
 
     /// <summary>Docker keeps the error of the last failed start; a container that a user stopped, or that simply ended, has none.</summary>
     private static bool FailedForTheNetwork(EngineContainerDetails container) =>
@@ -208,9 +207,9 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
 
     private static bool IsRestarted(EngineContainerDetails container) => container.RestartPolicy is "always" or "unless-stopped" or "on-failure";
 
-    private sealed record Outcome(string Id, bool Failed, bool Seen, string Sentence)
+    private sealed record Outcome(string Id, bool Failed, bool Seen, string Message)
     {
-        /// <summary>Docker may yet start it again by itself, and fail.</summary>
+        /// <summary>Docker may still try to restart it, and fail.</summary>
         public bool MayRestart { get; init; }
     }
 

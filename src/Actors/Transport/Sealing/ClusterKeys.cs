@@ -4,12 +4,12 @@ using System.Security.Cryptography;
 namespace MeshNet.Actors.Transport.Sealing;
 
 /// <summary>
-/// The keys that come from one of the cluster's secrets: HKDF-SHA256 (RFC 5869) over the secret with the cluster id as salt. Each start of each sender has a key
-/// of its own for each kind, so that a counter can be the nonce and no pair of key and nonce is used twice, whatever a crash forgets (R18).
+/// The keys derived from one mesh secret: HKDF-SHA256 (RFC 5869) with the cluster id as salt. There is one key per sender, run and packet kind, so a counter can be the
+/// nonce and no key and nonce pair repeats, even after a crash (R18).
 /// </summary>
 public sealed class ClusterKeys
 {
-    /// <summary>The same for every secret of a mesh, of which several can be in use side by side: the tag tells them apart.</summary>
+    /// <summary>Constant for all secrets of a mesh. Several can be in use at once; the tag distinguishes them.</summary>
     public const byte Generation = 0;
 
     private const int KeyLength = 32;
@@ -32,7 +32,7 @@ public sealed class ClusterKeys
         Tag = BinaryPrimitives.ReadUInt32BigEndian(tag);
     }
 
-    /// <summary>In clear in every packet.</summary>
+    /// <summary>Sent in cleartext in every packet.</summary>
     public uint Tag { get; }
 
     /// <summary>The keyed hash that synthetic nonces come from. The caller disposes of it.</summary>
@@ -45,7 +45,7 @@ public sealed class ClusterKeys
         return hash;
     }
 
-    /// <summary>The cipher of one start of one sender. The caller disposes of it.</summary>
+    /// <summary>The AEAD cipher for one run of one sender. The caller disposes of it.</summary>
     public AesGcm Cipher(NodeId sender, ulong startNonce, PacketKind kind)
     {
         Span<byte> info = stackalloc byte[PacketLabel.Length + 16 + 8 + 1];

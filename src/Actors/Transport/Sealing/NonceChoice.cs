@@ -1,9 +1,9 @@
 namespace MeshNet.Actors.Transport.Sealing;
 
-/// <summary>Whether packets are sealed with synthetic nonces: as soon as, and as long as, no host of the mesh runs a version that cannot open them.</summary>
+/// <summary>Enables synthetic nonces while every host in the mesh runs a version that supports them.</summary>
 internal sealed class NonceChoice
 {
-    /// <summary>A host of an earlier version that joins, or has gone back to it, is heard before its node record says so.</summary>
+    /// <summary>Packets from a host that joins with, or downgrades to, an earlier version arrive before its node record.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
     private ImmutableSortedDictionary<NodeId, NodeRecord>? _hosts;

@@ -3,9 +3,9 @@ using System.Buffers.Binary;
 namespace MeshNet.Actors.Transport.Sealing;
 
 /// <summary>
-/// What stands in clear before the sealed bytes, and is sealed with them as associated data:
+/// The cleartext header before the ciphertext, authenticated as AEAD associated data:
 /// <code>
-/// byte 0       version of the sealing
+/// byte 0       format version
 /// byte 1       kind (datagram, stream, reject)
 /// byte 2       generation of the cluster's key
 /// bytes 3-6    cluster tag
@@ -13,23 +13,23 @@ namespace MeshNet.Actors.Transport.Sealing;
 /// bytes 23-30  sender's start nonce
 /// bytes 31-38  counter, from <see cref="FirstCounter"/> for each start and kind
 /// </code>
-/// A reject ends behind the tag.
+/// A reject ends after the cluster tag.
 /// </summary>
-/// <param name="ClusterTag">Four bytes derived from id and secret: tells a foreign cluster from a garbled packet without opening either.</param>
+/// <param name="ClusterTag">Four bytes derived from id and secret. Distinguishes a foreign mesh from a corrupt packet without decrypting.</param>
 public readonly record struct PacketHeader(
     PacketKind Kind, byte KeyGeneration, uint ClusterTag, NodeId Sender, ulong StartNonce, ulong Counter)
 {
     public const byte Version = 1;
 
-    /// <summary>The same, with a synthetic nonce behind the tag: see <see cref="PacketSealer"/>.</summary>
+    /// <summary>The same format with a synthetic nonce after the authentication tag: see <see cref="PacketSealer"/>.</summary>
     public const byte SyntheticVersion = 2;
 
-    /// <summary>Earlier versions count from 0, so a counter from here on shows that its sender opens <see cref="SyntheticVersion"/>.</summary>
+    /// <summary>Earlier versions count from 0, so a counter at or above this shows support for <see cref="SyntheticVersion"/>.</summary>
     public const ulong FirstCounter = 1UL << 63;
 
     public const int Length = 39;
 
-    /// <summary>What a reject consists of, and what every packet begins with.</summary>
+    /// <summary>The length of a reject, and of the prefix that all packets share.</summary>
     public const int ShortLength = 7;
 
     public void Write(Span<byte> bytes)

@@ -3,8 +3,8 @@ using MeshNet.Protocol.Keys;
 namespace MeshNet.Actors.Transport.Sealing;
 
 /// <summary>
-/// A sealer and an opener for each of the mesh's secrets that this host has. The tag in a packet's clear header says which one to try. A sealer is kept
-/// until the end of this start, even when its secret is forgotten: its counter must never begin again (R18).
+/// A sealer and an opener for each mesh secret that this host has, selected by the tag in the packet header. A sealer is kept for the whole run, even after its secret is
+/// dropped, because its counter must never restart (R18).
 /// </summary>
 internal sealed class PacketKeys : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class PacketKeys : IDisposable
     /// <summary>The key that is in use.</summary>
     public KeyId Spoken => _ring.Spoken;
 
-    /// <summary>Seals with it.</summary>
+    /// <summary>The sealer of the key in use.</summary>
     public PacketSealer Sealer => _sealers[_ring.Spoken.Fingerprint];
 
     public void Use(Keyring ring)
@@ -48,11 +48,11 @@ internal sealed class PacketKeys : IDisposable
         }
     }
 
-    /// <summary>Seals with one of the other keys; null where this host has forgotten it.</summary>
+    /// <summary>The sealer of a given key; null if this host has dropped that key.</summary>
     public PacketSealer? SealerOf(KeyId key) => _ring.Find(key) is null ? null : _sealers[key.Fingerprint];
 
-    /// <summary>Opens a packet with the key that its header shows. If that is none of this mesh's, the key in use says what is wrong with it.</summary>
-    /// <param name="key">Proven if the packet opens.</param>
+    /// <summary>Decrypts a packet with the key that its tag selects. For an unknown tag, the key in use supplies the drop reason.</summary>
+    /// <param name="key">Authenticated only if decryption succeeds.</param>
     public OpenedPacket Open(PacketKind kind, ReadOnlySpan<byte> packet, out HeldKey key)
     {
         key = _ring.Find(_ring.Spoken)!;
@@ -65,10 +65,10 @@ internal sealed class PacketKeys : IDisposable
         return _openers[key.Id.Fingerprint].Open(kind, packet);
     }
 
-    /// <summary>Whether messages of this type are taken under this key.</summary>
+    /// <summary>Whether messages of this type are accepted under this key.</summary>
     public bool Accepts(HeldKey key, WireType type) => _ring.Accepts(key, type);
 
-    /// <summary>True for the hint that somebody could not open a packet of ours; <paramref name="sameCluster"/> when it shows a tag of this mesh.</summary>
+    /// <summary>True for a reject, the hint that a peer could not decrypt a packet; <paramref name="sameCluster"/> if its tag is this mesh's.</summary>
     public bool IsReject(ReadOnlySpan<byte> packet, out bool sameCluster)
     {
         sameCluster = false;

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace MeshNet.Actors.Transport.Sealing;
 
-/// <summary>Opens what arrives, and says why when it does not. Nothing of a packet is trusted or decoded before its seal has opened (I6). For one thread.</summary>
+/// <summary>Authenticates and decrypts packets, or gives the drop reason. Nothing is trusted or decoded before that (I6). Not thread-safe.</summary>
 public sealed class PacketOpener : IDisposable
 {
-    /// <summary>Starts of senders and kinds whose keys are kept: 1,000 members with two kinds, and room for their restarts.</summary>
+    /// <summary>Limit on cached keys, one per sender run and kind: 1,000 members with two kinds, and room for restarts.</summary>
     private const int SendersMax = 4096;
 
     private readonly uint _tag;
@@ -13,7 +13,7 @@ public sealed class PacketOpener : IDisposable
     private readonly ulong _startNonce;
     private readonly SenderKeys _senders;
 
-    /// <param name="self">With the start nonce tells this node's own packets from those of another machine with its id.</param>
+    /// <param name="self">With the start nonce, distinguishes this host's own packets from those of a clone with its id.</param>
     public PacketOpener(ClusterKeys keys, NodeId self, ulong startNonce, int sendersMax = SendersMax)
     {
         _tag = keys.Tag;
@@ -22,7 +22,7 @@ public sealed class PacketOpener : IDisposable
         _senders = new SenderKeys(keys, sendersMax);
     }
 
-    /// <summary>What the packets show that this can open.</summary>
+    /// <summary>The cluster tag of the packets that this opener can decrypt.</summary>
     public uint Tag => _tag;
 
     /// <summary>How many senders' keys are kept now.</summary>
@@ -63,7 +63,7 @@ public sealed class PacketOpener : IDisposable
         return new OpenedPacket(null, header.Sender, header.StartNonce, plain) { Highest = sender.Window.Highest };
     }
 
-    /// <summary>True for the hint that somebody could not open a packet of ours; <paramref name="sameCluster"/> when it shows our cluster's tag.</summary>
+    /// <summary>True for a reject, the hint that a peer could not decrypt a packet; <paramref name="sameCluster"/> if its tag is this mesh's.</summary>
     public bool IsReject(ReadOnlySpan<byte> packet, out bool sameCluster)
     {
         sameCluster = false;
@@ -132,9 +132,9 @@ public sealed class PacketOpener : IDisposable
     }
 }
 
-/// <summary>What <see cref="PacketOpener"/> made of a packet: dropped for a reason, or bytes of a proven sender.</summary>
+/// <summary>The result of <see cref="PacketOpener"/>: a drop reason, or the plaintext from an authenticated sender.</summary>
 public readonly record struct OpenedPacket(DropReason? Dropped, NodeId Sender, ulong StartNonce, ReadOnlyMemory<byte> Plain)
 {
-    /// <summary>The highest proven counter of the sender; known of a packet that opened, and of a replay.</summary>
+    /// <summary>The sender's highest authenticated counter; set for a decrypted packet and for a replay.</summary>
     public ulong Highest { get; init; }
 }

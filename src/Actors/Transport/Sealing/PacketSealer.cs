@@ -3,9 +3,8 @@ using System.Security.Cryptography;
 namespace MeshNet.Actors.Transport.Sealing;
 
 /// <summary>
-/// Seals what this start of this node sends. For one thread. A virtual machine that is reverted to a snapshot with its memory has its counters and
-/// its random generators back, and cannot tell. So the nonce is synthetic, a keyed hash of the whole packet: it repeats only where the packet does.
-/// The counter is the nonce only for earlier versions, which know no other.
+/// Encrypts and authenticates (AEAD) outgoing packets. Not thread-safe. Restoring a VM memory snapshot silently rewinds counters and random generators, so the nonce is
+/// synthetic: a keyed hash of the whole packet, which repeats only if the packet does. The counter is the nonce only for earlier versions, which support nothing else.
 /// </summary>
 /// <param name="startNonce">From a cryptographic source, new for each start.</param>
 public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce) : IDisposable
@@ -20,10 +19,10 @@ public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce
     private readonly Lane _datagrams = new(PacketKind.Datagram, keys.Cipher(self, startNonce, PacketKind.Datagram));
     private readonly Lane _streams = new(PacketKind.Stream, keys.Cipher(self, startNonce, PacketKind.Stream));
 
-    /// <summary>How long a message of this many bytes is when sealed.</summary>
+    /// <summary>The encrypted length of a message of this size.</summary>
     public static int SealedLength(int plainLength, bool isSynthetic = false) => plainLength + SealFormat.Overhead + (isSynthetic ? SealFormat.NonceLength : 0);
 
-    /// <param name="isSynthetic">The receiver opens <see cref="PacketHeader.SyntheticVersion"/>.</param>
+    /// <param name="isSynthetic">The receiver supports <see cref="PacketHeader.SyntheticVersion"/>.</param>
     public byte[] Seal(PacketKind kind, ReadOnlySpan<byte> plain, bool isSynthetic = false)
     {
         Lane lane = kind == PacketKind.Datagram ? _datagrams : _streams;
@@ -53,7 +52,7 @@ public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce
     }
 
     /// <summary>Moves the counters beyond all that was used before a revert.</summary>
-    /// <returns>False where the notice shows none.</returns>
+    /// <returns>False if the notice shows no revert.</returns>
     public bool CatchUp(ReplayNotice notice)
     {
         if (notice.StartNonce != _startNonce || notice.Highest < (notice.OfStreams ? _streams : _datagrams).Counter || notice.Highest > ulong.MaxValue - (2 * Jump))
@@ -65,7 +64,7 @@ public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce
         return true;
     }
 
-    /// <summary>The hint "I cannot open what you sent": the shortest packet there is, and not sealed.</summary>
+    /// <summary>Builds a reject: the shortest packet, a cleartext hint that decryption failed.</summary>
     public byte[] Reject()
     {
         byte[] packet = new byte[PacketHeader.ShortLength];

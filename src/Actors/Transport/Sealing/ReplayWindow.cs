@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Transport.Sealing;
 
 /// <summary>
-/// Which counters of one sender have been seen: a bit for each of the newest <see cref="Size"/> (RFC 4303, section 3.4.3). One counter runs over all
-/// receivers of a sender, so the window must span what the sender says to everybody while a datagram overtakes another.
+/// A sliding anti-replay bitmap over one sender's newest <see cref="Size"/> counters (RFC 4303, section 3.4.3). A sender uses one counter for all receivers, so the
+/// window must span all that it sends while a datagram is reordered.
 /// </summary>
 public sealed class ReplayWindow
 {
@@ -15,11 +15,11 @@ public sealed class ReplayWindow
 
     public ulong Highest => _highest;
 
-    /// <summary>Worth opening: not seen, and not too old to tell. Changes nothing, because the packet is not proven yet.</summary>
+    /// <summary>True if the counter is new and not older than the window. Read-only, because the packet is not authenticated yet.</summary>
     public bool MayAccept(ulong counter) =>
         !_any || counter > _highest || (_highest - counter < Size && !IsSet(counter));
 
-    /// <summary>The packet has opened.</summary>
+    /// <summary>Records the counter of an authenticated packet.</summary>
     public void Accept(ulong counter)
     {
         if (!_any || counter > _highest)

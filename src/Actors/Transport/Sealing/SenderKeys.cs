@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace MeshNet.Actors.Transport.Sealing;
 
-/// <summary>Ciphers and replay windows of the senders heard last; the least recent go first. Only proven senders get a place.</summary>
+/// <summary>An LRU cache of senders' ciphers and replay windows. Only authenticated senders are added.</summary>
 internal sealed class SenderKeys(ClusterKeys keys, int capacity) : IDisposable
 {
     private readonly Dictionary<Key, LinkedListNode<Sender>> _senders = [];
