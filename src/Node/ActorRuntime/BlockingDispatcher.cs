@@ -3,7 +3,7 @@ using Akka.Dispatch;
 
 namespace MeshNet.Node.ActorRuntime;
 
-/// <summary>Akka makes it for <see cref="MeshNet.Actors.Dispatchers.Blocking"/>, by its name in the settings.</summary>
+/// <summary>Akka creates this by type name from akka.conf, for <see cref="MeshNet.Actors.Dispatchers.Blocking"/>.</summary>
 public sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly BlockingDispatcher _dispatcher;
@@ -15,13 +15,10 @@ public sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurat
     public override MessageDispatcher Dispatcher() => _dispatcher;
 }
 
-/// <summary>
-/// A few threads that sleep while there is nothing to do. Those of Akka's own pools look for more first, time and again: an eighth of all that a
-/// daemon did while containers started.
-/// </summary>
+/// <summary>A small thread pool that blocks when idle. Akka's own pools spin first, which cost an eighth of the daemon's CPU time during container starts.</summary>
 internal sealed class BlockingDispatcher : MessageDispatcher
 {
-    /// <summary>A thread without work for that long ends.</summary>
+    /// <summary>Idle time after which a thread exits.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
     private readonly object _gate = new();
@@ -54,7 +51,7 @@ internal sealed class BlockingDispatcher : MessageDispatcher
         }
     }
 
-    /// <summary>The threads end by themselves, and others begin if actors come again.</summary>
+    /// <summary>Idle threads exit by themselves, and new work starts new ones.</summary>
     protected override void Shutdown()
     {
     }

@@ -2,12 +2,12 @@ using Akka.Actor;
 
 namespace MeshNet.Node.ActorRuntime;
 
-/// <summary>Questions to several actors at once. One that does not answer in time holds up nobody, and is named.</summary>
+/// <summary>Asks several actors in parallel. One that times out is recorded and does not delay the others.</summary>
 internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
 {
     private readonly List<string> _missing = [];
 
-    /// <summary>A sentence for each that gave no answer, in alphabetical order.</summary>
+    /// <summary>One message per actor that timed out, sorted alphabetically.</summary>
     public ImmutableArray<string> Missing
     {
         get
@@ -19,7 +19,7 @@ internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
         }
     }
 
-    /// <returns>Null when there was no answer, or a refusal.</returns>
+    /// <returns>Null on a timeout or a refusal.</returns>
     public async Task<T?> AskAsync<T>(string whom, IActorRef actor, object question)
         where T : class
     {
@@ -28,7 +28,7 @@ internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
             return await actor.Ask<object>(question, timeout, cancellation).ConfigureAwait(false) switch
             {
                 T answer => answer,
-                // Over a disk that takes nothing all but the view is refused, and the gossip's own status says so.
+                // While the store is unwritable, every request but the view is refused; the gossip status reports that.
                 Refused => null,
                 object other => throw new InvalidOperationException($"{whom} answered with {other.GetType().Name}"),
             };
@@ -37,7 +37,7 @@ internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
         {
             lock (_missing)
             {
-                _missing.Add($"{whom} gave no answer within {timeout.TotalSeconds:0.#} s: see the daemon's log; "
+                _missing.Add($"{whom} did not respond within {timeout.TotalSeconds:0.#} s: see the daemon's log; "
                     + "to restart it without disturbing any container, run 'systemctl restart meshnet'");
             }
 

@@ -3,11 +3,11 @@ using MeshNet.Node.Api;
 
 namespace MeshNet.Node.ActorRuntime;
 
-/// <summary>Questions to the actors of a node, each with a deadline.</summary>
+/// <summary>Asks an actor with a timeout.</summary>
 public static class Question
 {
-    /// <param name="whom">Who is asked, for the sentence that says that nobody answered.</param>
-    /// <exception cref="ControlException">No answer in time, or a refusal.</exception>
+    /// <param name="whom">Names the actor in the timeout message.</param>
+    /// <exception cref="ControlException">Timeout or refusal.</exception>
     public static async Task<T> AskAsync<T>(
         this IActorRef actor, string whom, object question, TimeSpan timeout, CancellationToken cancellation)
     {
@@ -19,7 +19,7 @@ public static class Question
         catch (AskTimeoutException late)
         {
             throw ControlException.Late(
-                $"{whom} gave no answer within {timeout.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log", late);
+                $"{whom} did not respond within {timeout.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log", late);
         }
 
         return answer switch

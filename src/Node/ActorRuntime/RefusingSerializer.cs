@@ -5,24 +5,24 @@ using Akka.Serialization;
 namespace MeshNet.Node.ActorRuntime;
 
 /// <summary>
-/// Stands where Akka has its serializer of any object by type name: no message of the daemon's leaves its process as an object, what other
-/// hosts get is written by <see cref="MeshNet.Messages"/>. Akka's own would bring Newtonsoft.Json and all that it needs into memory at each start.
+/// Replaces Akka's fallback serializer, which loads Newtonsoft.Json and its dependencies at every start. No object leaves the process that way: messages for other hosts
+/// are encoded by <see cref="MeshNet.Messages"/>.
 /// </summary>
 internal sealed class RefusingSerializer : Serializer
 {
-    /// <summary>As Akka makes a serializer that has settings.</summary>
+    /// <summary>Used by Akka when the serializer has settings.</summary>
     public RefusingSerializer(ExtendedActorSystem system, Config _)
         : base(system)
     {
     }
 
-    /// <summary>As Akka makes one that has none.</summary>
+    /// <summary>Used by Akka when it has no settings.</summary>
     public RefusingSerializer(ExtendedActorSystem system)
         : base(system)
     {
     }
 
-    /// <summary>Akka's own are below 100.</summary>
+    /// <summary>Akka's own ids are below 100.</summary>
     public override int Identifier => 7946;
 
     public override bool IncludeManifest => false;
@@ -33,5 +33,5 @@ internal sealed class RefusingSerializer : Serializer
 
     /// <exception cref="NotSupportedException">Always.</exception>
     public override object FromBinary(byte[] bytes, Type type) =>
-        throw new NotSupportedException($"nothing is made from bytes by the name of a type, here {type}");
+        throw new NotSupportedException($"deserialization by type name is not supported ({type})");
 }

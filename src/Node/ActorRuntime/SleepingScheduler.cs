@@ -8,16 +8,15 @@ using MeshNet.Actors.AdminCluster;
 namespace MeshNet.Node.ActorRuntime;
 
 /// <summary>
-/// The timers of an actor system: one thread, which sleeps until the next tick at which something is due. Akka's own scheduler has .NET's timer thread
-/// wake the thread pool at each tick, and waking up is most of what an idle daemon does. While the admin cluster is calm, what Akka repeats for ever it
-/// repeats rarely. Akka makes it by its name in akka.conf.
+/// A scheduler with one thread that sleeps until the next tick with a timer due. Akka's own wakes the thread pool on every tick, which is most of an idle daemon's CPU
+/// time. While the admin cluster is stable, periodic timers are slowed down. Akka creates it by type name from akka.conf.
 /// </summary>
 public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposable
 {
-    /// <summary>Between two looks of a calm cluster.</summary>
+    /// <summary>Minimum timer period while the admin cluster is stable.</summary>
     private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>A thread cannot wait for as long as a timer may.</summary>
+    /// <summary>A timer's delay can exceed Monitor.Wait's maximum.</summary>
     private static readonly TimeSpan SleepMax = TimeSpan.FromDays(1);
 
     private readonly object _gate = new();
@@ -131,13 +130,13 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
             }
             catch (Exception failure)
             {
-                // It would end the daemon.
+                // Unhandled, it would kill the daemon.
                 Log.Error(failure, "a timer failed");
             }
         }
     }
 
-    /// <returns>Null once the system has ended.</returns>
+    /// <returns>Null once disposed.</returns>
     private Action? Next()
     {
         lock (_gate)
@@ -163,7 +162,7 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
         _alarms.Remove(alarm);
         if (alarm.Interval > TimeSpan.Zero)
         {
-            // It keeps its pace, but does not make up for the turns that it missed while the process stood still.
+            // Keep a fixed rate, but skip the periods missed while the process was suspended.
             TimeSpan next = alarm.Due + (_isCalm && alarm.Interval < CalmInterval ? CalmInterval : alarm.Interval);
             Set(alarm, next > now ? next : now);
         }
@@ -171,8 +170,8 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
         return alarm.Action;
     }
 
-    /// <param name="Number">Tells apart those that are due at the same time.</param>
-    /// <param name="Interval">Zero: it rings once.</param>
+    /// <param name="Number">Orders timers that are due at the same time.</param>
+    /// <param name="Interval">Zero for a one-shot timer.</param>
     private sealed record Alarm(long Number, TimeSpan Interval, Action Action)
     {
         public TimeSpan Due { get; set; }

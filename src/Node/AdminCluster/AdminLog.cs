@@ -4,8 +4,8 @@ using Akka.Event;
 namespace MeshNet.Node.AdminCluster;
 
 /// <summary>
-/// What the admin system logs goes into the log of the node's own. Akka's remoting calls each host that it does not reach an error, with a stack trace;
-/// membership has told of it already, so what Akka itself says there is only for those who look for a fault.
+/// Forwards the admin system's log to the main system's. Akka's own lines become debug: remoting logs an error with a stack trace for every unreachable host, which
+/// membership has already reported.
 /// </summary>
 internal sealed class AdminLog(IActorRefProvider provider, EventStream log) : MinimalActorRef
 {

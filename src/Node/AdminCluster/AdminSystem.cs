@@ -8,19 +8,19 @@ using MeshNet.Node.ActorRuntime;
 namespace MeshNet.Node.AdminCluster;
 
 /// <summary>
-/// The second actor system of a node, which speaks with those of the other hosts. Nothing in addresses, replication or the data path
-/// reads it, and it starts beside them: what fails here is told to those who ask it.
+/// The host's second actor system, which talks to its peers on other hosts. IPAM, replication and the data path do not depend on it, and it starts in parallel with them:
+/// its failures affect only its callers.
 /// </summary>
 public sealed class AdminSystem : IAsyncDisposable
 {
     private const string Section = "admin.conf";
 
-    /// <summary>The first search for a host's admin system; each further one takes twice as long.</summary>
+    /// <summary>Timeout of the first lookup of a host's admin system; it doubles on each retry.</summary>
     private static readonly TimeSpan FirstTry = TimeSpan.FromMilliseconds(300);
 
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The end of the cluster's member and then of its system may take 8 s.</summary>
+    /// <summary>Leaving the Akka cluster and terminating the system may take 8 s.</summary>
     private static readonly TimeSpan SupervisorTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HostApi _api;
@@ -29,10 +29,10 @@ public sealed class AdminSystem : IAsyncDisposable
 
     private AdminSystem(HostApi api, IActorRef receiver, IActorRef supervisor) => (_api, _receiver, _supervisor) = (api, receiver, supervisor);
 
-    /// <param name="node">The system that the node's other actors are in.</param>
-    /// <param name="self">This node.</param>
-    /// <param name="transport">Seals what goes to other hosts.</param>
-    /// <param name="membership">Says who is to be in one cluster with this host's admin system.</param>
+    /// <param name="node">The main actor system.</param>
+    /// <param name="self">This host's id.</param>
+    /// <param name="transport">Encrypts and authenticates traffic to other hosts.</param>
+    /// <param name="membership">Determines which hosts belong in the admin cluster.</param>
     /// <param name="socketPath">Where this daemon serves its management API.</param>
     public static AdminSystem Start(ActorSystem node, NodeId self, IActorRef transport, IActorRef membership, string socketPath)
     {
@@ -50,7 +50,7 @@ public sealed class AdminSystem : IAsyncDisposable
         }
     }
 
-    /// <summary>Never fails: what is wrong is part of the status.</summary>
+    /// <summary>Never throws: errors are part of the status.</summary>
     public async Task<AdminStatus> StatusAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         try
@@ -59,16 +59,16 @@ public sealed class AdminSystem : IAsyncDisposable
         }
         catch (AskTimeoutException)
         {
-            return new AdminStatus([], 0, 0, 0, "it gives no answer: see the daemon's log");
+            return new AdminStatus([], 0, 0, 0, "it does not respond: see the daemon's log");
         }
     }
 
-    /// <summary>Begins anew. Questions that are on their way are lost.</summary>
-    /// <exception cref="AskTimeoutException">The steward does not answer.</exception>
+    /// <summary>Restarts the admin system. Requests in flight are lost.</summary>
+    /// <exception cref="AskTimeoutException">The supervisor did not respond.</exception>
     public Task RestartAsync(TimeSpan timeout, CancellationToken cancellation) => _supervisor.Ask<Done>(new RestartAdmin(), timeout, cancellation);
 
     /// <exception cref="ActorNotFoundException">The host's admin system was not reached in time.</exception>
-    /// <exception cref="AskTimeoutException">It was, and gave no answer.</exception>
+    /// <exception cref="AskTimeoutException">The host was reached but did not respond.</exception>
     public async Task<HostAnswer> AskAsync(NodeId host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
@@ -79,7 +79,7 @@ public sealed class AdminSystem : IAsyncDisposable
         TimeSpan Left() => TimeSpan.FromTicks(Math.Max((timeout - Stopwatch.GetElapsedTime(began)).Ticks, 1));
     }
 
-    /// <summary>A question may do something, so it is sent once, when the way is known to be open. What is sent to a host that has just restarted is lost.</summary>
+    /// <summary>Resolves the remote actor first: a request may have side effects, so it is sent only once, and messages to a host that has just restarted are lost.</summary>
     private static async Task<IActorRef> FindAsync(ActorSystem system, NodeId host, TimeSpan timeout, CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
@@ -94,7 +94,7 @@ public sealed class AdminSystem : IAsyncDisposable
             }
             catch (ActorNotFoundException) when (left > wait)
             {
-                // It may also answer at once that the actor is not there yet.
+                // The lookup can fail at once if the actor does not exist yet, so wait before retrying.
                 await next.ConfigureAwait(false);
             }
         }

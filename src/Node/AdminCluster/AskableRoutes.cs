@@ -1,12 +1,12 @@
 namespace MeshNet.Node.AdminCluster;
 
 /// <summary>
-/// What other hosts may ask of this one. A command that looks at all hosts needs its route here. Never a route that tells the
-/// token, that asks other hosts in turn, or whose answer does not end.
+/// The allowlist of routes that other hosts may call; a mesh-wide command needs its route here. Never add one that reveals the token, calls other hosts in turn, or
+/// streams without end.
 /// </summary>
 internal static class AskableRoutes
 {
-    /// <summary>A star stands for one name.</summary>
+    /// <summary>A star matches one path segment.</summary>
     private static readonly (string Method, string Path)[] All =
     [
         ("GET", "/meshnet/status"),

@@ -6,10 +6,10 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.AdminCluster;
 
-/// <summary>Answers other hosts by asking the daemon's own socket, as the command line here does.</summary>
+/// <summary>Serves other hosts' requests by proxying them to the daemon's own unix socket.</summary>
 internal sealed class HostApi : IHostApi, IDisposable
 {
-    /// <summary>Questions at once; a mesh of 1,000 hosts in which everybody asks everybody must not stop the daemon's own work.</summary>
+    /// <summary>Limit on concurrent requests, so that 1,000 hosts all querying each other cannot starve the daemon.</summary>
     private const int AnsweringMax = 32;
 
     private static readonly Uri Root = new("http://meshnet");
@@ -25,26 +25,26 @@ internal sealed class HostApi : IHostApi, IDisposable
 
     public async Task<HostAnswer> AskAsync(HostQuestion question, CancellationToken cancellation)
     {
-        // As the server will read it: dots in a path lead elsewhere.
+        // Normalize as the server will: dot segments could bypass the allowlist.
         if (!Uri.TryCreate(Root, question.Path, out Uri? address) || address.Host != Root.Host
             || !AskableRoutes.Contain(question.Method, address.AbsolutePath))
         {
-            return Refuse(HttpStatusCode.Forbidden, $"{question.Method} {question.Path} cannot be asked from another host: run the command there");
+            return Refuse(HttpStatusCode.Forbidden, $"{question.Method} {question.Path} cannot be called from another host: run the command on that host");
         }
 
         try
         {
             return Interlocked.Increment(ref _answering) <= AnsweringMax
                 ? await ForwardAsync(question, address, cancellation).ConfigureAwait(false)
-                : Refuse(HttpStatusCode.ServiceUnavailable, $"this host is answering {AnsweringMax} other questions: ask again in a moment");
+                : Refuse(HttpStatusCode.ServiceUnavailable, $"this host is busy with {AnsweringMax} other requests: try again in a moment");
         }
         catch (HttpRequestException error)
         {
-            return Refuse(HttpStatusCode.BadGateway, $"the daemon's own socket gave no whole answer: {error.Message}");
+            return Refuse(HttpStatusCode.BadGateway, $"the daemon's own socket returned an incomplete response: {error.Message}");
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return Refuse(HttpStatusCode.GatewayTimeout, $"the daemon's own socket gave no answer within {_http.Timeout.TotalSeconds:0} s: see its log");
+            return Refuse(HttpStatusCode.GatewayTimeout, $"the daemon's own socket did not respond within {_http.Timeout.TotalSeconds:0} s: see its log");
         }
         finally
         {

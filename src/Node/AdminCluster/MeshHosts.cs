@@ -5,15 +5,15 @@ using MeshNet.Node.Lifecycle;
 
 namespace MeshNet.Node.AdminCluster;
 
-/// <summary>Asks the hosts that membership knows. Who is silent, and why, is part of the answer.</summary>
-internal sealed class MeshHosts(MeshPresence place) : IMeshHosts
+/// <summary>Sends requests to the mesh's members. A host that does not respond yields a result with the reason.</summary>
+internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
 {
     private const int DigitsMin = 4;
 
     public async IAsyncEnumerable<HostResult> AskAllAsync(
         HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        AdminSystem admin = place.Admin();
+        AdminSystem admin = presence.Admin();
         Member[] members = await MembersAsync(cancellation).ConfigureAwait(false);
         Task<HostResult>[] asked = [.. members.Select(member => AskAsync(admin, member, question, timeout, cancellation))];
         await foreach (Task<HostResult> answered in Task.WhenEach(asked).WithCancellation(cancellation).ConfigureAwait(false))
@@ -24,14 +24,14 @@ internal sealed class MeshHosts(MeshPresence place) : IMeshHosts
 
     public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
-        AdminSystem admin = place.Admin();
+        AdminSystem admin = presence.Admin();
         Member member = Find(await MembersAsync(cancellation).ConfigureAwait(false), host);
         return await AskAsync(admin, member, question, timeout, cancellation).ConfigureAwait(false);
     }
 
     private async Task<Member[]> MembersAsync(CancellationToken cancellation)
     {
-        MembershipView view = await place.MembersAsync(cancellation).ConfigureAwait(false);
+        MembershipView view = await presence.MembersAsync(cancellation).ConfigureAwait(false);
         return [.. view.Members.Values.Where(member => member.Status != MemberStatus.Left)];
     }
 
@@ -65,19 +65,19 @@ internal sealed class MeshHosts(MeshPresence place) : IMeshHosts
         }
         catch (ActorNotFoundException) when (member.Admin == AdminPlace.None)
         {
-            // A host that went away a moment ago is suspected by now.
+            // A host that has just failed is suspect by now.
             Member[] now = await MembersAsync(cancellation).ConfigureAwait(false);
             return now.All(other => other.Id != member.Id || other.Status != MemberStatus.Alive) ? Absent(member) : new(
                 member,
                 null,
-                $"{member.Name} ({member.Address}) cannot be asked: its meshnet is older than this command, or meshnet.admin.enabled is off there");
+                $"{member.Name} ({member.Address}) cannot be queried: its meshnet is older than this command, or meshnet.admin.enabled is off there");
         }
         catch (Exception late) when (late is ActorNotFoundException or AskTimeoutException)
         {
-            return new(member, null, $"{member.Name} ({member.Address}) gave no answer within {timeout.TotalSeconds:0.###} s: see 'meshnet status' there");
+            return new(member, null, $"{member.Name} ({member.Address}) did not respond within {timeout.TotalSeconds:0.###} s: see 'meshnet status' there");
         }
     }
 
     private static HostResult Absent(Member member) =>
-        new(member, null, $"{member.Name} ({member.Address}) does not answer the mesh: see 'meshnet doctor'");
+        new(member, null, $"{member.Name} ({member.Address}) is unreachable: see 'meshnet doctor'");
 }

@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Api;
 
-/// <summary>A management call that cannot be done, with the HTTP status that says of which kind the reason is.</summary>
+/// <summary>A failed management call, with the HTTP status that classifies the error.</summary>
 public sealed class ControlException(int status, string message, Exception? cause = null) : Exception(message, cause)
 {
     public int Status { get; } = status;
@@ -15,9 +15,9 @@ public sealed class ControlException(int status, string message, Exception? caus
 
     public static ControlException BadRequest(string message) => new(400, message);
 
-    /// <summary>What this host needs for it does not work now; it may later.</summary>
+    /// <summary>A dependency on this host is unavailable; a retry may succeed.</summary>
     public static ControlException Unavailable(string message, Exception cause) => new(503, message, cause);
 
-    /// <summary>Somebody who was asked gave no answer.</summary>
+    /// <summary>An actor or another host timed out.</summary>
     public static ControlException Late(string message, Exception? cause = null) => new(504, message, cause);
 }

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Hosting;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// This host's journal: as JSON what it has, as server-sent events (HTML standard, 9.2) also what comes. A reader that was cut off goes on
-/// where it was with <c>Last-Event-ID</c>, as browsers do by themselves. And the journals of all hosts as one stream.
+/// Serves this host's event journal as JSON, or follows it as server-sent events (HTML standard, 9.2). A disconnected client resumes with <c>Last-Event-ID</c>, as
+/// browsers do automatically. Also serves all hosts' journals as one stream.
 /// </summary>
 public static class EventRoutes
 {
@@ -23,11 +23,11 @@ public static class EventRoutes
     private const string SinceKey = "since";
     private const string AfterKey = "after";
 
-    /// <summary>When nothing happens a stream repeats where it is, so that each side finds out when the other one has gone.</summary>
+    /// <summary>An idle stream repeats its last event id, so that each side detects a dead connection.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
 
-    /// <param name="all">Those of all hosts, not of this one.</param>
-    /// <param name="since">As <see cref="EventStart"/> reads it; null for now.</param>
+    /// <param name="all">The events of all hosts, not only this one.</param>
+    /// <param name="since">In <see cref="EventStart"/>'s format; null for now.</param>
     public static string PathSince(bool all, string? since) =>
         (all ? PathOfAll : Path) + (since is null ? "" : $"?{SinceKey}={Uri.EscapeDataString(since)}");
 
@@ -49,7 +49,7 @@ public static class EventRoutes
     private static bool IsStream(HttpRequest request) =>
         request.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType.Equals(StreamType, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>What the journal has of what was asked for; null when the request does not say from where on.</summary>
+    /// <summary>The requested events; null if the request names no starting point.</summary>
     private static ImmutableArray<EventRow>? Read(HttpRequest request, EventJournal journal)
     {
         RequireOnly(request, SinceKey, AfterKey);
@@ -70,11 +70,11 @@ public static class EventRoutes
 
     private static ulong Number(string text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
         ? number
-        : throw ControlException.BadRequest($"'{text}' is not the number of an event");
+        : throw ControlException.BadRequest($"'{text}' is not an event number");
 
     private static Task FollowAsync(HttpContext context, EventJournal journal)
     {
-        // First the number: what is written down meanwhile is then sent, and nothing is left out.
+        // Read the last number first, so that events added meanwhile are not lost.
         ulong last = journal.Last;
         ImmutableArray<EventRow> events = Read(context.Request, journal) ?? [];
         return StreamAsync(context, async end =>
@@ -98,7 +98,7 @@ public static class EventRoutes
         {
             await foreach (ImmutableArray<EventRow> events in new MeshEvents(control).ReadAsync(since, end).ConfigureAwait(false))
             {
-                // A comment, which readers skip, shows that the daemon is there.
+                // Keep-alive: an SSE comment, which clients ignore.
                 await WriteAsync(context, events.IsEmpty ? ":\n\n" : string.Concat(events.Select(Show)), end).ConfigureAwait(false);
             }
         });
@@ -119,7 +119,7 @@ public static class EventRoutes
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // The daemon ends, and the stream with it: its reader comes back and goes on where it was.
+            // The daemon is stopping. The client reconnects and resumes.
         }
     }
 

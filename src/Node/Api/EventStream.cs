@@ -4,36 +4,35 @@ using Microsoft.AspNetCore.Http;
 namespace MeshNet.Node.Api;
 
 /// <summary>One event for a client's <c>EventSource</c>.</summary>
-/// <param name="Type">What the client listens for.</param>
+/// <param name="Type">The event name.</param>
 /// <param name="Data">One line.</param>
 public readonly record struct StreamedEvent(string Type, string Data);
 
 /// <summary>
-/// What happens, told to one client as server-sent events for as long as it listens. Those who tell never wait: a client that falls too far
-/// behind is cut off, and learns by that that it has missed something.
+/// Streams server-sent events to one client. Producers never block: a client that falls too far behind is disconnected, which shows it that it has missed events.
 /// </summary>
-/// <param name="quiet">After this long without news a comment is sent, so that neither side takes the connection for dead.</param>
-public sealed class EventStream<T>(TimeSpan quiet)
+/// <param name="keepAlive">Idle time after which a keep-alive comment is sent.</param>
+public sealed class EventStream<T>(TimeSpan keepAlive)
 {
-    /// <summary>As many as Akka keeps for a slow client.</summary>
+    /// <summary>Akka's buffer size for a slow client.</summary>
     public const int WaitingMax = 128;
 
-    private readonly Channel<T> _news = Channel.CreateBounded<T>(new BoundedChannelOptions(WaitingMax) { SingleReader = true });
+    private readonly Channel<T> _queue = Channel.CreateBounded<T>(new BoundedChannelOptions(WaitingMax) { SingleReader = true });
 
-    public void Tell(T news)
+    public void Tell(T item)
     {
-        if (!_news.Writer.TryWrite(news))
+        if (!_queue.Writer.TryWrite(item))
         {
-            // One that does not read at all holds up its own answer only, and the server's least rate ends that.
-            _news.Writer.TryComplete(new ControlException(
-                StatusCodes.Status408RequestTimeout, $"the client is cut off, because {WaitingMax} events waited for it to read"));
+            // A client that never reads blocks only its own response, until Kestrel's minimum data rate aborts it.
+            _queue.Writer.TryComplete(new ControlException(
+                StatusCodes.Status408RequestTimeout, $"the client reads too slowly and was disconnected with {WaitingMax} events queued"));
         }
     }
 
-    /// <summary>There will be no more; the client gets what waits, and then the end.</summary>
-    public void End() => _news.Writer.TryComplete();
+    /// <summary>Ends the stream once the client has received the queued events.</summary>
+    public void End() => _queue.Writer.TryComplete();
 
-    /// <summary>Answers a request with the stream, until it ends or the client goes.</summary>
+    /// <summary>Writes the stream to the response until it ends or the client disconnects.</summary>
     /// <exception cref="ControlException">The client read too slowly.</exception>
     public async Task SendAsync(HttpContext context, Func<T, IEnumerable<StreamedEvent>> show)
     {
@@ -42,12 +41,12 @@ public sealed class EventStream<T>(TimeSpan quiet)
         response.ContentType = EventRoutes.StreamType;
         response.Headers.CacheControl = "no-store";
         await response.Body.FlushAsync(stop).ConfigureAwait(false);
-        Task<bool> more = _news.Reader.WaitToReadAsync(stop).AsTask();
+        Task<bool> more = _queue.Reader.WaitToReadAsync(stop).AsTask();
         while (true)
         {
             try
             {
-                if (!await more.WaitAsync(quiet, stop).ConfigureAwait(false))
+                if (!await more.WaitAsync(keepAlive, stop).ConfigureAwait(false))
                 {
                     return;
                 }
@@ -58,15 +57,15 @@ public sealed class EventStream<T>(TimeSpan quiet)
                 continue;
             }
 
-            while (_news.Reader.TryRead(out T? news))
+            while (_queue.Reader.TryRead(out T? item))
             {
-                foreach (StreamedEvent happened in show(news))
+                foreach (StreamedEvent happened in show(item))
                 {
                     await response.WriteAsync($"event: {happened.Type}\ndata: {happened.Data}\n\n", stop).ConfigureAwait(false);
                 }
             }
 
-            more = _news.Reader.WaitToReadAsync(stop).AsTask();
+            more = _queue.Reader.WaitToReadAsync(stop).AsTask();
         }
     }
 }

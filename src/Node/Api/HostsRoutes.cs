@@ -9,8 +9,8 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// Any route that may be asked from afar, of all hosts or of one: <c>/meshnet/all/status</c> gives a line of JSON for each host as its answer comes,
-/// <c>/meshnet/hosts/NAME/status</c> what that host answers. Over TCP they need a <see cref="WritePermission"/>.
+/// Proxies an allowlisted route to all hosts or to one: <c>/meshnet/all/status</c> returns a JSON line per host as responses arrive, <c>/meshnet/hosts/NAME/status</c>
+/// returns that host's response. Over TCP both need a <see cref="WritePermission"/>.
 /// </summary>
 public static class HostsRoutes
 {
@@ -72,7 +72,7 @@ public static class HostsRoutes
         {
             TimeSpan timeout = HoconReader.FromValue(Timeout, text, "the query").GetTimeSpan(Timeout, allowInfinite: false);
             return timeout > TimeSpan.Zero && timeout <= TimeoutMax ? timeout
-                : throw ControlException.BadRequest($"patience is {text}: give a time up to {TimeoutMax.TotalSeconds:0}s, for example 2s");
+                : throw ControlException.BadRequest($"the timeout 'patience={text}' is out of range: give a duration up to {TimeoutMax.TotalSeconds:0}s, for example 2s");
         }
         catch (HoconException error)
         {
@@ -95,7 +95,7 @@ public static class HostsRoutes
         }
         catch (JsonException error)
         {
-            return new(result.Host.Name, node, answer.Status, null, $"its answer is no JSON ({error.Message}): see the log of its daemon");
+            return new(result.Host.Name, node, answer.Status, null, $"its response is not JSON ({error.Message}): see its daemon's log");
         }
     }
 }

@@ -6,51 +6,51 @@ using MeshNet.Node.Metrics;
 
 namespace MeshNet.Node.Api;
 
-/// <summary>What the management API can do with the daemon behind it.</summary>
-/// <exception cref="ControlException">From every method: why not, as a sentence.</exception>
+/// <summary>The daemon operations behind the management API.</summary>
+/// <exception cref="ControlException">Thrown by any method, with a message for the user.</exception>
 public interface IMeshControl
 {
-    /// <summary>What has happened on this host, in a mesh or not.</summary>
+    /// <summary>This host's event journal, available in or out of a mesh.</summary>
     EventJournal Events { get; }
 
-    /// <summary>The hosts of the mesh, to be asked about themselves.</summary>
+    /// <summary>Sends requests to the mesh's hosts.</summary>
     IMeshHosts Hosts { get; }
 
     Task<StatusReport> StatusAsync(CancellationToken cancellation);
 
-    /// <summary>The status with the figures that it is made of.</summary>
+    /// <summary>The status and the raw data behind it.</summary>
     Task<Figures> FiguresAsync(CancellationToken cancellation);
 
-    /// <summary>Founds a mesh and gives the line by which another host joins.</summary>
+    /// <summary>Creates a mesh and returns the join command.</summary>
     Task<string> InitAsync(string advertise, CancellationToken cancellation);
 
     Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation);
 
     Task<string> LeaveAsync(CancellationToken cancellation);
 
-    /// <summary>Begins anew with the system through which hosts ask each other, and touches nothing else.</summary>
+    /// <summary>Restarts the admin system, which carries host-to-host requests, and nothing else.</summary>
     Task<string> RestartAdminAsync(CancellationToken cancellation);
 
-    /// <summary>Gives this host a new key pair for encrypted networks, if all others can hear of it.</summary>
+    /// <summary>Rotates this host's WireGuard key pair, provided that all other hosts are reachable.</summary>
     Task<string> RotateTunnelKeyAsync(CancellationToken cancellation);
 
-    /// <summary>Removes hosts that are gone for good, and says what their addresses still wait for.</summary>
+    /// <summary>Removes hosts permanently, and reports what reclaiming their addresses still waits for.</summary>
     Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation);
 
-    /// <summary>The line by which another host joins.</summary>
+    /// <summary>The command that joins another host to this mesh.</summary>
     Task<string> JoinLineAsync(CancellationToken cancellation);
 
     Task<MembershipView> MembersAsync(CancellationToken cancellation);
 
-    /// <summary>Tells the members, now and after each change, and null when this host's part in the mesh has ended; from any thread, until disposed.</summary>
+    /// <summary>Calls back with the members now and on each change, and with null when this host leaves the mesh; on any thread, until disposed.</summary>
     IDisposable WatchMembers(Action<MembershipView?> changed);
 
     Task<MeshView> ViewAsync(CancellationToken cancellation);
 
-    /// <summary>Tries the paths between this host and all others, which takes two seconds.</summary>
+    /// <summary>Probes the paths between this host and all others, which takes two seconds.</summary>
     Task<PathReports> PathsAsync(CancellationToken cancellation);
 
-    /// <summary>Has the doctor examine this host, which takes some seconds.</summary>
+    /// <summary>Runs the doctor's checks on this host, which takes some seconds.</summary>
     Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation);
 
     VitalsRow Vitals();
@@ -58,27 +58,26 @@ public interface IMeshControl
     /// <summary>Every setting in force, by its path, without secrets.</summary>
     SettingRow[] Settings();
 
-    /// <summary>Changes from which level up the daemon logs, and says what follows.</summary>
+    /// <summary>Sets the log level and returns a confirmation.</summary>
     string SetLogLevel(string level);
 
-    /// <summary>What this host has of the way from a container of its own to another. Where they do not hear each other, that takes some seconds.</summary>
-    /// <param name="from">The one here, as a user would call it.</param>
-    /// <param name="to">The other one.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <summary>This host's half of a trace from a local container to another. Takes some seconds if they cannot reach each other.</summary>
+    /// <param name="from">The local container's name, address or id.</param>
+    /// <param name="to">The peer container's.</param>
     Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation);
 
-    /// <summary>The containers of this host that do not let in everything.</summary>
+    /// <summary>This host's containers that have a policy.</summary>
     Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation);
 
     /// <summary>The bridges that hosts export.</summary>
     Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation);
 
-    /// <summary>Lets the other hosts reach the containers of a bridge of this host.</summary>
+    /// <summary>Makes the containers on a local bridge reachable from the other hosts.</summary>
     Task<string> ExportBridgeAsync(string name, CancellationToken cancellation);
 
-    /// <summary>The ports by which every host leads to services.</summary>
+    /// <summary>The ingress ports, which every host forwards to services.</summary>
     Task<IngressRow[]> IngressAsync(CancellationToken cancellation);
 
-    /// <summary>Asks the replicated state; a refusal comes as an exception.</summary>
+    /// <summary>Sends a request to the replicated state; throws if it is refused.</summary>
     Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation);
 }

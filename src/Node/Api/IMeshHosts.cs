@@ -1,22 +1,22 @@
 namespace MeshNet.Node.Api;
 
-/// <summary>The hosts of the mesh, each of which can be asked what its own management API knows.</summary>
-/// <exception cref="ControlException">From every method: this host is in no mesh, or its admin cluster is switched off.</exception>
+/// <summary>Calls the management API of the mesh's hosts.</summary>
+/// <exception cref="ControlException">Thrown by any method if this host is in no mesh or its admin cluster is off.</exception>
 public interface IMeshHosts
 {
     /// <summary>Asks every host of the mesh at once, this one included.</summary>
     /// <param name="question">A request that <see cref="AdminCluster.AskableRoutes"/> lists.</param>
-    /// <param name="timeout">After this time a host counts as silent.</param>
-    /// <returns>One result for each host, in the order in which they come.</returns>
+    /// <param name="timeout">How long to wait for each host.</param>
+    /// <returns>One result per host, in order of arrival.</returns>
     IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Asks one host.</summary>
-    /// <param name="host">Its name, or its id or the beginning of it.</param>
+    /// <param name="host">The host's name, id or id prefix.</param>
     /// <exception cref="ControlException">Also: there is no such host.</exception>
     Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation);
 }
 
-/// <summary>What came of asking one host.</summary>
-/// <param name="Answer">Null when there is none.</param>
-/// <param name="Error">Then: why, as a sentence.</param>
+/// <summary>The result of a request to one host.</summary>
+/// <param name="Answer">Null if the host did not respond.</param>
+/// <param name="Error">Why there is no response.</param>
 public sealed record HostResult(Member Host, HostAnswer? Answer, string? Error);

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace MeshNet.Node.Api;
 
-/// <summary>MeshNet's own routes, below /meshnet. Over TCP those for writing need a <see cref="WritePermission"/>. openapi.json describes each.</summary>
+/// <summary>MeshNet's own routes, under /meshnet. Over TCP, write routes need a <see cref="WritePermission"/>. openapi.json describes each.</summary>
 public static class ManagementRoutes
 {
     public static void MapReading(IEndpointRouteBuilder routes, IMeshControl control)
@@ -93,7 +93,7 @@ public static class ManagementRoutes
             await WriteAsync(context, await ChangeAsync(context, change).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
     }
 
-    /// <summary>The file is part of the program, so that it is always this version's.</summary>
+    /// <summary>The file is embedded, so it always matches this version.</summary>
     private static async Task DescribeAsync(HttpContext context)
     {
         using Stream document = typeof(ManagementRoutes).Assembly.GetManifestResourceStream("openapi.json")!;
@@ -123,7 +123,7 @@ public static class ManagementRoutes
         ImmutableSortedDictionary<string, string> auxiliary = request.AuxiliaryAddresses ?? ImmutableSortedDictionary<string, string>.Empty;
         if (labels.Concat(options).Concat(auxiliary).FirstOrDefault(pair => pair.Value is null) is { Key: { } empty })
         {
-            throw ControlException.BadRequest($"the value of '{empty}' is null: send a text");
+            throw ControlException.BadRequest($"the value of '{empty}' is null: send a string");
         }
 
         if (request is { EnableIPv6: false, IPv6Subnet.Length: > 0 })
@@ -133,7 +133,7 @@ public static class ManagementRoutes
 
         if (request.Subnet.Length == 0 && request.FurtherSubnets is [var further, ..])
         {
-            throw ControlException.BadRequest($"there is no first subnet beside the further one {further}: give Subnet as well");
+            throw ControlException.BadRequest($"the additional subnet {further} needs a first subnet: set Subnet as well");
         }
 
         if (!request.EnableIPv4 && request.Subnet.Length + request.IPRange.Length + auxiliary.Count > 0)
@@ -164,10 +164,10 @@ public static class ManagementRoutes
     {
         KeyStatus status = Rows.Key(await control.AskAsync<KeyReport>(RotateKey.Instance, cancellation).ConfigureAwait(false));
         return $"new key {status.Key} for {string.Join(", ", status.Hosts.Select(host => host.Reachable ? host.Name : $"{host.Name} (when it comes back)"))}: "
-            + "'meshnet key status' shows how far each is, and 'meshnet token' prints the new token when it is in use";
+            + "'meshnet key status' shows each host's progress, and 'meshnet token' prints the new token when it is in use";
     }
 
-    /// <summary>For what has nothing to say but that it is to be done.</summary>
+    /// <summary>Handles a command that takes no body.</summary>
     private static async Task<Answer> ChangeAsync(HttpContext context, Func<CancellationToken, Task<string>> change)
     {
         if (context.Request.ContentLength > 0)
@@ -182,7 +182,7 @@ public static class ManagementRoutes
 
     internal static string Value(HttpContext context, string key) => (string?)context.GetRouteValue(key) ?? "";
 
-    /// <param name="query">The one parameter that may follow the path.</param>
+    /// <param name="query">The only query parameter allowed.</param>
     internal static void Get<T>(IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, Func<HttpContext, Task<T>> work, string query = "")
     {
         RequestDelegate handler = async context =>

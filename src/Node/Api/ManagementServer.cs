@@ -16,18 +16,18 @@ using Microsoft.Extensions.Logging;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// Serves the management API: on the CLI's unix socket, which only root can open, and on a TCP address, the loopback by default, where
-/// everything but reading takes a <see cref="WritePermission"/>.
+/// Serves the management API on the CLI's root-only unix socket and on a TCP address (loopback by default), where everything but reading needs a
+/// <see cref="WritePermission"/>.
 /// </summary>
 public sealed class ManagementServer : IAsyncDisposable
 {
     /// <summary>The largest body that a request may have.</summary>
     internal const int BodyBytesMax = 1024 * 1024;
 
-    /// <summary>How many of the command line's own answers that never end may be under way.</summary>
+    /// <summary>Limit on open streams on the unix socket.</summary>
     private const int LocalStreamsMax = 256;
 
-    /// <summary>For requests under way when the daemon ends; then they are broken off.</summary>
+    /// <summary>Grace period for requests in flight at shutdown.</summary>
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(5);
 
     private readonly RequestFailures _failures;
@@ -45,11 +45,11 @@ public sealed class ManagementServer : IAsyncDisposable
     /// <summary>Where it listens: a URL for the socket and one for the TCP address.</summary>
     public IEnumerable<string> Urls => _listeners.SelectMany(listener => listener.Application.Urls);
 
-    /// <summary>All routes: twice those that both the socket and the TCP address serve.</summary>
+    /// <summary>All routes; one served on both the socket and TCP appears twice.</summary>
     internal IEnumerable<RouteEndpoint> Routes =>
         _listeners.SelectMany(listener => ((IEndpointRouteBuilder)listener.Application).DataSources).SelectMany(source => source.Endpoints).OfType<RouteEndpoint>();
 
-    /// <exception cref="ControlException">The TCP address cannot be served; nothing is served then.</exception>
+    /// <exception cref="ControlException">The TCP address cannot be served; the socket is then closed too.</exception>
     public static async Task<ManagementServer> StartAsync(string socketPath, ManagementSettings? settings, IMeshControl control, RequestFailed failed)
     {
         ManagementServer server = new(control, failed);
@@ -84,8 +84,8 @@ public sealed class ManagementServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Serves the TCP address as well. After a failure it can be tried again.</summary>
-    /// <exception cref="ControlException">It cannot be served now, and why.</exception>
+    /// <summary>Also serves the TCP address. Can be retried after a failure.</summary>
+    /// <exception cref="ControlException">The address cannot be served now.</exception>
     public async Task ServeAsync(ManagementSettings settings, IMeshControl control)
     {
         HttpsConnectionAdapterOptions? tls = settings.Certificate is { } files ? ServerCertificate.Read(files) : null;
@@ -102,7 +102,7 @@ public sealed class ManagementServer : IAsyncDisposable
                 EventRoutes.MapAll(permitted, control);
                 if (!settings.IsReadOnly)
                 {
-                    // Akka answers with 405 otherwise.
+                    // In read-only mode these get 405, as in Akka.
                     ClusterCommands.Map(permitted, control);
                 }
             }).ConfigureAwait(false);
@@ -152,7 +152,7 @@ public sealed class ManagementServer : IAsyncDisposable
 
     private async Task ServeAsync(Action<KestrelServerOptions> listen, string basePath, RequestLimits limits, Action<WebApplication> map)
     {
-        // Without a content root of its own the host watches the working directory for settings, which takes seconds when that is /.
+        // Without an explicit content root, ASP.NET watches the working directory for settings, which takes seconds when that is /.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
@@ -185,7 +185,7 @@ public sealed class ManagementServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes the base path off a request's path.</summary>
+    /// <summary>Strips the base path from a request's path.</summary>
     private static HttpContext Below(string basePath, HttpContext context)
     {
         HttpRequest request = context.Request;
@@ -202,7 +202,7 @@ public sealed class ManagementServer : IAsyncDisposable
     {
         public async ValueTask DisposeAsync()
         {
-            // Disposing alone breaks off the answers that are being written.
+            // Stop first: disposing alone aborts responses in progress.
             await Application.StopAsync().ConfigureAwait(false);
             await Application.DisposeAsync().ConfigureAwait(false);
             await Limits.DisposeAsync().ConfigureAwait(false);

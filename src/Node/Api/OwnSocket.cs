@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Api;
 
-/// <summary>The way to a daemon of this host, over its unix socket.</summary>
+/// <summary>Connects to the local daemon over its unix socket.</summary>
 internal static class OwnSocket
 {
     public static SocketsHttpHandler Handler(string path) => new()

@@ -5,8 +5,7 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// Routes that only read. Whoever may GET may also ask by HEAD, as load balancers and monitors do (RFC 9110, 9.3.2); the server leaves out the body by
-/// itself. A stream has no end, so there is nothing that its head could speak for.
+/// Read-only routes. Each also accepts HEAD, for load balancers and monitors (RFC 9110, 9.3.2); the server omits the body. Streams are the exception, as they never end.
 /// </summary>
 internal static class ReadRoutes
 {

@@ -8,10 +8,10 @@ using Failure = MeshNet.Node.Contracts.Failure;
 
 namespace MeshNet.Node.Api;
 
-/// <summary>Called for each request that failed: its method, path and sender, the status it was answered with, and the cause.</summary>
+/// <summary>Called for each failed request with its method, path and client, the response status, and the cause.</summary>
 public delegate void RequestFailed(string request, int status, Exception cause);
 
-/// <summary>Answers whatever goes wrong in a request with a fitting status and a sentence, in the form of the API asked.</summary>
+/// <summary>Turns any failure of a request into a status code and message, in the format of the API that was called.</summary>
 internal sealed class RequestFailures(RequestFailed failed)
 {
     public void Use(IApplicationBuilder application) => application.Use(next => context => GuardAsync(context, next));
@@ -28,7 +28,7 @@ internal sealed class RequestFailures(RequestFailed failed)
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            // The client has gone, and nobody is left to read an answer.
+            // The client has disconnected.
         }
         catch (Exception error)
         {
@@ -36,7 +36,7 @@ internal sealed class RequestFailures(RequestFailed failed)
             failed(Name(context), status, error);
             if (context.Response.HasStarted)
             {
-                // Half an answer must not look like a whole one.
+                // A truncated response must not look complete.
                 context.Abort();
                 return;
             }
@@ -45,7 +45,7 @@ internal sealed class RequestFailures(RequestFailed failed)
         }
     }
 
-    /// <summary>What a log calls a request. Nobody has an address on the daemon's own socket.</summary>
+    /// <summary>Describes a request for the log. Clients on the unix socket have no address.</summary>
     private static string Name(HttpContext context) =>
         $"{context.Request.Method} {context.Request.Path}{(context.Connection.RemoteIpAddress is { } sender ? $" from {sender}" : "")}";
 
@@ -55,13 +55,13 @@ internal sealed class RequestFailures(RequestFailed failed)
         BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } =>
             (StatusCodes.Status413PayloadTooLarge, $"the body is too large: send at most {ManagementServer.BodyBytesMax} bytes"),
         BadHttpRequestException unreadable => (unreadable.StatusCode, $"the request cannot be read: {unreadable.Message}"),
-        AskTimeoutException => (StatusCodes.Status504GatewayTimeout, "a part of the daemon gave no answer in time: see 'meshnet status' for which, and the daemon's log for why"),
+        AskTimeoutException => (StatusCodes.Status504GatewayTimeout, "a part of the daemon timed out: see 'meshnet status' for which, and the daemon's log for why"),
         StoreException refused => (StatusCodes.Status503ServiceUnavailable, refused.Message),
         _ => (StatusCodes.Status500InternalServerError,
             $"the daemon failed because of a bug ({error.GetType().Name}: {error.Message}): see its log, and please report it"),
     };
 
-    /// <summary>What the routing refused by itself.</summary>
+    /// <summary>The message for a request that routing itself rejected.</summary>
     private static string Unrouted(HttpContext context)
     {
         HttpRequest request = context.Request;
@@ -70,7 +70,7 @@ internal sealed class RequestFailures(RequestFailed failed)
             StatusCodes.Status404NotFound =>
                 $"there is no route {request.Path}: GET /meshnet/openapi.json lists them",
             StatusCodes.Status405MethodNotAllowed => $"{request.Path} takes {context.Response.Headers.Allow}, not {request.Method}",
-            int status => $"{request.Method} {request.Path} is answered with {status}",
+            int status => $"{request.Method} {request.Path} failed with status {status}",
         };
     }
 

@@ -5,19 +5,18 @@ using Microsoft.AspNetCore.Http;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// How much one listener takes on at once: requests of one client, and streams of all. What is above is refused immediately, so that a busy
-/// client finds out and the others are served.
+/// A listener's limits: request rate per client, and open streams in total. Excess requests are rejected at once, so that the client notices and others are still served.
 /// </summary>
-/// <param name="requestsPerSecond">Of one client, on average; null: as many as it sends.</param>
+/// <param name="requestsPerSecond">Average rate per client; null for unlimited.</param>
 /// <param name="streamsMax">How many requests to routes marked by <see cref="StreamRoutes.AsStream"/> may be open.</param>
 internal sealed class RequestLimits(int? requestsPerSecond, int streamsMax) : IAsyncDisposable
 {
-    /// <summary>Clients share so many counters, by their addresses: more would only cost memory.</summary>
+    /// <summary>Clients are hashed by address into this many token buckets, to bound memory.</summary>
     private const int Counters = 256;
 
     private readonly ConcurrencyLimiter _streams = new(new() { PermitLimit = streamsMax });
 
-    // Filled up when they are asked: the library's limiter for many clients would wake an idle daemon ten times a second instead.
+    // Replenished on demand: the library's partitioned limiter would wake an idle daemon ten times a second.
     private readonly TokenBucketRateLimiter[] _clients = requestsPerSecond is not { } rate ? [] :
     [
         .. Enumerable.Range(0, Counters).Select(_ => new TokenBucketRateLimiter(new()
@@ -57,7 +56,7 @@ internal sealed class RequestLimits(int? requestsPerSecond, int streamsMax) : IA
         if (!stream.IsAcquired)
         {
             throw new ControlException(
-                StatusCodes.Status503ServiceUnavailable, $"{streamsMax} streams are open, which is the most: close one, or raise meshnet.management.streams-max");
+                StatusCodes.Status503ServiceUnavailable, $"the limit of {streamsMax} open streams is reached: close one, or raise meshnet.management.streams-max");
         }
 
         await next(context).ConfigureAwait(false);
@@ -77,7 +76,7 @@ internal sealed class RequestLimits(int? requestsPerSecond, int streamsMax) : IA
     }
 }
 
-/// <summary>Marks the routes that answer for as long as their client listens.</summary>
+/// <summary>Marks routes that stream until the client disconnects.</summary>
 internal static class StreamRoutes
 {
     public static IEndpointConventionBuilder AsStream(this IEndpointConventionBuilder route) => route.WithMetadata(StreamMark.Instance);

@@ -4,19 +4,19 @@ using Microsoft.AspNetCore.Http;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// Whom a request that came over the loopback was meant for. A page from elsewhere can have its own name resolve to 127.0.0.1 and would then read
-/// this API in the browser of somebody who works on this host (DNS rebinding); its requests still carry that name.
+/// Checks the Host header of loopback requests against DNS rebinding: a foreign web page can resolve its own name to 127.0.0.1 and read this API through a local browser,
+/// but its requests still carry that name.
 /// </summary>
 internal static class RequestedHost
 {
-    /// <exception cref="ControlException">Each request over the loopback that asks for another name than <c>localhost</c>.</exception>
+    /// <exception cref="ControlException">A loopback request names a host other than <c>localhost</c>.</exception>
     public static void Use(IApplicationBuilder application) => application.Use(next => context =>
     {
         if (context.Connection.LocalIpAddress is { } own && IPAddress.IsLoopback(own) && !IsThisHost(context.Request.Host.Host))
         {
             throw new ControlException(
                 StatusCodes.Status421MisdirectedRequest,
-                $"this is not '{context.Request.Host.Host}': over the loopback ask for localhost or 127.0.0.1");
+                $"the Host header '{context.Request.Host.Host}' is not allowed on loopback: use localhost or 127.0.0.1");
         }
 
         return next(context);

@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace MeshNet.Node.Api;
 
-/// <summary>Reads what the management API proves itself with.</summary>
+/// <summary>Loads the management API's TLS certificate.</summary>
 internal static class ServerCertificate
 {
-    /// <exception cref="ControlException">A file cannot be read, or the two do not belong together.</exception>
+    /// <exception cref="ControlException">A file cannot be read, or the key does not match the certificate.</exception>
     public static HttpsConnectionAdapterOptions Read(CertificateFiles files)
     {
         try
@@ -25,7 +25,7 @@ internal static class ServerCertificate
         {
             throw ControlException.Unavailable(
                 $"the management API cannot be served with certificate {files.Certificate} and key {files.Key}: {error.Message.TrimEnd('.')}. "
-                + "Both are PEM files, the first with the certificate and those it was issued by, the second with its unencrypted private key",
+                + "Both must be PEM files: the first with the certificate and its chain, the second with its unencrypted private key",
                 error);
         }
     }

@@ -8,20 +8,20 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// What the <see cref="WebPage.PageRoutes">page</see> asks all hosts. Whoever may read may ask it: nothing is changed, no secret is told, and many
-/// readers together make the hosts no more work than one.
+/// The mesh-wide queries of the <see cref="WebPage.PageRoutes">web page</see>. Read access is enough: they change nothing, reveal no secret, and many readers cause no
+/// more load than one.
 /// </summary>
 internal sealed class Survey(IMeshControl control) : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>A host takes two seconds to try its ways.</summary>
+    /// <summary>A host takes two seconds to probe its paths.</summary>
     private static readonly TimeSpan PathProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SharedAnswers<ProblemRow[]> _problems = new(TimeSpan.FromSeconds(4));
     private readonly SharedAnswers<PathRow[]> _paths = new(TimeSpan.FromSeconds(50));
 
-    /// <summary>Whoever has mended something wants to see what became of it.</summary>
+    /// <summary>Traces are not cached, so that the effect of a fix shows at once.</summary>
     private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
 
     public void Map(IEndpointRouteBuilder routes)
@@ -47,14 +47,14 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         _traces.Dispose();
     }
 
-    /// <summary>What many hosts say is said once, and first.</summary>
+    /// <summary>Groups identical problems, those reported by the most hosts first.</summary>
     private async Task<ProblemRow[]> ProblemsAsync(CancellationToken cancellation)
     {
         List<(string Text, string Host)> found = [];
         await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), Timeout, cancellation).ConfigureAwait(false))
         {
             (StatusReport? status, string error) = Read(result, ModelJson.Default.StatusReport);
-            // Of one that has gone, the others tell.
+            // An unreachable host is already reported by the others.
             IEnumerable<string> texts = status is not null ? status.Problems : result.Host.Status == MemberStatus.Alive ? [error] : [];
             found.AddRange(texts.Select(text => (text, result.Host.Name)));
         }
@@ -86,7 +86,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         }).ConfigureAwait(false);
     }
 
-    /// <returns>The answer, or why there is none.</returns>
+    /// <returns>The response, or the error.</returns>
     private static (T? Answer, string Error) Read<T>(HostResult result, JsonTypeInfo<T> type)
         where T : class
     {
@@ -101,7 +101,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         }
         catch (JsonException error)
         {
-            return (null, $"its answer cannot be read: {error.Message}. Bring all hosts to one version of meshnet");
+            return (null, $"its response cannot be read: {error.Message}. Upgrade all hosts to the same version of meshnet");
         }
     }
 }

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Api;
 
 /// <summary>
-/// Who may use, over TCP, the routes that change something or tell a secret: whoever sends the token, if the settings let anybody. The daemon's
-/// own socket asks for none, because only root can open it.
+/// Guards the TCP routes that change state or reveal a secret: they need the bearer token, and read-only mode must be off. The unix socket needs no token, because only
+/// root can open it.
 /// </summary>
 internal sealed class WritePermission(ManagementSettings settings)
 {
@@ -39,7 +39,7 @@ internal sealed class WritePermission(ManagementSettings settings)
         if (!context.Request.IsHttps && !StaysOnThisHost(context.Connection))
         {
             throw ControlException.Forbidden(
-                "the token and the mesh's secrets would cross the network readable: set meshnet.management.certificate and key, or send the request from this host");
+                "the token and the mesh's secrets would cross the network in cleartext: set meshnet.management.certificate and key, or send the request from this host");
         }
 
         if (!Carries(context.Request, token))

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace MeshNet.Node.Contracts;
 
 /// <summary>One line of <c>meshnet bridge ls</c>.</summary>
-/// <param name="Error">Why this host does not reach its containers; empty where it does.</param>
+/// <param name="Error">Why this host cannot reach the bridge's containers; empty if it can.</param>
 public sealed record BridgeRow(string Name, string Host, string Subnet, [property: JsonPropertyName("Trouble")] string Error);
 
 /// <summary>Which bridge of this host to export.</summary>

@@ -1,8 +1,8 @@
 namespace MeshNet.Node.Contracts;
 
 /// <summary>
-/// <c>docker network inspect</c>'s own shape (Engine API, GET /networks/{id}), with the containers of all hosts in it. Fields that
-/// Docker does not have are gathered under <see cref="Mesh"/>.
+/// The format of <c>docker network inspect</c> (Engine API, GET /networks/{id}), with the containers of all hosts. Fields that Docker does not have are under
+/// <see cref="Mesh"/>.
 /// </summary>
 public sealed record NetworkInspection(
     string Name,
@@ -23,7 +23,7 @@ public sealed record InspectionIpam(string Driver, ImmutableSortedDictionary<str
 
 public sealed record InspectionSubnet(string Subnet, string Gateway, ImmutableSortedDictionary<string, string> AuxiliaryAddresses);
 
-/// <param name="Node">The host that the container runs on; Docker's own shape ends before it.</param>
+/// <param name="Node">The container's host. Docker's format lacks this and the following fields.</param>
 public sealed record InspectedContainer(
     string Name,
     string EndpointID,
@@ -37,5 +37,5 @@ public sealed record InspectedContainer(
     public bool NodeDead { get; init; }
 }
 
-/// <param name="Encrypted">Its options do not tell where the settings encrypt all networks.</param>
+/// <param name="Encrypted">Also true if the settings encrypt all networks, which the options do not show.</param>
 public sealed record InspectedMesh(uint Vni, string CreatedOn, string State, bool Encrypted);

@@ -3,25 +3,25 @@ using System.Text.Json.Serialization;
 namespace MeshNet.Node.Contracts;
 
 /// <summary>What <c>meshnet key status</c> shows.</summary>
-/// <param name="Key">A number that rises with every change, and a fingerprint of the secret.</param>
-/// <param name="MadeBy">The host that made it; empty for the one that the mesh began with.</param>
+/// <param name="Key">The key's generation number and a fingerprint of the secret.</param>
+/// <param name="MadeBy">The host that created it; empty for the mesh's initial key.</param>
 /// <param name="Seconds">How long this host has had it, at most since its daemon started.</param>
-/// <param name="Error">Why this host has no newer key although there is one, or empty.</param>
+/// <param name="Error">Why this host lacks a newer key that exists, or empty.</param>
 public sealed record KeyStatus(string Key, string MadeBy, long Seconds, [property: JsonPropertyName("Trouble")] string Error, ImmutableArray<HostKeyRow> Hosts)
 {
-    /// <summary>Between hosts that answer, a change takes seconds.</summary>
+    /// <summary>Among reachable hosts, a rotation takes seconds.</summary>
     private const long StuckAfterSeconds = 30;
 
     private IEnumerable<string> Waits => Hosts.Where(host => host.Reachable && host.Progress is HostKeyRow.Lacks or HostKeyRow.Has).Select(host => host.Name);
 
-    /// <summary>Some host that can be reached does not use the newest key yet.</summary>
+    /// <summary>A reachable host does not use the newest key yet.</summary>
     public bool IsChanging => Waits.Any();
 
     public string Describe() => IsChanging
-        ? $"the mesh's key is being changed to {Key}; not all use it yet: {string.Join(", ", Waits)}"
+        ? $"the mesh's key is being rotated to {Key}; hosts not using it yet: {string.Join(", ", Waits)}"
         : $"the mesh uses key {Key}{(MadeBy.Length == 0 ? "" : $", made on {MadeBy}")}";
 
-    /// <summary>What somebody has to do something about.</summary>
+    /// <summary>Conditions that need operator action.</summary>
     public IEnumerable<string> Problems()
     {
         if (Error.Length > 0)
@@ -31,17 +31,17 @@ public sealed record KeyStatus(string Key, string MadeBy, long Seconds, [propert
 
         if (IsChanging && Seconds >= StuckAfterSeconds)
         {
-            yield return $"{Describe()}: see their status; a host that is gone for good is removed by 'meshnet node rm'";
+            yield return $"{Describe()}: see their status; if a host is gone for good, remove it with 'meshnet node rm'";
         }
 
         foreach (HostKeyRow host in Hosts.Where(host => host.Progress == HostKeyRow.LeftOut))
         {
-            yield return $"{host.Name} joined with an old token while the mesh's key was being changed, and is shut out: run 'meshnet reset --force' there, "
+            yield return $"{host.Name} joined with an old token while the mesh's key was being rotated, and is locked out: run 'meshnet reset --force' there, "
                 + "start the daemon, and join with what 'meshnet token' prints here";
         }
     }
 
-    /// <summary>What goes on, or will come right by itself.</summary>
+    /// <summary>Conditions that resolve by themselves.</summary>
     public IEnumerable<string> Notices()
     {
         if (IsChanging && Seconds < StuckAfterSeconds)
@@ -52,8 +52,8 @@ public sealed record KeyStatus(string Key, string MadeBy, long Seconds, [propert
         string[] away = [.. Hosts.Where(host => !host.Reachable && host.Progress == HostKeyRow.Lacks).Select(host => host.Name)];
         if (away.Length > 0)
         {
-            yield return $"the mesh's key was changed while {string.Join(", ", away)} could not be reached: "
-                + "a host that comes back within seven days, and has missed no more than four changes, gets it by itself";
+            yield return $"the mesh's key was rotated while {string.Join(", ", away)} could not be reached: "
+                + "a host that comes back within seven days, and has missed no more than four rotations, gets it automatically";
         }
     }
 }

@@ -5,7 +5,7 @@ using MeshNet.Node.Doctor;
 
 namespace MeshNet.Node.Contracts;
 
-/// <summary>Generated readers and writers of the management API's answers: reflection is switched off in this program.</summary>
+/// <summary>Source-generated serializers for the management API's responses: reflection is disabled in this program.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.Unspecified)]
 [JsonSerializable(typeof(StatusReport))]
 [JsonSerializable(typeof(NodeRow[]))]
@@ -34,15 +34,15 @@ public sealed partial class ModelJson : JsonSerializerContext
 {
     private static ModelJson? s_sentences;
 
-    /// <summary>For sentences that somebody reads as they come.</summary>
+    /// <summary>For messages that people read as raw JSON.</summary>
     public static ModelJson Sentences => s_sentences ??= new(Plain(Default.Options));
 
-    /// <summary>Leaves quotation marks in sentences as people write them; nothing of it ends up in a page of HTML.</summary>
+    /// <summary>Leaves quotation marks unescaped, which is safe because the output is never embedded in HTML.</summary>
     internal static JsonSerializerOptions Plain(JsonSerializerOptions options) =>
         new(options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 }
 
-/// <summary>The same for streams, which have one object on each line.</summary>
+/// <summary>Serializers for streams, which have one object per line.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(HostLine))]
 public sealed partial class LineJson : JsonSerializerContext
@@ -52,7 +52,7 @@ public sealed partial class LineJson : JsonSerializerContext
     public static LineJson Sentences => s_sentences ??= new(ModelJson.Plain(Default.Options));
 }
 
-/// <summary>The same for requests. A field that is unknown, there twice or missing is a mistake, and the caller is told.</summary>
+/// <summary>Serializers for requests. An unknown, duplicate or missing field is an error.</summary>
 [JsonSourceGenerationOptions(
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     AllowDuplicateProperties = false,

@@ -14,20 +14,20 @@ public sealed record NodeRow(
     bool Self,
     bool Voter)
 {
-    /// <summary>What the host says of itself; absent where it was not asked, or did not answer.</summary>
+    /// <summary>Reported by the host itself; absent if it was not asked or did not respond.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeVitals? Vitals { get; init; }
 }
 
-/// <param name="MemoryBytes">Of the daemon, resident.</param>
-/// <param name="ClockAheadMilliseconds">Against the clock of the host that asked; 0 where they differ by less than the answers took.</param>
+/// <param name="MemoryBytes">The daemon's resident memory.</param>
+/// <param name="ClockAheadMilliseconds">Offset from the requesting host's clock; 0 if it is less than the round-trip time.</param>
 public sealed record NodeVitals(long UptimeSeconds, long MemoryBytes, long ClockAheadMilliseconds);
 
-/// <summary>Who decides on members, and what became of those who were removed.</summary>
+/// <summary>The epoch's voters and the state of host removals.</summary>
 public sealed record EpochRow(ulong Epoch, int Voters, ImmutableArray<RemovalRow> Removals);
 
-/// <summary>One removed node.</summary>
-/// <param name="WaitsFor">What is missing until its heir takes its addresses over; empty when it has.</param>
+/// <summary>One removed host.</summary>
+/// <param name="WaitsFor">What the successor waits for before taking over the addresses; empty once it has.</param>
 public sealed record RemovalRow(
     string Id,
     string Name,
@@ -37,15 +37,15 @@ public sealed record RemovalRow(
     bool Settled,
     ImmutableArray<string> WaitsFor)
 {
-    /// <summary>A sentence about a removal that is not settled yet.</summary>
+    /// <summary>Describes a removal that is still pending.</summary>
     public string Describe() =>
         $"{Name} ({Id[..8]}) was removed by {By} in epoch {Epoch}: {Successor} takes over its addresses and networks"
         + (WaitsFor.IsEmpty ? " soon" : $" after {string.Join(", ", WaitsFor)}");
 }
 
 /// <summary>Which paths between this host and another are open; null where the other did not report.</summary>
-/// <param name="ClockAheadMilliseconds">How far the other's clock is ahead; below zero when it is behind, null when it did not say.</param>
-/// <param name="ClockUncertaintyMilliseconds">How far wrong the former may be.</param>
+/// <param name="ClockAheadMilliseconds">The peer's clock offset: positive if ahead, negative if behind, null if not reported.</param>
+/// <param name="ClockUncertaintyMilliseconds">The error bound of that offset.</param>
 public sealed record PathRow(
     string Id,
     bool Stream,

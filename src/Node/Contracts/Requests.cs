@@ -1,18 +1,18 @@
 namespace MeshNet.Node.Contracts;
 
-/// <param name="Advertise">The address that the others reach this host at, with or without a port; empty: chosen by the default route.</param>
+/// <param name="Advertise">The address that other hosts reach this one at, with an optional port; empty: chosen by the default route.</param>
 public sealed record InitRequest(string Advertise = "");
 
 /// <param name="Address">Any member's address, with or without a port.</param>
-/// <param name="Replace">The name or id of the member that this machine was before, which it asserts off; or empty.</param>
+/// <param name="Replace">The name or id of this machine's former member, which is removed and asserted off; or empty.</param>
 public sealed record JoinCommand(string Token, string Address, string Advertise = "", string Replace = "");
 
-/// <param name="Subnet">CIDR; empty: one of the automatic pool.</param>
+/// <param name="Subnet">CIDR; empty: allocated from the automatic pool.</param>
 /// <param name="EnableIPv6">Containers get IPv6 addresses as well.</param>
 /// <param name="IPv6Subnet">CIDR; empty: a new one.</param>
 /// <param name="IPRange">CIDR; empty: containers get addresses out of the whole subnet.</param>
 /// <param name="EnableIPv4">False: containers get only IPv6 addresses.</param>
-/// <param name="AuxiliaryAddresses">Addresses by name that no container gets.</param>
+/// <param name="AuxiliaryAddresses">Named addresses that are reserved from allocation.</param>
 public sealed record NetworkRequest(
     string Name,
     string Subnet = "",
@@ -25,11 +25,11 @@ public sealed record NetworkRequest(
     string IPRange = "",
     ImmutableSortedDictionary<string, string>? AuxiliaryAddresses = null)
 {
-    /// <summary>CIDR; of IPv4, beside the first.</summary>
+    /// <summary>Additional IPv4 subnets, in CIDR notation.</summary>
     public ImmutableArray<string> FurtherSubnets { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
-/// <summary>What a command led to, as a sentence or an id.</summary>
+/// <summary>A command's result: a message or an id.</summary>
 public sealed record Answer(string Message);
 
 /// <summary>The body of every status of 400 and above.</summary>

@@ -1,7 +1,7 @@
 namespace MeshNet.Node.Contracts;
 
-/// <summary>One setting as it is in force: a line of <c>meshnet config</c>.</summary>
-/// <param name="Value">Of a secret only whether there is one.</param>
+/// <summary>One effective setting: a line of <c>meshnet config</c>.</summary>
+/// <param name="Value">For a secret, only whether it is set.</param>
 /// <param name="From">"default", a file with line and column, an option, or the command that changed it.</param>
 public sealed record SettingRow(string Key, string Value, string From);
 

@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Contracts;
 
-/// <summary>What only a host itself knows of its daemon.</summary>
+/// <summary>Process figures that a daemon reports about itself.</summary>
 /// <param name="MemoryBytes">Resident.</param>
-/// <param name="Clock">The host's time of day when it answered.</param>
+/// <param name="Clock">The host's wall-clock time when it responded.</param>
 public sealed record VitalsRow(string Version, long UptimeSeconds, long MemoryBytes, DateTimeOffset Clock);

@@ -3,7 +3,7 @@ using MeshNet.Protocol.Random;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary>The operating system's generator: ids and nonces of a real node must not be guessable.</summary>
+/// <summary>The operating system's CSPRNG: a real host's ids and nonces must not be guessable.</summary>
 public sealed class CryptoRandom : IRandomSource
 {
     public ulong NextUInt64()

@@ -28,22 +28,22 @@ using MeshNet.Node.Transport;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary><c>meshnet node</c>: opens the store and the sockets, and runs until it is told to stop.</summary>
+/// <summary><c>meshnet node</c>: opens the store and the sockets, and runs until stopped.</summary>
 public static class DaemonHost
 {
     private static readonly TimeSpan PluginTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A look costs some milliseconds, and a problem is told when two in a row have found it.</summary>
+    /// <summary>A poll costs some milliseconds, and a problem is reported once two in a row have found it.</summary>
     private static readonly TimeSpan HostWatchInterval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan PortInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>The start needs most. By then the daemon has found its mesh, and has compared the kernel and the engine with it.</summary>
+    /// <summary>Memory use peaks at startup. By then the daemon has rejoined its mesh and reconciled the kernel and the engine.</summary>
     private static readonly TimeSpan TrimDelay = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TrimInterval = TimeSpan.FromMinutes(5);
 
-    /// <param name="started">The settings.</param>
-    /// <param name="again">Reads them again, which SIGHUP asks for.</param>
+    /// <param name="started">The settings at startup.</param>
+    /// <param name="again">Reloads the settings on SIGHUP.</param>
     /// <param name="stop">Ends the daemon, as SIGTERM does.</param>
     public static async Task RunAsync(LoadedSettings started, Func<LoadedSettings> again, CancellationToken stop)
     {
@@ -117,7 +117,7 @@ public static class DaemonHost
         using BackgroundFailures failures = new(log);
         string cliSocket = Path.Combine(settings.RunDirectory, CliContext.SocketName);
 
-        // The plugin's socket comes first: dockerd may be starting beside us, and each of its calls without an answer costs it 15 s.
+        // Open the plugin socket first: dockerd may be starting in parallel, and each unanswered call stalls it for 15 s.
         PluginServer pluginServer = await ServePluginAsync(settings, system, plugin, stop).ConfigureAwait(false);
         await using (pluginServer.ConfigureAwait(false))
         {

@@ -2,12 +2,12 @@ using Akka.Event;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary>What was opened on the way to something bigger. All of it is closed in reverse order, even if closing one part fails.</summary>
+/// <summary>Disposes resources in reverse order of opening, and continues if one of them fails.</summary>
 public sealed class DisposeStack(ILoggingAdapter log) : IAsyncDisposable
 {
     private readonly Stack<(string Name, Func<ValueTask> Close)> _closers = new();
 
-    /// <summary>Notes a thing to be disposed of, and gives it back.</summary>
+    /// <summary>Registers a resource for disposal and returns it.</summary>
     public T Add<T>(T thing)
         where T : notnull
     {
@@ -27,7 +27,7 @@ public sealed class DisposeStack(ILoggingAdapter log) : IAsyncDisposable
             }
             catch (Exception failure)
             {
-                // The rest must be closed all the same, and why it is being closed matters more than this.
+                // Log and continue: the rest must still be closed, and this must not mask the original error.
                 log.Warning("{0} could not be closed: {1}", next.Name, failure);
             }
         }

@@ -2,10 +2,10 @@ using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary>What the start or a busy minute needed. Both heaps would keep it: a daemon at rest makes too little garbage for the old to be collected.</summary>
+/// <summary>Returns memory to the OS after startup or a burst. Both heaps would keep it: an idle daemon allocates too little to trigger a full GC.</summary>
 internal static class HeapTrimmer
 {
-    /// <summary>All threads stand still while a heap is compacted. A larger one is left to the collector, which works beside them.</summary>
+    /// <summary>Compaction pauses all threads, so a larger heap is left to the background GC.</summary>
     private const long CompactedBytesMax = 32 * 1024 * 1024;
 
     public static void GiveBack()

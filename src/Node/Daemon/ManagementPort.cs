@@ -4,8 +4,8 @@ using MeshNet.Node.Api;
 namespace MeshNet.Node.Daemon;
 
 /// <summary>
-/// Opens the management API's TCP address. Its port may be taken, its address come later and its certificate not fit; no container waits for that. It is
-/// a problem of this host until a later attempt succeeds.
+/// Opens the management API's TCP listener, with retries. A port in use, a missing address or a bad certificate must not delay containers, so it is reported as a problem
+/// until a retry succeeds.
 /// </summary>
 public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAsyncDisposable
 {
@@ -13,10 +13,10 @@ public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAs
     private Task _repeating = Task.CompletedTask;
     private volatile string? _problem;
 
-    /// <summary>Why it is closed; null when it is open, or not to be opened.</summary>
+    /// <summary>Why the listener is closed; null if it is open or not wanted.</summary>
     public string? Problem => _problem;
 
-    /// <summary>Returns after the first attempt, and goes on trying if that failed.</summary>
+    /// <summary>Returns after the first attempt, and retries in the background if that failed.</summary>
     public async Task OpenAsync(Func<Task> open)
     {
         if (!await TryAsync(open).ConfigureAwait(false))
@@ -48,7 +48,7 @@ public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAs
             await open().ConfigureAwait(false);
             if (_problem is not null)
             {
-                log.Info("the management API is served now");
+                log.Info("the management API is listening now");
             }
 
             _problem = null;

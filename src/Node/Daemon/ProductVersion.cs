@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary>The release and the build, such as 0.2.0+4fdc1cb4: two builds of different sources never have the same.</summary>
+/// <summary>The release and build, such as 0.2.0+4fdc1cb4; builds of different sources always differ.</summary>
 public static class ProductVersion
 {
     public static string Text { get; } =

@@ -2,10 +2,9 @@ using MeshNet.Node.Cli;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary>Who may do this.</summary>
 internal static class RootUser
 {
-    /// <exception cref="CliException">The user is not root: says why that is needed and what to type.</exception>
+    /// <exception cref="CliException">The user is not root; the message gives the reason and the sudo command.</exception>
     public static void Require(string what, string command)
     {
         if (!Environment.IsPrivilegedProcess)

@@ -4,7 +4,7 @@ using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Daemon;
 
-/// <summary>The service manager that started the daemon, if one did: it is told in datagrams, as sd_notify(3) describes.</summary>
+/// <summary>Sends sd_notify(3) datagrams to the service manager that started the daemon, if any.</summary>
 internal sealed class ServiceManager
 {
     private readonly string? _socket;
@@ -14,7 +14,7 @@ internal sealed class ServiceManager
     public ServiceManager(Func<string, string?> variable, ILoggingAdapter log)
     {
         _log = log;
-        // An abstract address, which systemd writes with an @, begins with a zero byte. Of other kinds than these we know nothing.
+        // systemd writes an abstract address's leading zero byte as @. Other address types are not supported.
         _socket = variable("NOTIFY_SOCKET") switch
         {
             ['/', ..] path => path,
@@ -23,21 +23,21 @@ internal sealed class ServiceManager
         };
     }
 
-    /// <summary>The daemon serves: units that are ordered behind it may start.</summary>
-    public void TellReady() => Tell("READY=1"u8);
+    /// <summary>Signals readiness, so that units ordered after the daemon may start.</summary>
+    public void TellReady() => Notify("READY=1"u8);
 
-    /// <summary>The daemon lives. Without this for WatchdogSec= it is restarted.</summary>
-    public void TellAlive() => Tell("WATCHDOG=1"u8);
+    /// <summary>Pings the watchdog. Without a ping for WatchdogSec= the daemon is restarted.</summary>
+    public void TellAlive() => Notify("WATCHDOG=1"u8);
 
     /// <summary>Puts copies of sockets into the file descriptor store, from which the next daemon inherits them.</summary>
-    /// <returns>False where there is no service manager, or it cannot be told.</returns>
+    /// <returns>False if there is no service manager or it cannot be notified.</returns>
     public bool Store(string name, params Socket[] sockets) =>
-        Tell(Encoding.ASCII.GetBytes($"FDSTORE=1\nFDNAME={name}"), [.. sockets.Select(socket => (int)socket.Handle)]);
+        Notify(Encoding.ASCII.GetBytes($"FDSTORE=1\nFDNAME={name}"), [.. sockets.Select(socket => (int)socket.Handle)]);
 
     /// <summary>Closes the store's copies of all sockets of this name.</summary>
-    public void Unstore(string name) => Tell(Encoding.ASCII.GetBytes($"FDSTOREREMOVE=1\nFDNAME={name}"));
+    public void Unstore(string name) => Notify(Encoding.ASCII.GetBytes($"FDSTOREREMOVE=1\nFDNAME={name}"));
 
-    private bool Tell(ReadOnlySpan<byte> state, ReadOnlySpan<int> descriptors = default)
+    private bool Notify(ReadOnlySpan<byte> state, ReadOnlySpan<int> descriptors = default)
     {
         if (_socket is null)
         {
@@ -53,7 +53,7 @@ internal sealed class ServiceManager
         }
         catch (Exception failure) when (failure is SocketException or IOException)
         {
-            _log.Warning("the service manager cannot be told how the daemon is, and may restart it: {0}", failure.Message);
+            _log.Warning("the service manager cannot be notified, and may restart the daemon: {0}", failure.Message);
             return false;
         }
     }

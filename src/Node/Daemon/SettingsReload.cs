@@ -6,13 +6,13 @@ using MeshNet.Node.Logging;
 namespace MeshNet.Node.Daemon;
 
 /// <summary>
-/// Takes up changed settings while the daemon runs, when it gets SIGHUP. What cannot change live is named: it applies after a restart, which
-/// no container notices. A file with an error changes nothing.
+/// Reloads the settings on SIGHUP. Those that cannot change live are reported and apply after a restart, which does not affect containers. A file with an error changes
+/// nothing.
 /// </summary>
 /// <param name="started">What the daemon was started with.</param>
 /// <param name="load">Reads the same file and command line again.</param>
-/// <param name="apply">Takes up those that can change live; the rest are as at the start.</param>
-/// <param name="listening">The family that gossip listens in; null while this host is in no mesh.</param>
+/// <param name="apply">Applies the settings that can change live; the rest keep their startup values.</param>
+/// <param name="listening">The gossip socket's address family; null while this host is in no mesh.</param>
 public sealed class SettingsReload(
     LoadedSettings started, Func<LoadedSettings> load, Action<MeshNetSettings> apply, Func<AddressFamily?> listening, ILoggingAdapter log)
 {
@@ -29,16 +29,16 @@ public sealed class SettingsReload(
     private volatile string? _problem;
     private volatile string? _notice;
 
-    /// <summary>Why the last attempt changed nothing; null when it did not fail.</summary>
+    /// <summary>Why the last reload failed; null if it succeeded.</summary>
     public string? Problem => _problem;
 
-    /// <summary>What was changed in the file and waits for a restart; null for nothing.</summary>
+    /// <summary>Lists changed settings that need a restart; null if there are none.</summary>
     public string? Notice => _notice;
 
-    /// <summary>By its path, what each setting is now and where that was written.</summary>
+    /// <summary>Each setting's effective value and source, by path.</summary>
     public ImmutableSortedDictionary<string, WrittenSetting> InForce => _inForce;
 
-    /// <summary>From now on the daemon logs from this level up, until it restarts or takes up its settings again.</summary>
+    /// <summary>Sets the log level until the next restart or reload.</summary>
     public void SetLogLevel(LogLevel level)
     {
         lock (_gate)
@@ -60,26 +60,26 @@ public sealed class SettingsReload(
             }
             catch (Exception error) when (error is HoconException or IOException or UnauthorizedAccessException)
             {
-                _problem = $"the settings were not reloaded, and those from before stay in force: {error.Message}";
+                _problem = $"the settings were not reloaded, and the previous ones stay in effect: {error.Message}";
                 log.Error("{0}", _problem);
                 return;
             }
 
             try
             {
-                TakeUp(loaded);
+                ApplyLive(loaded);
             }
             catch (Exception bug)
             {
-                // This runs in a signal's handler, where an exception would end the daemon.
+                // This runs in a signal handler, where an exception would kill the daemon.
                 _problem = $"some of the changed settings could not be applied ({bug.Message}): run 'systemctl restart meshnet', "
-                    + "which no container notices";
+                    + "which does not affect containers";
                 log.Error(bug, "{0}", _problem);
             }
         }
     }
 
-    private void TakeUp(LoadedSettings loaded)
+    private void ApplyLive(LoadedSettings loaded)
     {
         string[] differing = Differing(started.Texts, loaded.Texts);
         AddressFamily? family = listening();
@@ -99,15 +99,15 @@ public sealed class SettingsReload(
         _problem = null;
         _notice = waiting.Length == 0
             ? null
-            : $"changed settings wait for a restart of the daemon: {string.Join(", ", waiting)}; run 'systemctl restart meshnet', which no container notices";
-        log.Info("settings reloaded; {0}", applied.Length == 0 ? "none that can change live differs" : $"in force now: {string.Join(", ", applied)}");
+            : $"changed settings need a restart of the daemon: {string.Join(", ", waiting)}; run 'systemctl restart meshnet', which does not affect containers";
+        log.Info("settings reloaded; {0}", applied.Length == 0 ? "no live setting changed" : $"applied: {string.Join(", ", applied)}");
         if (_notice is { } notice)
         {
             log.Warning("{0}", notice);
         }
     }
 
-    /// <summary>An address of the family that gossip does not listen in would be one where nobody answers.</summary>
+    /// <summary>The advertised address can change live only within the gossip socket's family.</summary>
     private static bool IsLive(string key, MeshNetSettings loaded, AddressFamily? listening) =>
         s_live.Contains(key)
         && (key != Advertise || loaded.Advertise is not { } given || given.AddressFamily == (listening ?? given.AddressFamily));

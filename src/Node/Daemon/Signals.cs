@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace MeshNet.Node.Daemon;
 
 /// <summary>
-/// The daemon's signals, from its first moment on: SIGTERM ends it, and SIGHUP, which would end a process that does not care, reloads its
-/// settings. One that comes before the daemon is ready for it is kept.
+/// Handles signals from startup on: SIGTERM stops the daemon, and SIGHUP, fatal by default, reloads its settings. A signal that arrives before the daemon is ready is
+/// deferred.
 /// </summary>
 internal sealed class Signals : IDisposable
 {
@@ -29,14 +29,14 @@ internal sealed class Signals : IDisposable
         });
     }
 
-    /// <summary>Until SIGTERM, or until the caller gives up.</summary>
+    /// <summary>Completes on SIGTERM or cancellation.</summary>
     public async Task UntilStopAsync(CancellationToken stop)
     {
         using CancellationTokenRegistration registration = stop.Register(() => _stopping.TrySetResult());
         await _stopping.Task.ConfigureAwait(false);
     }
 
-    /// <summary>What SIGHUP does from now on.</summary>
+    /// <summary>Sets the SIGHUP handler.</summary>
     public void OnHangUp(Action reload)
     {
         bool isDue;

@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Judges whether the plugin will be there when dockerd starts at the next boot.</summary>
+/// <summary>Checks that the plugin will be up when dockerd starts at the next boot.</summary>
 public static class BootCheck
 {
     private const string Matter = "boot";

@@ -1,15 +1,15 @@
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Judges this host's clock. Only monotonic time decides anything, but logs must be compared between hosts.</summary>
+/// <summary>Checks this host's clock. The daemon relies only on monotonic time, but logs must be comparable between hosts.</summary>
 public static class ClockCheck
 {
-    /// <summary>Synchronized hosts differ by milliseconds; less than this may come from a slow answer.</summary>
+    /// <summary>Synchronized hosts differ by milliseconds; an offset below this may be response latency.</summary>
     public const int AheadMillisecondsMax = 1000;
 
     private const string Repair = "timedatectl set-ntp true; with chrony: chronyc makestep";
 
-    /// <param name="isSynchronized">What the kernel says about this host's clock.</param>
-    /// <param name="peers">Those that were asked.</param>
+    /// <param name="isSynchronized">The kernel's clock synchronization status.</param>
+    /// <param name="peers">The probed hosts.</param>
     public static Diagnosis Evaluate(bool isSynchronized, ImmutableArray<PeerPath> peers)
     {
         int compared = peers.Count(peer => peer.Paths?.ClockAheadMilliseconds is not null);

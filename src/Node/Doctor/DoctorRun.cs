@@ -11,7 +11,7 @@ using MeshNet.Node.Driver;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Collects the facts about this host and has each subject judged.</summary>
+/// <summary>Collects the facts about this host and runs each check.</summary>
 internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEngine engine)
 {
     private readonly Ports _ports = new(settings.GossipPort, settings.VxlanPort, settings.Tunnel.Port);
@@ -32,7 +32,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         all.Add(HostChecks.Status(mesh.State, mesh.Problems));
         if (mesh.IsWhole)
         {
-            // Nothing of a daemon that is down or stuck is left over: the containers' networks outlive it.
+            // Skipped if the daemon is down or stuck: containers' networks outlive it and are not stale.
             all.Add(HostChecks.Stale(Stale(host, mesh)));
         }
 
@@ -91,7 +91,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         }
         catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
         {
-            // The daemon's own status says that the engine is away; without it its networks have no routes either.
+            // The daemon's status already reports the unreachable engine, whose networks then have no routes either.
             return [];
         }
     }

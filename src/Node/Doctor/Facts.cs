@@ -5,8 +5,8 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>What the daemon of this host says. If a part does not answer, a problem says so and the rest is still there.</summary>
-/// <param name="IsWhole">Nothing is missing: what is not in here is not there.</param>
+/// <summary>What the local daemon reports. A failed request adds a problem and leaves the rest intact.</summary>
+/// <param name="IsWhole">All requests succeeded, so the lists are complete.</param>
 internal sealed record MeshFacts(
     bool IsWhole,
     string State,
@@ -73,12 +73,12 @@ internal sealed record MeshFacts(
     }
 }
 
-/// <summary>What filters this host's packets.</summary>
+/// <summary>This host's firewall state.</summary>
 /// <param name="ForwardRules">`iptables -S FORWARD`, `DOCKER-USER`; empty where there is no such chain.</param>
 /// <param name="InputRules">`iptables -S INPUT`.</param>
 /// <param name="IsForwarding">net.ipv4.ip_forward.</param>
-/// <param name="HasOwnBridge">Containers go out over MeshNet's own bridge.</param>
-/// <param name="FirewalldPorts">The ports that a running firewalld lets in; null without firewalld.</param>
+/// <param name="HasOwnBridge">Containers use MeshNet's own bridge for egress.</param>
+/// <param name="FirewalldPorts">The ports open in firewalld; null if it is not running.</param>
 public sealed record FirewallFacts(
     ImmutableArray<string> ForwardRules,
     ImmutableArray<string> InputRules,
@@ -86,16 +86,16 @@ public sealed record FirewallFacts(
     bool HasOwnBridge,
     string? FirewalldPorts)
 {
-    /// <summary>The zone of firewalld's that our own bridge is in; empty for none.</summary>
+    /// <summary>The firewalld zone of our own bridge; empty for none.</summary>
     public string OwnBridgeZone { get; init; } = "";
 }
 
 /// <summary>Objects that carry MeshNet's name, and what the mesh knows of them.</summary>
-/// <param name="IsInMesh">A daemon runs here, in a mesh: what it does not know is left over. Without one everything is.</param>
-/// <param name="Namespaces">Of overlays, by their networks' ids.</param>
-/// <param name="Links">Of ours, in the host's own namespace.</param>
+/// <param name="IsInMesh">The daemon is in a mesh, so only objects unknown to it are stale. Otherwise all are.</param>
+/// <param name="Namespaces">Overlay namespaces, by network id.</param>
+/// <param name="Links">MeshNet's links in the host namespace.</param>
 /// <param name="UsedNetworks">Ids of the networks that this host has endpoints on.</param>
-/// <param name="UsedLinks">Names that the endpoints of this host account for.</param>
+/// <param name="UsedLinks">The link names that this host's endpoints use.</param>
 public sealed record StaleFacts(
     bool IsInMesh,
     ImmutableArray<string> Namespaces,
@@ -103,17 +103,17 @@ public sealed record StaleFacts(
     ImmutableArray<string> UsedNetworks,
     ImmutableArray<string> UsedLinks);
 
-/// <summary>Who uses which addresses.</summary>
+/// <summary>The subnets in use on this host.</summary>
 /// <param name="Overlays">The networks of the mesh by name.</param>
-/// <param name="Others">Routes of this host and networks of other drivers, each with what it is.</param>
+/// <param name="Others">Host routes and other drivers' networks, each with a description.</param>
 public sealed record SubnetFacts(ImmutableArray<(string Name, Block Subnet)> Overlays, ImmutableArray<(string What, Block Subnet)> Others);
 
-/// <summary>What the path to another host lets through.</summary>
-/// <param name="Status">The membership's word for it: alive, suspect, dead.</param>
-/// <param name="StreamRefusal">Why no TCP connection to its gossip port was made; null when one was.</param>
+/// <summary>The results of probing the path to another host.</summary>
+/// <param name="Status">The membership status: alive, suspect or dead.</param>
+/// <param name="StreamRefusal">Why the TCP connection to its gossip port failed; null on success.</param>
 /// <param name="PacketBytesWanted">The underlay's MTU as this host has it.</param>
 /// <param name="PacketBytesMax">The largest packet that came back unfragmented, in bytes; 0 when none did.</param>
-/// <param name="Paths">What the two daemons heard of each other; null where this host's did not try.</param>
+/// <param name="Paths">The two daemons' port probes; null if this host's daemon ran none.</param>
 public sealed record PeerPath(
     string Name,
     IPEndPoint Address,
@@ -123,13 +123,13 @@ public sealed record PeerPath(
     int PacketBytesMax,
     PathRow? Paths)
 {
-    /// <summary>Whether it answers through the tunnel of encrypted networks; null where there is none to it.</summary>
+    /// <summary>Whether it is reachable through WireGuard; null if there is no tunnel to it.</summary>
     public bool? AnswersInTunnel { get; init; }
 }
 
 /// <summary>One feature that the data path needs from the kernel.</summary>
-/// <param name="Module">The module that brings it.</param>
-/// <param name="Refusal">The kernel's words when it was tried; null if it works.</param>
+/// <param name="Module">The kernel module that provides it.</param>
+/// <param name="Refusal">The kernel's error from the probe; null if it works.</param>
 public sealed record KernelFeature(string Name, string Module, string? Refusal)
 {
     /// <summary>Set where the feature is one of our nftables tables.</summary>

@@ -2,12 +2,12 @@ using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Judges what filters packets.</summary>
+/// <summary>Checks the host's firewall.</summary>
 public static class FirewallCheck
 {
     private const string OwnChain = "-j meshnet_gwbridge";
 
-    /// <summary>Whatever else a rule jumps to is a chain.</summary>
+    /// <summary>Any other jump target is a chain.</summary>
     private static readonly string[] Verdicts = ["ACCEPT", "DROP", "REJECT", "RETURN", "LOG", "NFLOG"];
 
     public static Diagnosis Evaluate(FirewallFacts facts, Ports ports) => new(
@@ -35,8 +35,8 @@ public static class FirewallCheck
 
     private static IEnumerable<Finding> Input(FirewallFacts facts, Ports ports)
     {
-        // Chains, such as ufw's, are not followed: the paths to the other hosts show whether they let the ports in.
-        if (!facts.InputRules.Contains("-P INPUT DROP") || facts.InputRules.Any(LeadsToAnotherChain))
+        // Chains such as ufw's are not followed: the path probes show whether they accept the ports.
+        if (!facts.InputRules.Contains("-P INPUT DROP") || facts.InputRules.Any(JumpsToChain))
         {
             yield break;
         }
@@ -66,7 +66,7 @@ public static class FirewallCheck
             yield return new($"firewalld blocks {string.Join(", ", closed)}", $"firewall-cmd --permanent {add} && firewall-cmd --reload");
         }
 
-        // Docker puts its own bridges into a zone. What comes in by a published port is let through without one.
+        // Docker assigns its own bridges to a zone. Traffic to a published port is accepted without one.
         if (facts.HasOwnBridge && facts.OwnBridgeZone.Length == 0)
         {
             yield return new(
@@ -83,7 +83,7 @@ public static class FirewallCheck
 
     private static ImmutableArray<(string Protocol, int Port)> Wanted(Ports ports) => [("udp", ports.Gossip), ("tcp", ports.Gossip), ("udp", ports.Vxlan)];
 
-    private static bool LeadsToAnotherChain(string rule) => rule.Split(" -j ") is [_, string target] && !Verdicts.Contains(target.Split(' ')[0]);
+    private static bool JumpsToChain(string rule) => rule.Split(" -j ") is [_, string target] && !Verdicts.Contains(target.Split(' ')[0]);
 
     /// <summary>A rule that accepts without naming a protocol or port accepts these as well, unless it is bound to an interface.</summary>
     private static bool Accepts(string rule, string protocol, int port) =>

@@ -1,6 +1,6 @@
 namespace MeshNet.Node.Doctor;
 
-/// <summary>From facts to findings. Pure, so that every verdict can be tested without breaking a machine.</summary>
+/// <summary>Turns facts into findings. Pure, so that every check can be tested without breaking a machine.</summary>
 public static class HostChecks
 {
     public static Diagnosis Kernel(ImmutableArray<KernelFeature> features) => new(
@@ -15,7 +15,7 @@ public static class HostChecks
             IsHarmless: table.IsOptional)
         : new($"the kernel cannot create a {feature.Name} ({feature.Refusal}), and overlays need it", $"modprobe {feature.Module}");
 
-    /// <param name="error">Why there is no WireGuard here, and what to do about it; null when there is.</param>
+    /// <param name="error">Why WireGuard is unavailable, with the remedy; null if it is available.</param>
     public static Diagnosis Encryption(string? error) => new(
         "encryption", "WireGuard", error is null ? [] : [new("containers of this host cannot be in encrypted networks", error, IsHarmless: true)]);
 

@@ -5,7 +5,7 @@ using MeshNet.Linux.Processes;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Looks at this host's own settings: firewall, clock, units.</summary>
+/// <summary>Reads this host's firewall and systemd configuration.</summary>
 internal static class HostProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -36,7 +36,7 @@ internal static class HostProbe
     private static ImmutableArray<string> Rules(IptablesCommand iptables, string chain) =>
         [.. iptables.Run("-S", chain).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
 
-    /// <returns>The ports that a running firewalld lets in, null without one; and the zone of our own bridge.</returns>
+    /// <returns>The ports open in firewalld (null if it is not running), and the zone of our own bridge.</returns>
     private static (string? Ports, string OwnBridgeZone) Firewalld()
     {
         if (!File.Exists("/usr/bin/firewall-cmd") || !Command.Run("firewall-cmd", ["--state"], Timeout).IsSuccess)
@@ -44,12 +44,12 @@ internal static class HostProbe
             return (null, "");
         }
 
-        // Asked without a zone on a host with Docker, it puts a warning before the ports, on the standard output too.
+        // Without --zone, on a Docker host, firewall-cmd prints a warning to stdout before the ports.
         string zone = Ask("--get-default-zone");
         return (Ask($"--zone={zone}", "--list-ports"), Ask($"--get-zone-of-interface={GatewayLinks.Bridge}"));
     }
 
-    /// <returns>Nothing where it refuses.</returns>
+    /// <returns>Empty if the command fails.</returns>
     private static string Ask(params string[] question) =>
         Command.Run("firewall-cmd", question, Timeout) is { IsSuccess: true } answer ? answer.Output.Trim() : "";
 }

@@ -5,25 +5,25 @@ using MeshNet.Linux.Nftables;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Tries what the data path needs, in a network namespace of its own that is removed again.</summary>
+/// <summary>Probes the kernel features that the data path needs, in a temporary network namespace.</summary>
 internal static class KernelProbe
 {
-    /// <param name="runDirectory">For the namespace's file.</param>
+    /// <param name="runDirectory">Where to put the namespace's file.</param>
     public static ImmutableArray<KernelFeature> Run(string runDirectory)
     {
         string path = Path.Combine(runDirectory, $"doctor-{Environment.ProcessId}");
         try
         {
-            using NetworkNamespace trial = NamespaceFile.Create(path);
-            using RoutingNetlink netlink = RoutingNetlink.Open(trial);
+            using NetworkNamespace scratch = NamespaceFile.Create(path);
+            using RoutingNetlink netlink = RoutingNetlink.Open(scratch);
             return
             [
                 Try("bridge", "bridge", () => netlink.Links.CreateBridge(new NewLink { Name = "bridge" })),
                 Try("VXLAN", "vxlan", () => netlink.Links.CreateVxlan(
                     new NewLink { Name = "vxlan" }, VxlanSettings.Create(1, IPAddress.Loopback, 1))),
                 Try("veth", "veth", () => netlink.Links.CreateVeth(
-                    new NewVeth { Name = TableSample.InnerLink, Peer = new VethPeer { Name = TableSample.OuterLink, Namespace = trial } })),
-                .. TableSamples.All.Select(sample => Try(sample.Name, "nf_tables", () => Load(sample, trial)) with { Table = sample }),
+                    new NewVeth { Name = TableSample.InnerLink, Peer = new VethPeer { Name = TableSample.OuterLink, Namespace = scratch } })),
+                .. TableSamples.All.Select(sample => Try(sample.Name, "nf_tables", () => Load(sample, scratch)) with { Table = sample }),
             ];
         }
         catch (IOException refusal)
@@ -37,10 +37,10 @@ internal static class KernelProbe
     }
 
     /// <summary>The daemon reads its tables back to find drift, so the library has to list them too.</summary>
-    private static void Load(TableSample sample, NetworkNamespace trial)
+    private static void Load(TableSample sample, NetworkNamespace scratch)
     {
-        NftablesRunner.Run(sample.Commands, trial);
-        _ = TableContents.Parse(NftablesRunner.ListJson($"list table {sample.Name}", trial));
+        NftablesRunner.Run(sample.Commands, scratch);
+        _ = TableContents.Parse(NftablesRunner.ListJson($"list table {sample.Name}", scratch));
     }
 
     private static KernelFeature Try(string name, string module, Action make)

@@ -2,12 +2,12 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Judges the paths between this host and another, each separately.</summary>
+/// <summary>Checks each path between this host and another.</summary>
 public static class PathCheck
 {
     public static IEnumerable<Finding> Evaluate(PeerPath peer, Ports ports)
     {
-        string open = $"allow {ports} in and out on both hosts, and on whatever filters between them";
+        string open = $"allow {ports} in and out on both hosts, and in any firewall between them";
         if (peer.Status is "suspect" or "dead")
         {
             yield return new(
@@ -29,7 +29,7 @@ public static class PathCheck
         {
             yield return new(
                 $"{peer.Name} does not answer through WireGuard, which carries the packets of encrypted networks",
-                $"allow UDP {ports.Tunnel} in and out on both hosts, and on whatever filters between them");
+                $"allow UDP {ports.Tunnel} in and out on both hosts, and in any firewall between them");
         }
 
         if (peer.PacketBytesMax == 0)
@@ -42,12 +42,12 @@ public static class PathCheck
         else if (peer.PacketBytesMax < peer.PacketBytesWanted)
         {
             yield return new(
-                $"packets of {peer.PacketBytesWanted} bytes do not reach {peer.Name}, but packets of {peer.PacketBytesMax} do: containers' large packets are lost on the way",
+                $"packets of {peer.PacketBytesWanted} bytes do not reach {peer.Name}, but packets of {peer.PacketBytesMax} do: containers' large packets are dropped in transit",
                 $"set meshnet.driver.underlay-mtu = {peer.PacketBytesMax} in /etc/meshnet/meshnet.conf on every host and restart meshnet, or raise the MTU of the path");
         }
     }
 
-    /// <summary>The two daemons talked over a stream, so whatever was not heard was lost on the way.</summary>
+    /// <summary>The daemons coordinated the probe over TCP, so a missing packet was dropped in transit.</summary>
     private static IEnumerable<Finding> Paths(PeerPath peer, PathRow paths, Ports ports)
     {
         if (!paths.DatagramIn)
@@ -78,5 +78,5 @@ public static class PathCheck
     }
 
     private static Finding Lost(string what, string where, string repair) => new(
-        $"{what} does not arrive {where}: 'nft list ruleset' shows what filters, if it is not the network between the hosts", repair);
+        $"{what} does not arrive {where}: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts", repair);
 }

@@ -14,7 +14,7 @@ internal static class PathProbe
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Time for another attempt to agree on keys.</summary>
+    /// <summary>Allows for one WireGuard handshake retry.</summary>
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(6);
 
     public static async Task<PeerPath> RunAsync(NodeRow node, PathRow? paths, int mtu, TunnelEnd tunnel, CancellationToken cancellation)
@@ -66,7 +66,7 @@ internal static class PathProbe
         }
     }
 
-    /// <summary>The size that should pass; otherwise the largest that does, found by bisection.</summary>
+    /// <summary>The MTU if it passes; otherwise the largest size that does, found by bisection.</summary>
     private static async Task<int> LargestAsync(IPAddress address, int mtu)
     {
         if (await PassesAsync(address, mtu).ConfigureAwait(false))

@@ -5,11 +5,11 @@ using MeshNet.Linux.Host;
 namespace MeshNet.Node.Doctor;
 
 /// <summary>
-/// Receives what arrives at the VXLAN port through a raw socket, which gets a copy of every UDP packet that the firewall lets in, whoever holds
-/// the port. What is sent has no VXLAN flag set: a kernel that holds the port drops it.
+/// Probes the VXLAN port. A raw socket gets a copy of every UDP packet that the firewall accepts, whichever socket owns the port. Probe packets have no VXLAN flag set,
+/// so the kernel's VXLAN socket drops them.
 /// </summary>
 /// <param name="own">This host's underlay address, which may change.</param>
-/// <param name="port">Of VXLAN.</param>
+/// <param name="port">The VXLAN UDP port.</param>
 public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
 {
     private const int UdpHeaderBytes = 8;
@@ -36,11 +36,11 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
     public void Send(IPAddress to, ulong trial)
     {
         using Socket socket = new(to.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        // A packet that could not leave is not heard, and that is what the test reports.
+        // A send error shows up as a lost probe, which is what the test reports.
         _ = Send(socket, new IPEndPoint(to, port), trial);
     }
 
-    /// <summary>Sends such a packet by a UDP socket, and says why it could not leave.</summary>
+    /// <summary>Sends a probe packet on a UDP socket and returns the socket error.</summary>
     public static SocketError Send(Socket socket, IPEndPoint to, ulong trial)
     {
         Span<byte> payload = stackalloc byte[PayloadBytes];
@@ -74,13 +74,13 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
             }
             catch (Exception end) when (end is ObjectDisposedException or SocketException)
             {
-                // Whoever listened has closed the socket, or the host's network is gone: nothing more is heard.
+                // The caller closed the socket, or the host's network is gone.
                 return;
             }
         }
     }
 
-    /// <summary>The number in a packet that <see cref="Send(IPAddress, ulong)"/> made; null of any other. IPv4's raw sockets give the IP header as well.</summary>
+    /// <summary>The id in a packet from <see cref="Send(IPAddress, ulong)"/>; null for any other. IPv4 raw sockets include the IP header.</summary>
     private ulong? ProbeId(ReadOnlySpan<byte> packet, bool isIPv6)
     {
         if (!isIPv6)

@@ -4,8 +4,8 @@ using MeshNet.Node.Contracts;
 namespace MeshNet.Node.Events;
 
 /// <summary>
-/// The journal in the run directory, one event of JSON a line. So it outlives the daemon, however that ends, and no event waits for a disk or is
-/// lost with a full one. It ends with the boot; the log has what was before.
+/// The journal's file in the run directory, one JSON event per line. It survives a daemon crash, and neither a slow nor a full disk affects it. A reboot clears it; older
+/// events are in the log.
 /// </summary>
 /// <param name="eventsMax">How many events are kept. The file has up to twice as many lines.</param>
 internal sealed class EventFile(string path, int eventsMax)
@@ -25,12 +25,12 @@ internal sealed class EventFile(string path, int eventsMax)
         return ([.. events.TakeLast(eventsMax)], lines.Length - events.Length);
     }
 
-    /// <param name="added">What is new.</param>
-    /// <param name="all">All that is kept, the new ones included.</param>
+    /// <param name="added">The new events.</param>
+    /// <param name="all">All retained events, including the new ones.</param>
     public void Write(IReadOnlyCollection<EventRow> added, IReadOnlyCollection<EventRow> all)
     {
         bool isFull = _lines > (2 * eventsMax) - added.Count;
-        // Whatever fails below may leave half a line: the next attempt writes the file anew.
+        // A failure below may leave a partial line, so the next attempt rewrites the file.
         int lines = isFull ? all.Count : _lines + added.Count;
         _lines = int.MaxValue;
         if (isFull)
@@ -55,7 +55,7 @@ internal sealed class EventFile(string path, int eventsMax)
         }
         catch (JsonException)
         {
-            // Counted by the caller: the daemon was killed while it wrote the line, or somebody edited the file.
+            // Counted by the caller: the daemon was killed mid-write, or the file was edited.
             return null;
         }
     }

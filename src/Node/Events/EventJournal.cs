@@ -5,8 +5,8 @@ using MeshNet.Node.Contracts;
 namespace MeshNet.Node.Events;
 
 /// <summary>
-/// The newest events of this host, in memory and in a file of the run directory. Readers take from it at their own pace: nothing is buffered
-/// for any of them, and one that is too slow learns that it missed something. Safe for several threads.
+/// This host's recent events, in memory and in a file in the run directory. Readers poll at their own pace with no per-reader buffer, and one that falls behind gets a
+/// gap marker. Thread-safe.
 /// </summary>
 public sealed class EventJournal : IEventJournal
 {
@@ -26,7 +26,7 @@ public sealed class EventJournal : IEventJournal
     private ulong _last;
 
     /// <param name="host">This host's name.</param>
-    /// <param name="clock">For the time of day that events show.</param>
+    /// <param name="clock">For event timestamps.</param>
     public EventJournal(string runDirectory, string host, TimeProvider clock, ILoggingAdapter log)
     {
         _host = host;
@@ -34,7 +34,7 @@ public sealed class EventJournal : IEventJournal
         _log = log;
         _file = new(Path.Combine(runDirectory, FileName), EventsMax);
         _events = new(ReadFile());
-        // A journal without a past begins above all numbers that one before it can have reached, so that a reader of that one finds a gap.
+        // An empty journal starts above any number that an earlier one can have reached, so that its readers see a gap.
         _last = _events.Count > 0 ? _events.Last().Number : (ulong)clock.GetUtcNow().ToUnixTimeMilliseconds();
     }
 
@@ -76,16 +76,16 @@ public sealed class EventJournal : IEventJournal
         }
     }
 
-    /// <summary>The time of day by which events are dated, in whole milliseconds as the log has it.</summary>
+    /// <summary>The current event timestamp, truncated to milliseconds as in the log.</summary>
     public DateTime Now()
     {
         DateTime now = _clock.GetUtcNow().UtcDateTime;
         return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerMillisecond));
     }
 
-    /// <summary>How long ago it was; nothing for a time to come.</summary>
-    /// <param name="since">As <see cref="EventStart"/> reads it.</param>
-    /// <exception cref="Api.ControlException">It is no time.</exception>
+    /// <summary>The time elapsed since a start time; zero if that is in the future.</summary>
+    /// <param name="since">In <see cref="EventStart"/>'s format.</param>
+    /// <exception cref="Api.ControlException">The time is invalid.</exception>
     public TimeSpan Age(string since)
     {
         DateTime now = Now();
@@ -93,7 +93,7 @@ public sealed class EventJournal : IEventJournal
         return start < now ? now - start : TimeSpan.Zero;
     }
 
-    /// <summary>All that the journal has, oldest first.</summary>
+    /// <summary>All events, oldest first.</summary>
     public ImmutableArray<EventRow> All()
     {
         lock (_gate)
@@ -102,9 +102,9 @@ public sealed class EventJournal : IEventJournal
         }
     }
 
-    /// <summary>What was written down since a time, oldest first.</summary>
-    /// <param name="since">As <see cref="EventStart"/> reads it.</param>
-    /// <exception cref="Api.ControlException">It is no time.</exception>
+    /// <summary>The events since a time, oldest first.</summary>
+    /// <param name="since">In <see cref="EventStart"/>'s format.</param>
+    /// <exception cref="Api.ControlException">The time is invalid.</exception>
     public ImmutableArray<EventRow> Since(string since)
     {
         DateTime start = EventStart.Parse(since, Now());
@@ -114,19 +114,19 @@ public sealed class EventJournal : IEventJournal
         }
     }
 
-    /// <summary>What follows the event with this number.</summary>
+    /// <summary>The events after the one with this number.</summary>
     public ImmutableArray<EventRow> After(ulong number)
     {
         lock (_gate)
         {
-            // One above ours is of a journal that went with its boot, by a clock that was ahead: then all of this one is new.
+            // A higher number is from before a reboot, when the clock was ahead, so every event here is new.
             return number > _last
                 ? Read(_ => true, isWhole: false)
                 : Read(row => row.Number > number, isWhole: _events.Count == 0 || _events.Peek().Number <= number + 1);
         }
     }
 
-    /// <summary>Ends when the event with this number is no longer the newest, or after so long.</summary>
+    /// <summary>Completes when an event newer than this number exists, or on timeout.</summary>
     public async Task WaitAsync(ulong number, TimeSpan timeout, CancellationToken cancellation)
     {
         Task grown;
@@ -141,7 +141,7 @@ public sealed class EventJournal : IEventJournal
         }
         catch (TimeoutException)
         {
-            // Nothing has happened, which is an answer too.
+            // A timeout only means that there are no new events.
         }
     }
 
@@ -156,7 +156,7 @@ public sealed class EventJournal : IEventJournal
                 Kind = EventJson.NameOf(EventKind.EventsMissing),
                 Subject = "",
                 Correlation = "",
-                Text = "what happened before is no longer in this host's journal",
+                Text = "earlier events are no longer in this host's journal",
             });
     }
 
@@ -190,7 +190,7 @@ public sealed class EventJournal : IEventJournal
         {
             if (_isFileWritten)
             {
-                _log.Warning("events cannot be written to the run directory, and will be gone when the daemon ends: {0}", refused.Message);
+                _log.Warning("events cannot be written to the run directory, and will be lost when the daemon stops: {0}", refused.Message);
             }
 
             _isFileWritten = false;

@@ -3,7 +3,7 @@ using MeshNet.Node.Api;
 
 namespace MeshNet.Node.Events;
 
-/// <summary>From when on somebody wants to see events: so long ago, or a time of day.</summary>
+/// <summary>Parses the start time of an event query: a duration ago, or a timestamp.</summary>
 internal static partial class EventStart
 {
     /// <summary>How far another host's clock may be ahead of this one's.</summary>
@@ -13,7 +13,7 @@ internal static partial class EventStart
 
     /// <param name="text"><c>90s</c>, <c>10m</c>, <c>2h</c>, <c>1d</c>, or a time as RFC 3339 writes it.</param>
     /// <param name="now">In UTC.</param>
-    /// <exception cref="ControlException">It is neither, or is still to come.</exception>
+    /// <exception cref="ControlException">The text is invalid or in the future.</exception>
     public static DateTime Parse(string text, DateTime now)
     {
         if (Ago().Match(text) is { Success: true } ago)
@@ -32,18 +32,18 @@ internal static partial class EventStart
         if (!Zone().IsMatch(text) || !DateTime.TryParseExact(text, s_times, CultureInfo.InvariantCulture, ToUtc, out DateTime time))
         {
             throw ControlException.BadRequest(
-                $"'{text}' is no time to begin at: give how long ago, as in 90s, 10m, 2h or 1d, or a time with its zone, as in 2026-12-18T15:04:05Z");
+                $"'{text}' is not a valid start time: give a duration, as in 90s, 10m, 2h or 1d, or a time with its zone, as in 2026-12-18T15:04:05Z");
         }
 
         return time <= now + s_clocksDiffer
             ? time
-            : throw ControlException.BadRequest($"'{text}' is still to come: this host's clock says {now:yyyy-MM-dd'T'HH:mm:ss'Z'}");
+            : throw ControlException.BadRequest($"'{text}' is in the future: this host's clock says {now:yyyy-MM-dd'T'HH:mm:ss'Z'}");
     }
 
     [GeneratedRegex(@"^(?<count>[0-9]{1,9})(?<unit>[smhd])\z")]
     private static partial Regex Ago();
 
-    /// <summary>Without a zone nobody knows which host's local time is meant.</summary>
+    /// <summary>A zone is required, as hosts' local times may differ.</summary>
     [GeneratedRegex(@"(Z|[+-][0-9]{2}:[0-9]{2})\z")]
     private static partial Regex Zone();
 }

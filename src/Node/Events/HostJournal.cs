@@ -4,18 +4,18 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
 
-/// <summary>Another host's journal, as far as it has been read from here.</summary>
-/// <param name="age">How long ago the reading began, as <see cref="EventStart"/> reads it: hosts' clocks differ, spans of time do not.</param>
-/// <param name="now">The time of day, for what is said about the journal itself.</param>
+/// <summary>A read cursor on another host's journal.</summary>
+/// <param name="age">The start as a duration in <see cref="EventStart"/>'s format, which is immune to clock skew between hosts.</param>
+/// <param name="now">Timestamps the events about the journal itself.</param>
 internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> age, Func<DateTime> now)
 {
-    /// <summary>For one answer. A host that needs longer is asked again.</summary>
+    /// <summary>Per request. A host that takes longer is asked again.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private ulong? _last;
     private bool _isSilent;
 
-    /// <summary>What is new in it. That a host does not answer is an event, once, and that it does again with all that it had to tell is another.</summary>
+    /// <summary>The new events. Adds one event when the host stops responding, and another once it has caught up.</summary>
     public async Task<ImmutableArray<EventRow>> NextAsync(CancellationToken cancellation)
     {
         string start = _last is { } last ? string.Create(CultureInfo.InvariantCulture, $"after={last}") : $"since={age()}";
@@ -25,14 +25,14 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
         if (_isSilent)
         {
             string reason = result.Error ?? JsonSerializer.Deserialize(result.Answer!.Body.Span, ModelJson.Default.Failure)!.Error;
-            return wasSilent ? [] : [About(EventKind.EventsMissing, $"events of {host.Name} are missing until it answers: {reason}")];
+            return wasSilent ? [] : [About(EventKind.EventsMissing, $"events of {host.Name} are missing until it responds: {reason}")];
         }
 
         EventRow[] events = JsonSerializer.Deserialize(result.Answer!.Body.Span, ModelJson.Default.EventRowArray)!;
         _last = events.Length > 0 ? events[^1].Number : _last;
         return
         [
-            // The mesh may call it otherwise than it calls itself.
+            // The host's name in the mesh may differ from its own hostname.
             .. events.Select(row => row with { Host = host.Name }),
             .. wasSilent ? [About(EventKind.EventsComplete, $"events of {host.Name} are complete again")] : ImmutableArray<EventRow>.Empty,
         ];
@@ -46,7 +46,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
         }
         catch (ControlException gone) when (gone.Status == (int)HttpStatusCode.NotFound)
         {
-            // It has left the mesh since the members were looked at.
+            // The host has left the mesh since the member list was read.
             return new(host, null, gone.Message);
         }
     }

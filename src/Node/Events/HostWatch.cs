@@ -7,27 +7,27 @@ using MeshNet.Node.Metrics;
 
 namespace MeshNet.Node.Events;
 
-/// <summary>Looks every few seconds at what nobody publishes: the problems of this host, and how far removals have come.</summary>
+/// <summary>Polls every few seconds for state that no actor publishes: this host's problems and the progress of removals.</summary>
 public sealed class HostWatch : IAsyncDisposable
 {
     private readonly IMeshControl _control;
     private readonly ActorSystem _system;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Task _looking;
+    private readonly Task _polling;
 
     /// <param name="system">Each <see cref="HostSnapshot"/> is published on its event stream.</param>
-    /// <param name="interval">Between two looks. Each asks all parts of the daemon.</param>
+    /// <param name="interval">The poll interval. Each poll queries all parts of the daemon.</param>
     public HostWatch(IMeshControl control, ActorSystem system, TimeSpan interval)
     {
         _control = control;
         _system = system;
-        _looking = Task.Run(() => RunAsync(interval));
+        _polling = Task.Run(() => RunAsync(interval));
     }
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        await _looking.ConfigureAwait(false);
+        await _polling.ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -38,7 +38,7 @@ public sealed class HostWatch : IAsyncDisposable
             while (true)
             {
                 await Task.Delay(interval, _stop.Token).ConfigureAwait(false);
-                await TryLookAsync().ConfigureAwait(false);
+                await TryPollAsync().ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -47,20 +47,20 @@ public sealed class HostWatch : IAsyncDisposable
         }
     }
 
-    /// <summary>A look that fails must not end the watch, nor the daemon that waits for its end.</summary>
-    private async Task TryLookAsync()
+    /// <summary>A failed poll must not end the loop, nor crash the daemon that awaits it.</summary>
+    private async Task TryPollAsync()
     {
         try
         {
-            await LookAsync().ConfigureAwait(false);
+            await PollAsync().ConfigureAwait(false);
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
-            _system.Log.Error(failure, "events of this host's problems are late: a look at them failed, and is repeated");
+            _system.Log.Error(failure, "polling this host's problems failed and will be retried; their events are delayed");
         }
     }
 
-    private async Task LookAsync()
+    private async Task PollAsync()
     {
         Figures figures = await _control.FiguresAsync(_stop.Token).ConfigureAwait(false);
         StatusReport status = figures.Status;
@@ -80,7 +80,7 @@ public sealed class HostWatch : IAsyncDisposable
         catch (ControlException refused)
         {
             // The status says what is stuck.
-            _system.Log.Debug("removals cannot be looked at: {0}", refused.Message);
+            _system.Log.Debug("the state of removals cannot be read: {0}", refused.Message);
             return null;
         }
     }

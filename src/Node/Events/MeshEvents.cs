@@ -6,8 +6,8 @@ using MeshNet.Node.Contracts;
 namespace MeshNet.Node.Events;
 
 /// <summary>
-/// The events of all hosts as one stream. Each host is asked every second for what its journal has after the last event seen, so nothing gets
-/// lost on the way, and hosts that join are asked too.
+/// Merges the events of all hosts into one stream. Each host, including any that joins later, is polled every second for the events after the last one seen, so none is
+/// lost.
 /// </summary>
 internal sealed class MeshEvents(IMeshControl control)
 {
@@ -16,9 +16,9 @@ internal sealed class MeshEvents(IMeshControl control)
     private readonly SortedDictionary<NodeId, HostJournal> _journals = [];
     private readonly SortedDictionary<NodeId, Task<ImmutableArray<EventRow>>> _asked = [];
 
-    /// <summary>First what was, by time; then what comes, host by host. An empty part comes every second.</summary>
-    /// <param name="since">As <see cref="EventStart"/> reads it; null for now.</param>
-    /// <exception cref="ControlException">It is no time, or this host can ask no others.</exception>
+    /// <summary>Yields past events in time order, then new ones host by host, and an empty batch every second.</summary>
+    /// <param name="since">In <see cref="EventStart"/>'s format; null for now.</param>
+    /// <exception cref="ControlException">The time is invalid, or this host cannot query others.</exception>
     public async IAsyncEnumerable<ImmutableArray<EventRow>> ReadAsync(string? since, [EnumeratorCancellation] CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
@@ -48,7 +48,7 @@ internal sealed class MeshEvents(IMeshControl control)
         string Age() => string.Create(CultureInfo.InvariantCulture, $"{Math.Ceiling((before + Stopwatch.GetElapsedTime(began)).TotalSeconds)}s");
     }
 
-    /// <summary>Asks every host that is not still thinking.</summary>
+    /// <summary>Polls every host that has no request in flight.</summary>
     private async Task AskAsync(Func<string> age, CancellationToken cancellation)
     {
         MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);

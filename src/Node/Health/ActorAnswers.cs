@@ -14,7 +14,7 @@ using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Health;
 
-/// <summary>What each actor says about itself; null where it said nothing in time, which <see cref="Missing"/> tells.</summary>
+/// <summary>Each actor's status; null for one that timed out, which <see cref="Missing"/> then lists.</summary>
 public sealed record ActorAnswers(
     MeshView? View,
     GossipStatus? Gossip,
@@ -36,20 +36,20 @@ public sealed record ActorAnswers(
     {
         Inquiry inquiry = new(timeout, cancellation);
         MeshActors actors = parts.Actors;
-        Task<MeshView?> view = inquiry.AskAsync<MeshView>("the mesh's view", actors.Mesh, GetMeshView.Instance);
-        Task<GossipStatus?> gossip = inquiry.AskAsync<GossipStatus>("the gossip", actors.Mesh, new GetGossipStatus());
-        Task<EpochReport?> epoch = inquiry.AskAsync<EpochReport>("the record of removals", actors.Mesh, GetEpoch.Instance);
-        Task<KeyReport?> key = inquiry.AskAsync<KeyReport>("the record of keys", actors.Mesh, GetKeyReport.Instance);
-        Task<MembershipView?> members = inquiry.AskAsync<MembershipView>("the membership", parts.Membership, new GetMembershipView());
-        Task<SwimStatus?> swim = inquiry.AskAsync<SwimStatus>("the membership's probes", parts.Membership, new GetMembershipStatus());
+        Task<MeshView?> view = inquiry.AskAsync<MeshView>("the mesh state", actors.Mesh, GetMeshView.Instance);
+        Task<GossipStatus?> gossip = inquiry.AskAsync<GossipStatus>("the gossip actor", actors.Mesh, new GetGossipStatus());
+        Task<EpochReport?> epoch = inquiry.AskAsync<EpochReport>("the epoch service", actors.Mesh, GetEpoch.Instance);
+        Task<KeyReport?> key = inquiry.AskAsync<KeyReport>("the key service", actors.Mesh, GetKeyReport.Instance);
+        Task<MembershipView?> members = inquiry.AskAsync<MembershipView>("the membership actor", parts.Membership, new GetMembershipView());
+        Task<SwimStatus?> swim = inquiry.AskAsync<SwimStatus>("the failure detector", parts.Membership, new GetMembershipStatus());
         Task<TransportStatus?> transport = inquiry.AskAsync<TransportStatus>("the transport", parts.Transport, new GetTransportStatus());
         Task<DriverStatus?> driver = inquiry.AskAsync<DriverStatus>("the driver", actors.Driver, new GetDriverStatus());
         Task<GatewayStatus?> gateway = inquiry.AskAsync<GatewayStatus>("the gateway bridge", actors.Gateway, new GetGatewayStatus());
-        Task<DnsStatus?> names = inquiry.AskAsync<DnsStatus>("the name service", actors.Names, new GetDnsStatus());
-        Task<DockerStatus?> docker = inquiry.AskAsync<DockerStatus>("the watch over docker", parts.Docker, new GetDockerStatus());
-        Task<IngressStatus?> ingress = inquiry.AskAsync<IngressStatus>("the ports of services", parts.Ingress, new GetIngressStatus());
-        Task<BridgesStatus?> bridges = inquiry.AskAsync<BridgesStatus>("the exported bridges", parts.Bridges, new GetBridges());
-        Task<TunnelStatus?> tunnel = inquiry.AskAsync<TunnelStatus>("the tunnel of encrypted networks", parts.Tunnel, new GetTunnel());
+        Task<DnsStatus?> names = inquiry.AskAsync<DnsStatus>("the DNS service", actors.Names, new GetDnsStatus());
+        Task<DockerStatus?> docker = inquiry.AskAsync<DockerStatus>("the Docker watcher", parts.Docker, new GetDockerStatus());
+        Task<IngressStatus?> ingress = inquiry.AskAsync<IngressStatus>("the ingress actor", parts.Ingress, new GetIngressStatus());
+        Task<BridgesStatus?> bridges = inquiry.AskAsync<BridgesStatus>("the bridge export actor", parts.Bridges, new GetBridges());
+        Task<TunnelStatus?> tunnel = inquiry.AskAsync<TunnelStatus>("the WireGuard tunnel actor", parts.Tunnel, new GetTunnel());
         await Task.WhenAll(view, gossip, epoch, key, members, swim, transport, driver, gateway, names, docker, ingress, bridges, tunnel).ConfigureAwait(false);
         return new(
             await view.ConfigureAwait(false), await gossip.ConfigureAwait(false), await epoch.ConfigureAwait(false),

@@ -3,7 +3,7 @@ using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Health;
 
-/// <summary>Logs the failures of <see cref="BackgroundTasks"/>, and makes a problem of a loop that has ended.</summary>
+/// <summary>Logs the failures of <see cref="BackgroundTasks"/>, and reports a crashed loop as a problem.</summary>
 public sealed class BackgroundFailures : IDisposable
 {
     private readonly ILoggingAdapter _log;
@@ -15,7 +15,7 @@ public sealed class BackgroundFailures : IDisposable
         BackgroundTasks.Failed += OnFailed;
     }
 
-    /// <summary>About the last loop that failed; null while none has.</summary>
+    /// <summary>Describes the last loop that failed; null if none has.</summary>
     public string? Problem => _problem;
 
     public void Dispose() => BackgroundTasks.Failed -= OnFailed;

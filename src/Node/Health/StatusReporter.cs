@@ -14,58 +14,57 @@ using MeshNet.Node.Underlay;
 namespace MeshNet.Node.Health;
 
 /// <summary>
-/// Makes one report of what all actors say about themselves, with every trouble as a sentence. One that did not answer in time is such
-/// a trouble: a status is needed most when something is stuck.
+/// Combines all actors' statuses into one report, with a message per problem. An actor that timed out is itself a problem: status is needed most when something is stuck.
 /// </summary>
 public static class StatusReporter
 {
-    public static StatusReport Report(RunningMesh mesh, MeshNetSettings settings, ActorAnswers told)
+    public static StatusReport Report(RunningMesh mesh, MeshNetSettings settings, ActorAnswers answers)
     {
-        KeyStatus? key = told.Key is { } report ? Rows.Key(report) : null;
+        KeyStatus? key = answers.Key is { } report ? Rows.Key(report) : null;
         ImmutableArray<string> problems =
-            [.. told.Missing, .. mesh.UnderlayProblems, .. Problems(told), .. key?.Problems() ?? []];
-        Member[] members = [.. told.Members?.Members.Values ?? []];
+            [.. answers.Missing, .. mesh.UnderlayProblems, .. Problems(answers), .. key?.Problems() ?? []];
+        Member[] members = [.. answers.Members?.Members.Values ?? []];
         return new StatusReport(
             ProductVersion.Text,
-            State(told.Gossip),
+            State(answers.Gossip),
             mesh.Identity.Node.Name,
             mesh.Identity.Node.Id.ToString(),
             mesh.Identity.Node.Cluster.ToString(),
             mesh.Underlay.Address.ToString(),
             members.Count(member => member.Status == MemberStatus.Alive),
             members.Count(member => member.Status != MemberStatus.Left),
-            told.View?.Networks.Count ?? 0,
-            told.View?.Networks.Values.Sum(network => network.Endpoints.Count) ?? 0,
-            Docker(told.Docker),
+            answers.View?.Networks.Count ?? 0,
+            answers.View?.Networks.Values.Sum(network => network.Endpoints.Count) ?? 0,
+            Docker(answers.Docker),
             problems,
             [
-                .. (told.Gossip?.Notices ?? []).Concat(told.Docker?.Notices ?? []).Except(problems),
+                .. (answers.Gossip?.Notices ?? []).Concat(answers.Docker?.Notices ?? []).Except(problems),
                 .. key?.Notices() ?? [],
-                .. Encryption(told),
-                .. settings.Mesh.EncryptsAll ? InClear(told) : [],
-                .. Repairs(told),
+                .. Encryption(answers),
+                .. settings.Mesh.EncryptsAll ? Unencrypted(answers) : [],
+                .. Repairs(answers),
             ],
-            Counters(told))
+            Counters(answers))
         {
             Underlay = Underlay(mesh.Underlay),
-            Mtu = told.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
-            MeshProblems = [.. MeshProblems(told)],
+            Mtu = answers.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
+            MeshProblems = [.. MeshProblems(answers)],
             Paths =
             [
-                .. from network in told.Driver?.Networks ?? []
+                .. from network in answers.Driver?.Networks ?? []
                    from peer in network.Direct?.Peers ?? []
                    orderby network.Name, peer.Name
                    select new WayRow(network.Name, peer.Name, peer.IsReached ? "direct" : "vxlan", peer.Error),
             ],
-            FastPath = FastPath(told.Driver),
-            Published = [.. Published(told)],
+            FastPath = FastPath(answers.Driver),
+            Published = [.. Published(answers)],
         };
     }
 
-    private static IEnumerable<PublishedRow> Published(ActorAnswers told) =>
-        from lease in told.Gateway?.Leases ?? []
+    private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
+        from lease in answers.Gateway?.Leases ?? []
         from port in lease.Ports
-        let name = told.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Endpoint)?.Name).FirstOrDefault(name => name?.Length > 0)
+        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Endpoint)?.Name).FirstOrDefault(name => name?.Length > 0)
         orderby port.HostPort
         select new PublishedRow(
             name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");
@@ -86,7 +85,7 @@ public static class StatusReporter
         CultureInfo.InvariantCulture,
         $"{(underlay.Address.AddressFamily == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4")} on {underlay.LinkName}, MTU {underlay.Mtu}");
 
-    /// <param name="docker">The engine's version, or why it is not reached.</param>
+    /// <param name="docker">The engine's version, or why it is unreachable.</param>
     public static StatusReport ReportOutside(string docker) => new(
         ProductVersion.Text, "not in a mesh", "", "", "", "", 0, 0, 0, 0, docker,
         ["this host is not in a mesh: run 'meshnet init' or 'meshnet join'"],
@@ -109,32 +108,32 @@ public static class StatusReporter
         _ => docker.Error,
     };
 
-    private static IEnumerable<string> Problems(ActorAnswers told)
+    private static IEnumerable<string> Problems(ActorAnswers answers)
     {
-        IEnumerable<string?> own = [told.Gossip?.Quarantine, told.Gossip?.StoreError, .. told.Gossip?.Unreadable ?? []];
-        IEnumerable<string> kernel = (told.Driver?.Networks ?? []).SelectMany(network => network.Objects
+        IEnumerable<string?> own = [answers.Gossip?.Quarantine, answers.Gossip?.StoreError, .. answers.Gossip?.Unreadable ?? []];
+        IEnumerable<string> kernel = (answers.Driver?.Networks ?? []).SelectMany(network => network.Objects
             .Where(item => item.State != ObjectState.Done)
             .Select(item => $"network {network.Name}: {item.Name}: {item.Reason}"));
-        kernel = kernel.Concat((told.Driver?.Guard.Faults ?? []).Select(fault => $"the VXLAN port is not guarded: {fault.Message}"));
-        return own.OfType<string>().Concat(MeshProblems(told)).Concat(kernel)
-            .Concat(GatewayObjects(told.Gateway)).Concat(Resolvers(told.Names)).Concat(told.Ingress?.Problems ?? [])
-            .Concat((told.Bridges?.Faults ?? []).Concat(told.Tunnel?.Faults ?? []).Select(fault => fault.Message)).Concat(Engine(told.Docker));
+        kernel = kernel.Concat((answers.Driver?.Guard.Faults ?? []).Select(fault => $"the VXLAN port is not guarded: {fault.Message}"));
+        return own.OfType<string>().Concat(MeshProblems(answers)).Concat(kernel)
+            .Concat(GatewayObjects(answers.Gateway)).Concat(Resolvers(answers.Names)).Concat(answers.Ingress?.Problems ?? [])
+            .Concat((answers.Bridges?.Faults ?? []).Concat(answers.Tunnel?.Faults ?? []).Select(fault => fault.Message)).Concat(Engine(answers.Docker));
     }
 
-    /// <summary>What other hosts say too.</summary>
-    private static IEnumerable<string> MeshProblems(ActorAnswers told)
+    /// <summary>Mesh-wide problems, which other hosts report too.</summary>
+    private static IEnumerable<string> MeshProblems(ActorAnswers answers)
     {
-        ImmutableArray<RemovalReport> removals = told.Epoch?.Removals ?? [];
-        IEnumerable<string> waiting = told.Epoch is null
+        ImmutableArray<RemovalReport> removals = answers.Epoch?.Removals ?? [];
+        IEnumerable<string> waiting = answers.Epoch is null
             ? []
-            : Rows.Epoch(told.Epoch).Removals.Where(removal => !removal.Settled).Select(removal => removal.Describe());
+            : Rows.Epoch(answers.Epoch).Removals.Where(removal => !removal.Settled).Select(removal => removal.Describe());
 
-        // A clone asks nobody, so their silence says nothing.
-        IEnumerable<string> unreachable = (told.Members is { Identity: not IdentityState.Clone } members ? members.Members.Values : [])
+        // A cloned host sends no probes, so its view of reachability means nothing.
+        IEnumerable<string> unreachable = (answers.Members is { Identity: not IdentityState.Clone } members ? members.Members.Values : [])
             .Where(member => member.Status is MemberStatus.Suspect or MemberStatus.Dead && removals.All(removal => removal.Node != member.Id))
-            .Select(member => $"{member.Name} ({member.Address}) does not answer; its containers stay connected while the underlay carries their packets: see 'meshnet doctor'");
-        return waiting.Concat(unreachable).Concat(told.Members?.Problems ?? []).Concat(told.View?.Conflicts ?? [])
-            .Concat(told.View is { } view ? Protocol.Networks.Encryption.Problems(view) : []);
+            .Select(member => $"{member.Name} ({member.Address}) is unreachable. If only its daemon is down, its containers still work: see 'meshnet doctor'");
+        return waiting.Concat(unreachable).Concat(answers.Members?.Problems ?? []).Concat(answers.View?.Conflicts ?? [])
+            .Concat(answers.View is { } view ? Protocol.Networks.Encryption.Problems(view) : []);
     }
 
     private static IEnumerable<string> GatewayObjects(GatewayStatus? gateway) => gateway is null
@@ -143,8 +142,8 @@ public static class StatusReporter
 
     private static IEnumerable<string> Resolvers(DnsStatus? names) => names is null
         ? []
-        : names.Sandboxes.Where(sandbox => sandbox.Error is not null).Select(sandbox => $"names in {sandbox.Path}: {sandbox.Error}")
-            .Concat(names.Error is null ? [] : [$"names: {names.Error}"]);
+        : names.Sandboxes.Where(sandbox => sandbox.Error is not null).Select(sandbox => $"DNS in {sandbox.Path}: {sandbox.Error}")
+            .Concat(names.Error is null ? [] : [$"DNS: {names.Error}"]);
 
     private static IEnumerable<string> Engine(DockerStatus? docker) => docker is null
         ? []
@@ -155,21 +154,21 @@ public static class StatusReporter
                 .Concat(docker.CutOff)
                 .Where(error => error.Length > 0));
 
-    private static IEnumerable<string> Encryption(ActorAnswers told) => told.Tunnel is { IsWanted: true, Error: { Length: > 0 } obstacle }
-        ? [$"containers of this host cannot be in encrypted networks: {obstacle}"]
+    private static IEnumerable<string> Encryption(ActorAnswers answers) => answers.Tunnel is { IsWanted: true, Error: { Length: > 0 } error }
+        ? [$"containers of this host cannot be in encrypted networks: {error}"]
         : [];
 
-    /// <summary>Who has set <c>encrypted = always</c> expects that there are none.</summary>
-    private static IEnumerable<string> InClear(ActorAnswers told) =>
-        from network in told.View?.Networks.Values ?? []
+    /// <summary>With <c>encrypted = always</c>, the operator expects no unencrypted networks.</summary>
+    private static IEnumerable<string> Unencrypted(ActorAnswers answers) =>
+        from network in answers.View?.Networks.Values ?? []
         where !network.IsEncrypted && !network.Closing
-        select $"network {network.Record.Name} is not encrypted: meshnet.overlay.encrypted = always was not set where it was made. Set that on every host, and "
-            + "make the network anew";
+        select $"network {network.Record.Name} is not encrypted: meshnet.overlay.encrypted = always was not set where it was created. Set it on every host, and "
+            + "recreate the network";
 
-    /// <summary>What somebody had changed in the kernel and was put right, in this life of the daemon.</summary>
-    private static IEnumerable<string> Repairs(ActorAnswers told)
+    /// <summary>Kernel drift repaired since the daemon started.</summary>
+    private static IEnumerable<string> Repairs(ActorAnswers answers)
     {
-        (DriverStatus? driver, GatewayStatus? gateway) = (told.Driver, told.Gateway);
+        (DriverStatus? driver, GatewayStatus? gateway) = (answers.Driver, answers.Gateway);
         foreach (NetworkStatus network in (driver?.Networks ?? []).Where(network => network.Counters.Repairs > 0))
         {
             string name = network.Name.Length > 0 ? network.Name : network.Network.ToShortString();
@@ -186,45 +185,45 @@ public static class StatusReporter
             yield return Repaired("the containers' gateway", gateway.Repairs, gateway.LastRepair);
         }
 
-        if (told.Bridges is { Repairs: > 0 } bridges)
+        if (answers.Bridges is { Repairs: > 0 } bridges)
         {
             yield return Repaired("routes", bridges.Repairs, bridges.LastRepair);
         }
 
-        if (told.Tunnel is { Repairs: > 0 } tunnel)
+        if (answers.Tunnel is { Repairs: > 0 } tunnel)
         {
-            yield return Repaired("the tunnel of encrypted networks", tunnel.Repairs, tunnel.LastRepair);
+            yield return Repaired("the WireGuard tunnel", tunnel.Repairs, tunnel.LastRepair);
         }
 
-        if (told.Ingress is { Repairs: > 0 } ingress)
+        if (answers.Ingress is { Repairs: > 0 } ingress)
         {
-            yield return Repaired("the ports of services", ingress.Repairs, ingress.LastRepair);
+            yield return Repaired("ingress ports", ingress.Repairs, ingress.LastRepair);
         }
     }
 
     private static string Repaired(string what, long count, string last) => string.Create(
-        CultureInfo.InvariantCulture, $"{what}: {count} kernel objects were changed by somebody else and repaired; the last repair: {last}");
+        CultureInfo.InvariantCulture, $"{what}: {count} kernel objects were changed externally and repaired; the last repair: {last}");
 
-    /// <summary>What is not known is left out.</summary>
-    private static ImmutableSortedDictionary<string, long> Counters(ActorAnswers told)
+    /// <summary>Unknown counters are omitted.</summary>
+    private static ImmutableSortedDictionary<string, long> Counters(ActorAnswers answers)
     {
         (string Name, long? Value)[] known =
         [
-            ("logs", told.Gossip?.Logs),
-            ("records", told.Gossip?.Records),
-            ("datagrams-sent", told.Transport?.DatagramsSent),
-            ("datagrams-received", told.Transport?.DatagramsReceived),
-            ("streams-sent", told.Transport?.StreamsSent),
-            ("streams-received", told.Transport?.StreamsReceived),
-            ("networks-programmed", told.Driver?.Networks.Count(network => network.Objects.All(item => item.State == ObjectState.Done))),
-            ("kernel-repairs", told.Driver?.Counters.Repairs),
-            ("gateway-repairs", told.Gateway?.Repairs),
-            ("vxlan-refused-strangers", told.Driver?.Guard.Refused.Strangers),
-            ("vxlan-refused-containers", told.Driver?.Guard.Refused.Containers),
-            ("spoofed-refused", told.Driver?.Guard.Refused.Spoofed),
-            ("dns-queries", told.Names?.Counts.Queries),
-            ("dns-forwarded", told.Names?.Counts.Forwarded),
-            .. (told.Transport?.Dropped ?? ImmutableSortedDictionary<DropReason, long>.Empty).Select(dropped => (
+            ("logs", answers.Gossip?.Logs),
+            ("records", answers.Gossip?.Records),
+            ("datagrams-sent", answers.Transport?.DatagramsSent),
+            ("datagrams-received", answers.Transport?.DatagramsReceived),
+            ("streams-sent", answers.Transport?.StreamsSent),
+            ("streams-received", answers.Transport?.StreamsReceived),
+            ("networks-programmed", answers.Driver?.Networks.Count(network => network.Objects.All(item => item.State == ObjectState.Done))),
+            ("kernel-repairs", answers.Driver?.Counters.Repairs),
+            ("gateway-repairs", answers.Gateway?.Repairs),
+            ("vxlan-refused-strangers", answers.Driver?.Guard.Refused.Strangers),
+            ("vxlan-refused-containers", answers.Driver?.Guard.Refused.Containers),
+            ("spoofed-refused", answers.Driver?.Guard.Refused.Spoofed),
+            ("dns-queries", answers.Names?.Counts.Queries),
+            ("dns-forwarded", answers.Names?.Counts.Forwarded),
+            .. (answers.Transport?.Dropped ?? ImmutableSortedDictionary<DropReason, long>.Empty).Select(dropped => (
                 string.Create(CultureInfo.InvariantCulture, $"dropped-{dropped.Key}").ToLowerInvariant(), (long?)dropped.Value)),
         ];
         return known.Where(counter => counter.Value is not null)

@@ -4,7 +4,7 @@ using MeshNet.Node.Daemon;
 
 namespace MeshNet.Node.Health;
 
-/// <summary>How long this daemon has run, and what it takes.</summary>
+/// <summary>The daemon's uptime and memory use.</summary>
 internal sealed class VitalSigns
 {
     private readonly long _began = Stopwatch.GetTimestamp();

@@ -5,16 +5,16 @@ using MeshNet.Node.Daemon;
 namespace MeshNet.Node.Health;
 
 /// <summary>
-/// Tells the service manager that the daemon lives, each time that all of its parts have answered: first those that <see cref="HostSnapshot"/>
-/// has asked, then the plugin, which dockerd depends on. A daemon with a part that stays stuck is so restarted, which no container notices.
+/// Pings the systemd watchdog each time all parts of the daemon have responded: first those polled for <see cref="HostSnapshot"/>, then the plugin, which dockerd depends
+/// on. A daemon with a stuck part is thus restarted, which does not affect containers.
 /// </summary>
 internal sealed class WatchdogActor : ReceiveActor
 {
     public WatchdogActor(ServiceManager manager, IActorRef plugin)
     {
-        Receive<HostSnapshot>(look =>
+        Receive<HostSnapshot>(snapshot =>
         {
-            if (look.IsAnswered)
+            if (snapshot.IsAnswered)
             {
                 plugin.Tell(new Identify(null));
             }

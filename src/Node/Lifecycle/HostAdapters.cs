@@ -29,10 +29,10 @@ namespace MeshNet.Node.Lifecycle;
 /// <summary>This host's own sockets, kernel and engine.</summary>
 internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engine, SocketHandover handover) : IMeshAdapters
 {
-    /// <summary>For a connection to another host's gossip port: a lost packet of it is repeated after a second.</summary>
+    /// <summary>Timeout for connecting to another host's gossip port: allows one SYN retransmission after a second.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>A container that runs is found at once.</summary>
+    /// <summary>A short timeout, as a running container is found at once.</summary>
     private static readonly CgroupProcessesOptions Running = new() { Limit = TimeSpan.FromMilliseconds(300) };
 
     private volatile MeshNetSettings _current = settings;
@@ -40,10 +40,10 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     private volatile Action? _underlayChanged;
     private volatile IPEndPoint? _listen;
 
-    /// <summary>The family that gossip listens in; null while this host is in no mesh.</summary>
+    /// <summary>The gossip socket's address family; null while this host is in no mesh.</summary>
     public AddressFamily? Listening => _listen?.AddressFamily;
 
-    /// <summary>Takes up what can change while the daemon runs.</summary>
+    /// <summary>Applies the settings that can change live.</summary>
     public void Use(MeshNetSettings changed)
     {
         _current = changed;
@@ -51,7 +51,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         _underlayChanged?.Invoke();
     }
 
-    /// <summary>The daemon is about to end: what is closed from now on may be wanted by the next one.</summary>
+    /// <summary>Begins the socket handover: the next daemon may need what is closed from now on.</summary>
     public void PrepareToStop() => handover.Begin();
 
     public UnderlayLink FindUnderlay(string advertise, IPAddress? contact) => UnderlayLink.Find(advertise, contact, _current);
@@ -71,7 +71,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         int inboundMax = Math.Min(_current.Packets.InboundMax, DescriptorBudget.Current.GossipConnections);
         SocketPacketNetwork network = opened.Add(new SocketPacketNetwork(_current.Packets with { Listen = listen, InboundMax = inboundMax }));
         _listen = listen;
-        opened.Add("what follows changed settings", ForgetMesh);
+        opened.Add("the settings reload hooks", ForgetMesh);
         OverlayHost overlayHost = opened.Add(OverlayHosts.Open(_current));
         OverlayKernel overlay = opened.Add(new OverlayKernel(
             overlayHost, new((ushort)_current.VxlanPort, _current.Driver.IsPolicyDryRun, _current.Driver.HasFastPath) { External = _current.AdvertiseExternal }, warn));
@@ -121,11 +121,11 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         }
         catch (IOException refusal)
         {
-            throw ControlException.Unavailable($"the way to {path.PeerStation.Name} cannot be looked at: {refusal.Message}", refusal);
+            throw ControlException.Unavailable($"the path to {path.PeerStation.Name} cannot be inspected: {refusal.Message}", refusal);
         }
     }
 
-    /// <summary>Not that one knows of, where the engine does not answer: the way is followed all the same.</summary>
+    /// <summary>False if the engine does not respond, so that the trace continues.</summary>
     private async Task<bool> IsPausedAsync(string containerId, CancellationToken cancellation)
     {
         try
@@ -148,7 +148,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         }
         catch (IOException refusal)
         {
-            throw ControlException.Unavailable($"the kernel does not tell what containers have refused: {refusal.Message}", refusal);
+            throw ControlException.Unavailable($"the counters of denied packets cannot be read from the kernel: {refusal.Message}", refusal);
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         }
         catch (SocketException)
         {
-            // Nobody listens there, or the host cannot be reached: that is the answer.
+            // Refused or unreachable.
             return false;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -173,7 +173,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         }
     }
 
-    /// <summary>The doctor asks the daemon as the command line does, and so hears what is stuck in time limits like any other.</summary>
+    /// <summary>The doctor queries the daemon over its socket, like the CLI, so that a stuck part shows up as a timeout.</summary>
     public async Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation)
     {
         using DaemonClient daemon = new(Path.Combine(_current.RunDirectory, CliContext.SocketName));
@@ -192,7 +192,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         }
     }
 
-    /// <summary>All addresses of the family in which this host is reached, unless the settings name one.</summary>
+    /// <summary>The wildcard address of the advertised address's family, unless the settings name an address.</summary>
     private IPEndPoint Listen(IPEndPoint reached)
     {
         IPAddress listen = _current.Packets.Listen.Address;
@@ -208,7 +208,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         return new IPEndPoint(listen, reached.Port);
     }
 
-    /// <summary>Changed settings reach nothing that belonged to a mesh that has ended.</summary>
+    /// <summary>Keeps a settings reload from touching the resources of a stopped mesh.</summary>
     private ValueTask ForgetMesh()
     {
         _listen = null;
@@ -216,7 +216,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>As long as the watch over the underlay lasts, changed settings hasten its next look.</summary>
+    /// <summary>Until this is disposed, a settings reload triggers an immediate resync of the underlay.</summary>
     private sealed class UnderlayRegistration(HostAdapters adapters, UnderlayEvents events) : IDisposable
     {
         public void Dispose()

@@ -10,45 +10,45 @@ using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>The world that a node in a mesh touches: this host's, or a test's.</summary>
+/// <summary>The daemon's interfaces to the outside: the real host's, or a test's fakes.</summary>
 public interface IMeshAdapters
 {
-    /// <summary>Where to be reached from now on.</summary>
+    /// <summary>Chooses the underlay address for an init or join.</summary>
     /// <param name="advertise">An address with or without a port, or empty.</param>
     /// <param name="contact">The host that is to be joined; null for none.</param>
     /// <exception cref="Api.ControlException">The address is not one of this host's, or there is none to choose.</exception>
     UnderlayLink FindUnderlay(string advertise, IPAddress? contact);
 
-    /// <summary>Where a host that was reached before is reached now.</summary>
-    /// <returns>Null while it has no address for that.</returns>
+    /// <summary>Chooses the current underlay address of a host that already had one.</summary>
+    /// <returns>Null while there is no suitable address.</returns>
     UnderlayLink? ResumeUnderlay(string advertise, LastUnderlay? last);
 
     /// <summary>Calls back, from any thread, when this host's addresses have changed, or the link of the given name.</summary>
     IDisposable WatchUnderlay(Func<string> link, Action changed);
 
-    /// <summary>Opens the sockets and the handles on the kernel, and notes each as soon as it is open.</summary>
-    /// <param name="warn">Hears, from any thread, what somebody should know, as a sentence.</param>
+    /// <summary>Opens the sockets and kernel handles, registering each for disposal as soon as it is open.</summary>
+    /// <param name="warn">Receives warnings for the operator, on any thread.</param>
     /// <exception cref="Transport.PortException">A port is in use.</exception>
-    /// <exception cref="IOException">The kernel refuses; the message says what.</exception>
+    /// <exception cref="IOException">A kernel call failed; the message says which.</exception>
     MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, DisposeStack opened);
 
-    /// <summary>Tries the VXLAN port of other hosts.</summary>
+    /// <summary>Probes the VXLAN port of other hosts.</summary>
     IPortProbe Probe(Func<IPAddress> own);
 
-    /// <summary>Reads what this host has of a way between two containers, and tries it from within the one here.</summary>
-    /// <exception cref="Api.ControlException">The kernel refuses; the message says what.</exception>
+    /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
+    /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
     Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation);
 
-    /// <summary>What containers of this host have not let in on a network within the last hour.</summary>
-    /// <exception cref="Api.ControlException">The kernel refuses to tell; the message says what.</exception>
+    /// <summary>The traffic that this host's containers denied on a network within the last hour.</summary>
+    /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
     ImmutableArray<Refusal> ReadRefusals(NetworkId network);
 
-    /// <summary>Whether somebody accepts connections at another host's gossip address now.</summary>
+    /// <summary>Whether another host's gossip address accepts connections now.</summary>
     Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellation);
 
-    /// <summary>Has the doctor examine this host.</summary>
+    /// <summary>Runs the doctor's checks on this host.</summary>
     Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation);
 
-    /// <summary>The engine's version, or why it is not reached, in words.</summary>
+    /// <summary>The engine's version, or why it is unreachable.</summary>
     Task<string> DescribeEngineAsync(CancellationToken cancellation);
 }

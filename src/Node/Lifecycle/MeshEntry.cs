@@ -11,14 +11,14 @@ using MeshNet.Protocol.Random;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>How this host comes to be in a mesh: it founds one, or joins one. What fails on the way, or is interrupted, leaves nothing behind.</summary>
-internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
+/// <summary>Creates or joins a mesh. A failed or interrupted attempt is rolled back completely.</summary>
+internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 {
     private readonly ILoggingAdapter _log = context.System.Log;
 
     private volatile bool _isEntering;
 
-    /// <summary>An init or join has begun and has not ended.</summary>
+    /// <summary>An init or join is in progress.</summary>
     public bool IsEntering => _isEntering;
 
     private DaemonTimes Times => context.Times;
@@ -30,7 +30,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
         await BecomeAsync(NewToken(), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
     }
 
-    /// <returns>Which node this host was in the mesh that had removed it; empty if it was none.</returns>
+    /// <returns>This host's former id, if the mesh had removed it; otherwise empty.</returns>
     public async Task<string> JoinAsync(JoinCommand command, CancellationToken interrupted)
     {
         JoinToken token = ParseToken(command.Token);
@@ -45,48 +45,48 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
 
     private void RefuseInside()
     {
-        if (place.Inside is { Identity.Node: { } node })
+        if (presence.Inside is { Identity.Node: { } node })
         {
-            throw ControlException.Conflict($"this host is already node {node.Name} of mesh {node.Cluster}: to take it out, run 'meshnet leave'");
+            throw ControlException.Conflict($"this host is already in mesh {node.Cluster} as {node.Name}: to take it out, run 'meshnet leave'");
         }
     }
 
-    /// <summary>A host that was removed joins as a new one. It may assert its former self off: nobody knows better (R22).</summary>
+    /// <summary>A removed host joins with a new identity, and may safely assert that its former one is off (R22).</summary>
     private async Task<string> ForgetIfRemovedAsync(CancellationToken cancellation)
     {
-        if (place.Inside is not { } mesh || !(await place.GossipAsync(cancellation).ConfigureAwait(false)).Removed)
+        if (presence.Inside is not { } mesh || !(await presence.GossipAsync(cancellation).ConfigureAwait(false)).Removed)
         {
             return "";
         }
 
-        await place.ForgetAsync().ConfigureAwait(false);
+        await presence.ForgetAsync().ConfigureAwait(false);
         return mesh.Identity.Node.Id.ToString();
     }
 
-    /// <summary>Takes on an identity in a cluster and enters it.</summary>
-    /// <param name="meet">What has to succeed after the start of the actors, and settles this host in its mesh.</param>
+    /// <summary>Creates an identity in a mesh and starts the actors with it.</summary>
+    /// <param name="meet">Runs after the actors have started, and commits the init or join.</param>
     private async Task BecomeAsync(
         JoinToken token, string advertise, UnderlayLink underlay, bool founds, Func<Task> meet, CancellationToken interrupted)
     {
         _isEntering = true;
         try
         {
-            if (place.Rows.IsErasable)
+            if (presence.Rows.IsErasable)
             {
-                // The attempt before this one ended while the disk refused writes.
-                place.Erase();
+                // The previous attempt ended while the store was unwritable.
+                presence.Erase();
             }
 
-            place.Rows.Begin(advertise, founds, underlay.Last);
+            presence.Rows.Begin(advertise, founds, underlay.Last);
             NodeId id = new(new CryptoRandom().NextUInt128());
             context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));
-            await place.EnterAsync(interrupted).ConfigureAwait(false);
+            await presence.EnterAsync(interrupted).ConfigureAwait(false);
             await meet().ConfigureAwait(false);
         }
         catch (Exception error)
         {
             _log.Info("the init or join was undone: {0}", error.Message);
-            await place.UndoAsync().ConfigureAwait(false);
+            await presence.UndoAsync().ConfigureAwait(false);
             if (error is PortException)
             {
                 throw ControlException.Conflict(error.Message);
@@ -94,7 +94,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
 
             if (error is IOException)
             {
-                throw ControlException.Unavailable($"this host could not be made ready for a mesh: {error.Message}", error);
+                throw ControlException.Unavailable($"this host could not be prepared for a mesh: {error.Message}", error);
             }
 
             throw;
@@ -105,30 +105,30 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
         }
     }
 
-    /// <summary>Founds a mesh: its state is there as soon as the actors answer.</summary>
+    /// <summary>Commits an init: the mesh's state exists as soon as the actors respond.</summary>
     private async Task SettleAsync(CancellationToken interrupted)
     {
-        await place.GossipAsync(interrupted).ConfigureAwait(false);
-        place.Rows.Settle();
+        await presence.GossipAsync(interrupted).ConfigureAwait(false);
+        presence.Rows.Settle();
     }
 
-    /// <summary>Finds the mesh by a member, and waits for its state. From the first question on, the others may know this host.</summary>
+    /// <summary>Joins through a member and waits for the mesh's state. From the first request on, other hosts may know this one.</summary>
     private async Task MeetAsync(IPEndPoint contact, CancellationToken interrupted)
     {
         try
         {
-            MembershipEvent outcome = await place.AskMembershipAsync(new JoinCluster(contact), interrupted).ConfigureAwait(false);
+            MembershipEvent outcome = await presence.AskMembershipAsync(new JoinCluster(contact), interrupted).ConfigureAwait(false);
             if (outcome is MembershipEvent.JoinFailed failed)
             {
                 throw ControlException.Conflict(failed.Reason);
             }
 
             await WaitUntilSyncedAsync(interrupted).ConfigureAwait(false);
-            place.Rows.Settle();
+            presence.Rows.Settle();
         }
         catch (Exception error)
         {
-            string rest = await TakeBackAsync().ConfigureAwait(false);
+            string rest = await RollBackAsync().ConfigureAwait(false);
             if (rest.Length > 0)
             {
                 string undone = error is OperationCanceledException ? "the join was interrupted, so it was undone" : error.Message;
@@ -142,7 +142,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
     private async Task WaitUntilSyncedAsync(CancellationToken interrupted)
     {
         using CancellationTokenSource limit = new(Times.Sync);
-        while (await place.GossipAsync(interrupted).ConfigureAwait(false) is not { Synced: true, IsJoining: false })
+        while (await presence.GossipAsync(interrupted).ConfigureAwait(false) is not { Synced: true, IsJoining: false })
         {
             if (limit.IsCancellationRequested)
             {
@@ -155,17 +155,17 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence place)
         }
     }
 
-    /// <summary>Leaves the mesh that this host has tried to join, in little time: the others may know it, even if no answer came.</summary>
-    /// <returns>What the operator has to do when no other has confirmed it; else empty.</returns>
-    private async Task<string> TakeBackAsync()
+    /// <summary>Leaves after a failed join, with a short timeout: other hosts may know this one even if no reply came.</summary>
+    /// <returns>What the operator must do if no other host confirmed; otherwise empty.</returns>
+    private async Task<string> RollBackAsync()
     {
-        RunningMesh mesh = place.Mesh();
+        RunningMesh mesh = presence.Mesh();
         try
         {
             await mesh.Parts.Actors.Mesh.AskAsync<Acknowledged>(
-                "the mesh's state", LeaveMesh.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
+                "the mesh state", LeaveMesh.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
             await mesh.Parts.Membership.AskAsync<MembershipEvent>(
-                "the membership", LeaveCluster.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
+                "the membership actor", LeaveCluster.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
             return "";
         }
         catch (ControlException unconfirmed)

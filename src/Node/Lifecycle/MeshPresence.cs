@@ -12,13 +12,13 @@ using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>Whether this host is in a mesh, in memory, on the disk and for the plugin; and the questions to that mesh.</summary>
+/// <summary>Keeps this host's mesh membership consistent in memory, on disk and in the plugin, and sends requests to the mesh's actors.</summary>
 internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IAsyncDisposable
 {
     private readonly ILoggingAdapter _log = context.System.Log;
     private volatile RunningMesh? _mesh;
 
-    /// <summary>What the daemon remembers between its starts.</summary>
+    /// <summary>The state that the daemon persists across restarts.</summary>
     public NodeRows Rows { get; } = new(context.Store);
 
     /// <summary>The mesh that this host is in, if it is in one.</summary>
@@ -31,20 +31,20 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
 
     /// <exception cref="ControlException">This host is in no mesh, or takes no part in mesh-wide commands.</exception>
     public AdminSystem Admin() => Mesh().Admin
-        ?? throw ControlException.Conflict("the admin cluster is off on this host, so it cannot ask others: set meshnet.admin.enabled to on, and restart the daemon");
+        ?? throw ControlException.Conflict("the admin cluster is off on this host, so it cannot query other hosts: set meshnet.admin.enabled to on, and restart the daemon");
 
-    /// <summary>Goes on where the last start ended: in the mesh, if this host was in one.</summary>
+    /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
         if (Rows.IsErasable && !Rows.Founds && MeshLoader.HasJoined(context.Store.Read))
         {
-            // Any member can bring the mesh's state, long before the contact answers. Erasing this host now would leave a dead voter.
-            _log.Warning("the daemon ended during a join that the others already count on, so this host stays in the mesh: to take it out, run 'meshnet leave'");
+            // Any member can deliver the mesh's state long before the contact replies. Erasing this host now would leave a dead voter.
+            _log.Warning("the daemon stopped during a join that other hosts had already accepted, so this host stays in the mesh: to take it out, run 'meshnet leave'");
             Rows.Settle();
         }
         else if (Rows.IsErasable)
         {
-            _log.Warning("the daemon ended while this host was joining or leaving a mesh, so it is in none now: run 'meshnet init' or 'meshnet join'");
+            _log.Warning("the daemon stopped while this host was joining or leaving a mesh, so it is in none now: run 'meshnet init' or 'meshnet join'");
             Erase();
         }
 
@@ -65,12 +65,12 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
         RunningMesh mesh = await RunningMesh.StartAsync(context, cancellation).ConfigureAwait(false);
         _mesh = mesh;
         _log.Info(
-            "this host is node {0} ({1}) of mesh {2}, at {3}",
+            "this host is {0} ({1}) in mesh {2}, at {3}",
             mesh.Identity.Node.Name, mesh.Identity.Node.Id.ToShortString(), mesh.Identity.Node.Cluster.ToShortString(), mesh.Underlay.Address);
         plugin.Tell(new MeshEntered(mesh.Parts.Actors));
     }
 
-    /// <summary>Ends a mesh that this host has left: nothing of it stays behind, even if the daemon dies on the way.</summary>
+    /// <summary>Stops the actors and erases all state after a leave. Crash-safe: the next start finishes the job.</summary>
     public async Task ForgetAsync()
     {
         Rows.Forsake();
@@ -79,7 +79,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
         _log.Info("this host has left its mesh");
     }
 
-    /// <summary>Stops a mesh that this host failed to enter.</summary>
+    /// <summary>Rolls back a failed init or join.</summary>
     public async Task UndoAsync()
     {
         await StopAsync().ConfigureAwait(false);
@@ -89,7 +89,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
         }
         catch (StoreException refused)
         {
-            // It is marked as not ended, and erased before the next attempt or at the next start.
+            // The state is still marked erasable, so the next attempt or start erases it.
             _log.Warning("the unfinished join cannot be erased now: {0}", refused.Message);
         }
     }
@@ -100,23 +100,23 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     {
         try
         {
-            return await Mesh().Parts.Actors.Mesh.AskAsync<T>("the mesh's state", request, Times.Answer, cancellation)
+            return await Mesh().Parts.Actors.Mesh.AskAsync<T>("the mesh state", request, Times.Answer, cancellation)
                 .ConfigureAwait(false);
         }
         catch (ControlException late) when (late.InnerException is AskTimeoutException && request is LeaveMesh)
         {
             throw ControlException.Late(
                 $"this host is leaving, but no other host confirmed within {Times.Answer.TotalSeconds:0} s that it has everything: let the daemon run, check in "
-                + "'meshnet status' which hosts do not answer, and run 'meshnet leave' again",
+                + "'meshnet status' which hosts are unreachable, and run 'meshnet leave' again",
                 late.InnerException);
         }
     }
 
     public Task<MembershipEvent> AskMembershipAsync(object request, CancellationToken cancellation) =>
-        Mesh().Parts.Membership.AskAsync<MembershipEvent>("the membership", request, Times.Answer, cancellation);
+        Mesh().Parts.Membership.AskAsync<MembershipEvent>("the membership actor", request, Times.Answer, cancellation);
 
     public Task<MembershipView> MembersAsync(CancellationToken cancellation) =>
-        Mesh().Parts.Membership.AskAsync<MembershipView>("the membership", new GetMembershipView(), Times.Answer, cancellation);
+        Mesh().Parts.Membership.AskAsync<MembershipView>("the membership actor", new GetMembershipView(), Times.Answer, cancellation);
 
     public IDisposable WatchMembers(Action<MembershipView?> changed)
     {
@@ -125,9 +125,9 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     }
 
     public Task<GossipStatus> GossipAsync(CancellationToken cancellation) =>
-        Mesh().Parts.Actors.Mesh.AskAsync<GossipStatus>("the mesh's state", new GetGossipStatus(), Times.Answer, cancellation);
+        Mesh().Parts.Actors.Mesh.AskAsync<GossipStatus>("the mesh state", new GetGossipStatus(), Times.Answer, cancellation);
 
-    /// <summary>Stops the actors. A restart continues and nobody notices.</summary>
+    /// <summary>Stops the actors. Containers are unaffected, and a restart resumes.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_mesh is { } mesh)

@@ -26,14 +26,14 @@ using MeshNet.Protocol.Events;
 namespace MeshNet.Node.Lifecycle;
 
 /// <summary>
-/// This host's place in a mesh: entering, being in, and leaving it, on behalf of the management API. One change at a time; one that
-/// fails, is interrupted or does not end in time is undone, so that the next begins on a host that never was in a mesh.
+/// Implements the management API's operations. Init, join and leave run one at a time; one that fails, is interrupted or times out is rolled back, so that the next
+/// starts from a clean host.
 /// </summary>
 public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 {
-    private readonly DaemonContext _ground;
+    private readonly DaemonContext _context;
     private readonly VitalSigns _vitals = new();
-    private readonly MeshPresence _place;
+    private readonly MeshPresence _presence;
     private readonly MeshEntry _entry;
     private readonly NodeRemoval _removal;
     private readonly SemaphoreSlim _changing = new(1);
@@ -41,48 +41,48 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 
     public NodeDaemon(DaemonContext context, IActorRef plugin)
     {
-        _ground = context;
-        _place = new MeshPresence(context, plugin);
-        _entry = new MeshEntry(context, _place);
-        _removal = new NodeRemoval(context.Adapters, _place);
-        Hosts = new MeshHosts(_place);
+        _context = context;
+        _presence = new MeshPresence(context, plugin);
+        _entry = new MeshEntry(context, _presence);
+        _removal = new NodeRemoval(context.Adapters, _presence);
+        Hosts = new MeshHosts(_presence);
     }
 
-    public EventJournal Events => _ground.Events;
+    public EventJournal Events => _context.Events;
 
     public IMeshHosts Hosts { get; }
 
-    /// <summary>Goes on where the last start ended: in the mesh, if this host was in one.</summary>
-    public Task ResumeAsync() => _place.ResumeAsync(_ending.Token);
+    /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
+    public Task ResumeAsync() => _presence.ResumeAsync(_ending.Token);
 
     public async Task<StatusReport> StatusAsync(CancellationToken cancellation) => (await FiguresAsync(cancellation).ConfigureAwait(false)).Status;
 
     public async Task<Figures> FiguresAsync(CancellationToken cancellation)
     {
-        Task<AdminStatus>? asked = _place.Inside?.Admin?.StatusAsync(_ground.Times.Status, cancellation);
-        ActorAnswers? told = null;
+        Task<AdminStatus>? asked = _presence.Inside?.Admin?.StatusAsync(_context.Times.Status, cancellation);
+        ActorAnswers? answers = null;
         StatusReport report;
-        if (_place.Inside is { } mesh)
+        if (_presence.Inside is { } mesh)
         {
-            told = await ActorAnswers.GatherAsync(mesh.Parts, _ground.Times.Status, cancellation).ConfigureAwait(false);
-            report = Entered(StatusReporter.Report(mesh, _ground.Settings, told));
+            answers = await ActorAnswers.GatherAsync(mesh.Parts, _context.Times.Status, cancellation).ConfigureAwait(false);
+            report = Entered(StatusReporter.Report(mesh, _context.Settings, answers));
         }
         else
         {
-            report = StatusReporter.ReportOutside(await _ground.Adapters.DescribeEngineAsync(cancellation).ConfigureAwait(false));
+            report = StatusReporter.ReportOutside(await _context.Adapters.DescribeEngineAsync(cancellation).ConfigureAwait(false));
         }
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
         string? descriptors = DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen());
-        return new(told, admin, report with
+        return new(answers, admin, report with
         {
             Admin = admin?.ToString(),
-            Problems = [.. report.Problems, .. new[] { _ground.Reload.Problem, _ground.Port.Problem, _ground.Failures?.Problem, descriptors }.OfType<string>()],
-            Notices = _ground.Reload.Notice is { } notice ? report.Notices.Add(notice) : report.Notices,
+            Problems = [.. report.Problems, .. new[] { _context.Reload.Problem, _context.Port.Problem, _context.Failures?.Problem, descriptors }.OfType<string>()],
+            Notices = _context.Reload.Notice is { } notice ? report.Notices.Add(notice) : report.Notices,
         });
     }
 
-    /// <summary>Until the join has ended nobody knows whether this host will be in the mesh.</summary>
+    /// <summary>Reports "joining" while an init or join can still be rolled back.</summary>
     private StatusReport Entered(StatusReport report) => _entry.IsEntering ? report with { State = "joining" } : report;
 
     public Task<string> InitAsync(string advertise, CancellationToken cancellation) => ChangeAsync(async interrupted =>
@@ -99,19 +99,19 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         return replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
     }, cancellation);
 
-    /// <summary>Nothing undoes the join any more, so whoever is told of it hears that it stands.</summary>
+    /// <summary>The join is committed by now, so the result reports success even if the member query fails.</summary>
     private async Task<string> JoinedAsync()
     {
         try
         {
             MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
-            // The others may have joined a moment ago as well, and then tell nothing of who came since.
-            _ground.Events.Add([MemberEvents.Joined(members.Members[members.Self])]);
+            // Record the join here: hosts that have just joined themselves record no event for it.
+            _context.Events.Add([MemberEvents.Joined(members.Members[members.Self])]);
             return $"joined: {members.Members.Values.Count(member => member.Status == MemberStatus.Alive)} hosts are in the mesh";
         }
         catch (ControlException late)
         {
-            return $"joined, but how many hosts are in the mesh is not known: {late.Message}";
+            return $"joined, but the number of hosts in the mesh is unknown: {late.Message}";
         }
     }
 
@@ -120,15 +120,15 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     public Task<string> LeaveAsync(CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
         await AskAsync<Acknowledged>(LeaveMesh.Instance, interrupted).ConfigureAwait(false);
-        await _place.AskMembershipAsync(LeaveCluster.Instance, interrupted).ConfigureAwait(false);
-        await _place.ForgetAsync().ConfigureAwait(false);
+        await _presence.AskMembershipAsync(LeaveCluster.Instance, interrupted).ConfigureAwait(false);
+        await _presence.ForgetAsync().ConfigureAwait(false);
         return "left: this host is no longer in a mesh";
     }, cancellation);
 
     public async Task<string> RestartAdminAsync(CancellationToken cancellation)
     {
-        await _place.Admin().RestartAsync(_ground.Times.Status, cancellation).ConfigureAwait(false);
-        return "the admin system begins anew: 'meshnet status' shows when it has found the others";
+        await _presence.Admin().RestartAsync(_context.Times.Status, cancellation).ConfigureAwait(false);
+        return "the admin system is restarting: 'meshnet status' shows when it has rejoined the other hosts";
     }
 
     public async Task<string> RotateTunnelKeyAsync(CancellationToken cancellation)
@@ -137,35 +137,35 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         if (report.Hosts.FirstOrDefault(host => !host.Reachable) is { } away)
         {
             throw ControlException.Conflict(
-                $"{away.Name} is unreachable, and its containers would be cut off from those here until it hears of the new key: wait for it, or remove it");
+                $"{away.Name} is unreachable, and its containers would be cut off from those here until it receives the new key: wait for it, or remove it");
         }
 
-        WireGuardKey key = await _place.Mesh().Parts.Tunnel
-            .AskAsync<WireGuardKey>("the tunnel of encrypted networks", new RotateTunnelKey(), _ground.Times.Answer, cancellation).ConfigureAwait(false);
+        WireGuardKey key = await _presence.Mesh().Parts.Tunnel
+            .AskAsync<WireGuardKey>("the WireGuard tunnel actor", new RotateTunnelKey(), _context.Times.Answer, cancellation).ConfigureAwait(false);
         return $"this host's tunnel has the new public key {key}";
     }
 
     public async Task<string> JoinLineAsync(CancellationToken cancellation)
     {
-        RunningMesh mesh = _place.Mesh();
+        RunningMesh mesh = _presence.Mesh();
         JoinSecret secret = await AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false);
         IPEndPoint address = mesh.Underlay.Address;
-        string contact = address.Port == _ground.Settings.GossipPort ? address.Address.ToString() : address.ToString();
-        // The shell's own echo is not a process, and what comes on standard input is in no process list.
+        string contact = address.Port == _context.Settings.GossipPort ? address.Address.ToString() : address.ToString();
+        // echo is a shell builtin and the token goes over stdin, so it appears in no process list.
         return $"echo {new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print()} | meshnet join --token - {contact}";
     }
 
-    public Task<MembershipView> MembersAsync(CancellationToken cancellation) => _place.MembersAsync(cancellation);
+    public Task<MembershipView> MembersAsync(CancellationToken cancellation) => _presence.MembersAsync(cancellation);
 
-    public IDisposable WatchMembers(Action<MembershipView?> changed) => _place.WatchMembers(changed);
+    public IDisposable WatchMembers(Action<MembershipView?> changed) => _presence.WatchMembers(changed);
 
     public Task<PathReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _ground.Settings.Driver.IsPolicyDryRun);
-        TraceHalf half = await _ground.Adapters.TraceAsync(path, cancellation).ConfigureAwait(false);
+        TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
+        TraceHalf half = await _context.Adapters.TraceAsync(path, cancellation).ConfigureAwait(false);
         if (half is not { Underlay: { } underlay, Probe.Small.Milliseconds: null })
         {
             return half;
@@ -176,13 +176,13 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     }
 
     public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
-        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _ground.Settings.Driver.IsPolicyDryRun, _ground.Adapters.ReadRefusals)];
+        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _context.Settings.Driver.IsPolicyDryRun, _context.Adapters.ReadRefusals)];
 
     public async Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        BridgesStatus status = await _place.Mesh().Parts.Bridges
-            .AskAsync<BridgesStatus>("the exported bridges", new GetBridges(), _ground.Times.Answer, cancellation).ConfigureAwait(false);
+        BridgesStatus status = await _presence.Mesh().Parts.Bridges
+            .AskAsync<BridgesStatus>("the bridge export actor", new GetBridges(), _context.Times.Answer, cancellation).ConfigureAwait(false);
         return BridgeRows.Of(view, status);
     }
 
@@ -197,30 +197,30 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         return [.. IngressRows.Of(
-            await _place.Mesh().Parts.Ingress
-                .AskAsync<IngressStatus>("the ports of services", new GetIngressStatus(), _ground.Times.Answer, cancellation).ConfigureAwait(false),
+            await _presence.Mesh().Parts.Ingress
+                .AskAsync<IngressStatus>("the ingress actor", new GetIngressStatus(), _context.Times.Answer, cancellation).ConfigureAwait(false),
             view)];
     }
 
     private async Task<PathReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)
     {
-        RunningMesh mesh = _place.Mesh();
+        RunningMesh mesh = _presence.Mesh();
         MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
         ImmutableSortedDictionary<NodeId, IPAddress> peers = members.Members.Values
             .Where(member => member.Id != members.Self && member.Status != MemberStatus.Left && isWanted(member))
             .ToImmutableSortedDictionary(member => member.Id, member => member.Address.Address);
-        TryPaths trial = new(new CryptoRandom().NextUInt64(), peers);
-        return await mesh.Paths.AskAsync<PathReports>("the test of the paths", trial, _ground.Times.Answer, cancellation).ConfigureAwait(false);
+        TryPaths probe = new(new CryptoRandom().NextUInt64(), peers);
+        return await mesh.Paths.AskAsync<PathReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
     }
 
     public async Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>
-        [.. await _ground.Adapters.ExamineAsync(cancellation).ConfigureAwait(false)];
+        [.. await _context.Adapters.ExamineAsync(cancellation).ConfigureAwait(false)];
 
     public VitalsRow Vitals() => _vitals.Take();
 
     public SettingRow[] Settings() =>
     [
-        .. _ground.Reload.InForce.Select(setting => new SettingRow(setting.Key, setting.Value.Shown, setting.Value.From)),
+        .. _context.Reload.InForce.Select(setting => new SettingRow(setting.Key, setting.Value.Shown, setting.Value.From)),
     ];
 
     public string SetLogLevel(string level)
@@ -230,15 +230,15 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
             throw ControlException.BadRequest($"'{level}' is not a log level: use debug, info, warning or error");
         }
 
-        _ground.Reload.SetLogLevel(found);
-        return $"logs from {level} up, until the daemon restarts or its settings are reloaded";
+        _context.Reload.SetLogLevel(found);
+        return $"the log level is {level} until the daemon restarts or its settings are reloaded";
     }
 
     public Task<MeshView> ViewAsync(CancellationToken cancellation) => AskAsync<MeshView>(GetMeshView.Instance, cancellation);
 
-    public Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation) => _place.AskAsync<T>(request, cancellation);
+    public Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation) => _presence.AskAsync<T>(request, cancellation);
 
-    /// <summary>Undoes a change that is under way, and begins no other: those who asked for it are told while they still can be.</summary>
+    /// <summary>Rolls back a change in progress and refuses new ones, while callers can still get a response.</summary>
     public async Task EndChangesAsync()
     {
         await _ending.CancelAsync().ConfigureAwait(false);
@@ -246,22 +246,22 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         _changing.Release();
     }
 
-    /// <summary>Stops the actors. A restart continues and nobody notices. A change that is under way is undone before.</summary>
+    /// <summary>Rolls back a change in progress and stops the actors. Containers are unaffected, and a restart resumes.</summary>
     public async ValueTask DisposeAsync()
     {
         await EndChangesAsync().ConfigureAwait(false);
-        await _place.DisposeAsync().ConfigureAwait(false);
+        await _presence.DisposeAsync().ConfigureAwait(false);
         _changing.Dispose();
         _ending.Dispose();
     }
 
-    /// <summary>Does one change when the one before it has ended.</summary>
+    /// <summary>Runs changes one at a time.</summary>
     private async Task<string> ChangeAsync(Func<CancellationToken, Task<string>> change, CancellationToken cancellation)
     {
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _ending.Token);
         try
         {
-            if (!await _changing.WaitAsync(_ground.Times.Answer, either.Token).ConfigureAwait(false))
+            if (!await _changing.WaitAsync(_context.Times.Answer, either.Token).ConfigureAwait(false))
             {
                 throw ControlException.Conflict("another init, join or leave is running on this host: wait until it is done");
             }

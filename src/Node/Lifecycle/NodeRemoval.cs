@@ -3,68 +3,66 @@ using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>Removing hosts that are gone for good. One that answers is removed by force only, and never asserted off, whoever says so.</summary>
-internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence place)
+/// <summary>Removes hosts permanently. A reachable host is removed only by force, and can never be asserted off.</summary>
+internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence presence)
 {
     public async Task<string> RemoveAsync(RemoveNodes command, CancellationToken cancellation)
     {
         if (command.Nodes.IsDefaultOrEmpty || command.Nodes.Any(string.IsNullOrWhiteSpace))
         {
-            throw ControlException.BadRequest("no host is named: choose one from 'meshnet node ls'");
+            throw ControlException.BadRequest("no host was given: choose one from 'meshnet node ls'");
         }
 
         if (command.AssertOff)
         {
             await RefuseAliveAsync(
                 command.Nodes,
-                alive => $"{alive} answers, so it is not off: leave out --assert-off, and it will withdraw when it hears of its removal",
+                alive => $"{alive} is reachable, so it is not off: leave out --assert-off, and it will withdraw when it learns of its removal",
                 cancellation).ConfigureAwait(false);
         }
         else if (!command.Force)
         {
             await RefuseAliveAsync(
                 command.Nodes,
-                alive => $"{alive} answers, and removing it would cut its containers off: to take it out, run 'meshnet leave' there; to remove it "
-                    + "all the same, add --force",
+                alive => $"{alive} is reachable, and removing it would cut its containers off: to take it out, run 'meshnet leave' there; to remove it "
+                    + "anyway, add --force",
                 cancellation).ConfigureAwait(false);
         }
 
-        NodesRemoved removed = await place.AskAsync<NodesRemoved>(command, cancellation).ConfigureAwait(false);
+        NodesRemoved removed = await presence.AskAsync<NodesRemoved>(command, cancellation).ConfigureAwait(false);
         return removed.Text;
     }
 
-    /// <summary>Asserts this machine's former self off. That this host has joined stays true if it fails.</summary>
+    /// <summary>Removes this machine's former identity and asserts it off. The join stands even if this fails.</summary>
     public async Task<string> ReplaceAsync(ImmutableArray<string> former, CancellationToken cancellation)
     {
         try
         {
             await RefuseAliveAsync(
-                former, alive => $"{alive} answers, so it is not off: take it out with 'meshnet leave' there", cancellation).ConfigureAwait(false);
-            return (await place.AskAsync<NodesRemoved>(new RemoveNodes(former, AssertOff: true), cancellation).ConfigureAwait(false)).Text;
+                former, alive => $"{alive} is reachable, so it is not off: take it out with 'meshnet leave' there", cancellation).ConfigureAwait(false);
+            return (await presence.AskAsync<NodesRemoved>(new RemoveNodes(former, AssertOff: true), cancellation).ConfigureAwait(false)).Text;
         }
         catch (ControlException error)
         {
-            return $"but what it was before could not be removed: {error.Message}";
+            return $"but its former identity could not be removed: {error.Message}";
         }
         catch (OperationCanceledException)
         {
-            return "but the command was interrupted before what this host was has been removed: run "
+            return "but the command was interrupted before this host's former identity was removed: run "
                 + ShellCommand.Of($"'meshnet node rm {former} --assert-off'");
         }
     }
 
     /// <summary>
-    /// Membership takes seconds to notice that a host has gone, so each that it thinks alive is tried. One at this host's own address is this
-    /// machine's former self: it cannot answer. This host itself is not asked: its former self may have had its name, and whoever means it is told
-    /// by those who look the names up.
+    /// Membership takes seconds to detect a failure, so each member believed alive is probed, except one at this host's own address, which is its former identity. This
+    /// host is skipped too: its former identity may share its name, and the name lookup reports an attempt to remove it.
     /// </summary>
     /// <param name="nodes">Names or ids of those to be removed.</param>
-    /// <param name="refusal">The sentence about one that answers, which is given by name and address.</param>
-    /// <param name="cancellation">Of whoever asked.</param>
+    /// <param name="refusal">Builds the error for a reachable host from its name and address.</param>
     private async Task RefuseAliveAsync(ImmutableArray<string> nodes, Func<string, string> refusal, CancellationToken cancellation)
     {
-        MembershipView members = await place.MembersAsync(cancellation).ConfigureAwait(false);
-        IPEndPoint own = place.Mesh().Underlay.Address;
+        MembershipView members = await presence.MembersAsync(cancellation).ConfigureAwait(false);
+        IPEndPoint own = presence.Mesh().Underlay.Address;
         foreach (Member member in members.Members.Values.Where(member => member.Id != members.Self && nodes.Any(node => IsMeant(member, node))))
         {
             bool isLively = member.Status is MemberStatus.Alive or MemberStatus.Suspect && !member.Address.Equals(own);
@@ -75,8 +73,8 @@ internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence place)
         }
     }
 
-    /// <summary>A host that joined anew shares its name with its dead former self, and advice about the live one would hit the wrong host.</summary>
-    /// <returns>Null unless <paramref name="live"/> was named by a word that fits another member too.</returns>
+    /// <summary>A rejoined host shares its name with its dead former identity, so advice about the live one would target the wrong host.</summary>
+    /// <returns>Null unless the name given for <paramref name="live"/> also matches another member.</returns>
     private static string? Ambiguity(MembershipView members, Member live, ImmutableArray<string> nodes)
     {
         string node = nodes.First(named => IsMeant(live, named));

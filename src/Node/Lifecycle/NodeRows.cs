@@ -5,7 +5,7 @@ using MeshNet.Protocol;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>What the daemon itself remembers between starts, so that a restart needs no arguments.</summary>
+/// <summary>The state that the daemon persists so that a restart needs no arguments.</summary>
 public sealed class NodeRows(IDurableStore store)
 {
     private const string Bucket = "node";
@@ -20,18 +20,18 @@ public sealed class NodeRows(IDurableStore store)
     /// <summary>The address given to <c>--advertise</c>, or empty.</summary>
     public string Advertise => Read(AdvertiseKey) ?? "";
 
-    /// <summary>Where this host was reached last; null for an earlier version's rows.</summary>
+    /// <summary>The last underlay address; null in rows written by an earlier version.</summary>
     public LastUnderlay? Underlay => Read(UnderlayKey) is { } text && LastUnderlay.Parse(text) is { } last
         ? last with { Joined = ReadAddresses(JoinedKey).FirstOrDefault(), Secondaries = [.. ReadAddresses(SecondariesKey)] }
         : null;
 
-    /// <summary>This node founded its mesh.</summary>
+    /// <summary>This host created its mesh.</summary>
     public bool Founds => Read(FoundsKey) is not null;
 
-    /// <summary>An init or join was begun that did not end, or a leave has ended: nothing on the disk counts, unless the others count on the joiner.</summary>
+    /// <summary>An init or join is unfinished, or a leave has finished: the stored state is void, unless other hosts have accepted the join.</summary>
     public bool IsErasable => Read(ErasableKey) is not null;
 
-    /// <summary>Before an identity is made.</summary>
+    /// <summary>Records an init or join before its identity is created.</summary>
     public void Begin(string advertise, bool founds, LastUnderlay underlay) => store.Commit(
     [
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
@@ -40,7 +40,7 @@ public sealed class NodeRows(IDurableStore store)
         new StoreWrite(Bucket, ErasableKey, [1]),
     ]);
 
-    /// <summary>This host is reached there from now on.</summary>
+    /// <summary>Stores the current underlay address.</summary>
     public void Remember(LastUnderlay underlay) => store.Commit(
     [
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
@@ -48,10 +48,10 @@ public sealed class NodeRows(IDurableStore store)
         new StoreWrite(Bucket, SecondariesKey, Encoding.UTF8.GetBytes(string.Join(' ', underlay.Secondaries))),
     ]);
 
-    /// <summary>From here on this host is in its mesh, even after a restart.</summary>
+    /// <summary>Commits the init or join, so that it survives a restart.</summary>
     public void Settle() => store.Commit([new StoreWrite(Bucket, ErasableKey, null)]);
 
-    /// <summary>From here on it is not.</summary>
+    /// <summary>Commits a leave by marking the state erasable.</summary>
     public void Forsake() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
 
     private IEnumerable<IPAddress> ReadAddresses(byte[] key) =>

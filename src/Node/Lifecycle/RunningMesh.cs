@@ -22,9 +22,9 @@ using MeshNet.Protocol.Ownership;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>What a node is started from.</summary>
-/// <param name="Machine">This machine.</param>
-/// <param name="Node">Makes the guardian of a node's actors.</param>
+/// <summary>The dependencies for starting a host's actors.</summary>
+/// <param name="Machine">This machine's identity.</param>
+/// <param name="Node">Creates the props of the actors' guardian.</param>
 public sealed record DaemonContext(
     ActorSystem System,
     MeshNetSettings Settings,
@@ -36,25 +36,25 @@ public sealed record DaemonContext(
 {
     public DaemonTimes Times { get; init; } = new();
 
-    /// <summary>What has happened on this host.</summary>
+    /// <summary>This host's event journal.</summary>
     public required EventJournal Events { get; init; }
 
-    /// <summary>Starts the admin system of a node; null where there is none.</summary>
+    /// <summary>Starts the admin system; null if it is disabled.</summary>
     public Func<NodeId, MeshNodeParts, AdminSystem>? Admin { get; init; }
 
-    /// <summary>The settings in force, and what came of changed ones.</summary>
+    /// <summary>The effective settings and the result of the last reload.</summary>
     public required SettingsReload Reload { get; init; }
 
     public required ManagementPort Port { get; init; }
 
-    /// <summary>Null where nobody collects them.</summary>
+    /// <summary>Null if failures are not collected.</summary>
     public BackgroundFailures? Failures { get; init; }
 }
 
-/// <summary>How long the daemon waits for what.</summary>
+/// <summary>The daemon's timeouts.</summary>
 public sealed record DaemonTimes
 {
-    /// <summary>For a node's actors to start, and at the end to stop.</summary>
+    /// <summary>For the actors to start, and to stop.</summary>
     public TimeSpan Start { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>For one answer of an actor, which may have to ask other hosts.</summary>
@@ -63,14 +63,14 @@ public sealed record DaemonTimes
     /// <summary>For the mesh's state to arrive after a join.</summary>
     public TimeSpan Sync { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>For each step of taking back a join that did not end well.</summary>
+    /// <summary>For each step of rolling back a failed join.</summary>
     public TimeSpan TakeBack { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>For one actor's report on itself: well below the patience of whoever looks for what is stuck.</summary>
+    /// <summary>For one actor's status: well below the timeout of the client that requests it.</summary>
     public TimeSpan Status { get; init; } = TimeSpan.FromSeconds(2);
 }
 
-/// <summary>The actors of this node in its mesh, with the sockets and kernel handles that they use.</summary>
+/// <summary>This host's running mesh actors, with the sockets and kernel handles that they use.</summary>
 public sealed class RunningMesh : IAsyncDisposable
 {
     private static long s_lives;
@@ -92,7 +92,7 @@ public sealed class RunningMesh : IAsyncDisposable
 
     public UnderlayLink Underlay => _watch.Current;
 
-    /// <summary>Why the others may not reach this host, or not for long.</summary>
+    /// <summary>Problems that make, or will make, this host unreachable.</summary>
     public ImmutableArray<string> UnderlayProblems => _watch.Problems;
 
     public MeshNodeParts Parts { get; }
@@ -100,12 +100,12 @@ public sealed class RunningMesh : IAsyncDisposable
     /// <summary>Tests the paths to the other hosts.</summary>
     public IActorRef Paths { get; }
 
-    /// <summary>Speaks with the other hosts' own; null where the settings switch it off.</summary>
+    /// <summary>The admin system; null if the settings disable it.</summary>
     public AdminSystem? Admin { get; }
 
-    /// <summary>Opens the sockets, raises and syncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
+    /// <summary>Opens the sockets, raises and fsyncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
     /// <exception cref="Transport.PortException">The gossip port is in use.</exception>
-    /// <exception cref="StoreException">The identity cannot be used here, or the disk takes nothing.</exception>
+    /// <exception cref="StoreException">The identity cannot be used here, or the store is unwritable.</exception>
     public static async Task<RunningMesh> StartAsync(DaemonContext context, CancellationToken cancellation)
     {
         DisposeStack opened = new(context.System.Log);
@@ -130,16 +130,16 @@ public sealed class RunningMesh : IAsyncDisposable
         UnderlayLink underlay = context.Adapters.ResumeUnderlay(rows.Advertise, last)
             ?? throw new ControlException(
                 503,
-                $"this host has no address to be reached at{(last is null ? "" : $"; the last one was {last.Address} on {last.LinkName}")}: give it one "
+                $"this host has no usable underlay address{(last is null ? "" : $"; the last one was {last.Address} on {last.LinkName}")}: give it one "
                 + "('ip address' shows what it has), or set meshnet.advertise to the right one");
         if (last is not null && !underlay.Own.Equals(last.Address))
         {
-            context.System.Log.Warning("this host is reached at {0} on {1} now, and was at {2}", underlay.Address, underlay.LinkName, last.Address);
+            context.System.Log.Warning("this host's underlay address is now {0} on {1}; it was {2}", underlay.Address, underlay.LinkName, last.Address);
         }
 
         if (last?.PathMtu is { } narrow)
         {
-            // The mesh must not send more until the paths have been measured anew.
+            // Keep the last path MTU until the paths have been measured again.
             underlay = underlay.Narrowed(narrow);
         }
 
@@ -151,7 +151,7 @@ public sealed class RunningMesh : IAsyncDisposable
         context.Identities.Renew(identity.Node, keys.Newest.Secret);
         MeshNodeSetup setup = Setup(context.Settings, identity, keys, rows, underlay, adapters);
         opened.Add(setup.Transport);
-        // A name of its own for each life: an actor that ends gives its name back a moment after it has said that it ended.
+        // Use a unique name per start: Akka frees an actor's name only shortly after reporting its termination.
         long life = Interlocked.Increment(ref s_lives);
         IActorRef guardian = Start(context, context.Node(setup), $"mesh-{life}", opened);
         MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
@@ -171,13 +171,13 @@ public sealed class RunningMesh : IAsyncDisposable
     {
         using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task<MeshNodeParts> parts = guardian.AskAsync<MeshNodeParts>(
-            "the node that is starting", new GetMeshNodeParts(), timeout, done.Token);
+            "the starting daemon", new GetMeshNodeParts(), timeout, done.Token);
         Task ended = guardian.WatchAsync(done.Token);
         bool starts = await Task.WhenAny(parts, ended).ConfigureAwait(false) == parts;
         await done.CancelAsync().ConfigureAwait(false);
         return starts || cancellation.IsCancellationRequested
             ? await parts.ConfigureAwait(false)
-            : throw new ControlException(500, "the actors of a node could not be started: the daemon's log has the cause");
+            : throw new ControlException(500, "the daemon's actors could not be started: the daemon's log has the cause");
     }
 
     private static IActorRef Start(DaemonContext context, Props props, string name, DisposeStack opened)
@@ -187,7 +187,7 @@ public sealed class RunningMesh : IAsyncDisposable
         {
             if (!await actor.GracefulStop(context.Times.Start).ConfigureAwait(false))
             {
-                throw new TimeoutException($"it did not end within {context.Times.Start.TotalSeconds:0} s");
+                throw new TimeoutException($"it did not stop within {context.Times.Start.TotalSeconds:0} s");
             }
         });
         return actor;

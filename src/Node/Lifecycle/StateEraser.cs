@@ -6,7 +6,7 @@ using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>Makes a host that was in a mesh one that never was: its rows and the witness of its starts, in this order.</summary>
+/// <summary>Erases a host's mesh state: first its rows, then its start witness file.</summary>
 public static class StateEraser
 {
     private static readonly string[] Known =

@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace MeshNet.Node.Logging;
 
-/// <summary>Where all actor systems of this process log to, a line for each event. Its level can change at any time.</summary>
+/// <summary>The log sink of all actor systems in the process, one line per event. Its level can change at any time.</summary>
 internal sealed class DaemonLog : IDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
@@ -13,7 +13,7 @@ internal sealed class DaemonLog : IDisposable
     private readonly Timer _periods;
     private volatile LogLevel _level;
 
-    /// <param name="output">Writes a whole line at once, whichever thread it comes from.</param>
+    /// <param name="output">Must write each line atomically, from any thread.</param>
     public DaemonLog(LogLevel level, LogLayout layout, TextWriter output)
     {
         _level = level;
@@ -22,7 +22,7 @@ internal sealed class DaemonLog : IDisposable
         _periods = new Timer(_ => EndPeriod(), null, Period, Period);
     }
 
-    /// <summary>From this level up events are written.</summary>
+    /// <summary>The minimum level that is written.</summary>
     public LogLevel Level
     {
         get => _level;
@@ -35,14 +35,14 @@ internal sealed class DaemonLog : IDisposable
     public void Write(LogEvent logged)
     {
         LogLevel level = LogLevels.Of(logged);
-        // Who asks for debug wants every line.
+        // Debug lines are not rate-limited.
         if (level >= _level && (level == LogLevel.DebugLevel || _limit.Takes(logged)))
         {
             _output.WriteLine(_layout.Write(logged));
         }
     }
 
-    /// <summary>Says how many lines were left out.</summary>
+    /// <summary>Logs how many lines were suppressed.</summary>
     public void Dispose()
     {
         _periods.Dispose();

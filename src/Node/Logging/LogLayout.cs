@@ -5,7 +5,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Logging;
 
-/// <summary>What log lines are written as: <c>meshnet.log-format</c>.</summary>
+/// <summary>The values of <c>meshnet.log-format</c>.</summary>
 public enum LogFormat
 {
     Text,
@@ -16,29 +16,28 @@ public enum LogFormat
 
 /// <summary>How a log event becomes a line.</summary>
 /// <param name="IsJournal">
-/// systemd's journal reads the lines: each begins with the priority that it sorts them by (sd-daemon(3)), and text leaves out the time and
-/// the level, which the journal keeps itself.
+/// The output goes to systemd's journal: each line starts with its priority (sd-daemon(3)), and text omits the time and level, which the journal records itself.
 /// </param>
 internal sealed record LogLayout(LogFormat Format, bool IsJournal)
 {
     private const string User = "/user/";
 
-    /// <summary>For standard error, which systemd says whether the journal reads (systemd.exec(5), JOURNAL_STREAM).</summary>
+    /// <summary>The layout for standard error; JOURNAL_STREAM shows whether that is the journal (systemd.exec(5)).</summary>
     public static LogLayout OfStandardError(LogFormat format) => new(
         format, IsJournalOf(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget));
 
     /// <param name="stream">DEVICE:INODE of the journal's socket.</param>
-    /// <param name="output">What the output is linked to. A shell may have led it elsewhere, and the variable stays.</param>
+    /// <param name="output">The output's link target. A shell may have redirected it and left the variable set.</param>
     internal static bool IsJournalOf(string? stream, string? output) =>
         stream?.Split(':') is [_, { Length: > 0 } inode] && output == $"socket:[{inode}]";
 
-    /// <param name="leftOut">More than 0: so many lines like this one were left out, and this line says so.</param>
+    /// <param name="leftOut">If positive, the line reports that this many similar lines were suppressed.</param>
     public string Write(LogEvent logged, long leftOut = 0)
     {
         string message = logged.Message?.ToString() ?? "";
         if (leftOut > 0)
         {
-            message = string.Create(CultureInfo.InvariantCulture, $"{leftOut} more lines like this one were left out within a minute: {message}");
+            message = string.Create(CultureInfo.InvariantCulture, $"{leftOut} more lines like this one were suppressed within a minute: {message}");
         }
 
         string priority = IsJournal ? $"<{PriorityOf(LogLevels.Of(logged))}>" : "";
@@ -51,7 +50,7 @@ internal sealed record LogLayout(LogFormat Format, bool IsJournal)
     private static string Json(LogEvent logged, string message, Exception? cause) => JsonSerializer.Serialize(
         new LogObject(TimeOf(logged), LogLevels.NameOf(LogLevels.Of(logged)), PartOf(logged.LogSource), message, cause?.ToString()), LogJson.Lines.LogObject);
 
-    /// <summary>Only a cause takes more lines, and those are indented: nothing that is filled in can pass for a line of its own.</summary>
+    /// <summary>Only an exception spans several lines, and those are indented, so that no argument can forge a log line.</summary>
     private string Text(LogEvent logged, string message, Exception? cause)
     {
         string head = IsJournal ? "" : $"{TimeOf(logged)} {LogLevels.NameOf(LogLevels.Of(logged)).ToUpperInvariant()} ";
@@ -61,7 +60,7 @@ internal sealed record LogLayout(LogFormat Format, bool IsJournal)
 
     private static string TimeOf(LogEvent logged) => logged.Timestamp.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>The actor that has the feature in which it was said; who is no actor is the daemon.</summary>
+    /// <summary>The name of the feature's top-level actor; "daemon" if the source is not an actor.</summary>
     private static string PartOf(string source)
     {
         int start = source.IndexOf(User, StringComparison.Ordinal);
@@ -81,7 +80,7 @@ internal sealed record LogLayout(LogFormat Format, bool IsJournal)
 
 /// <param name="Time">UTC, ISO 8601.</param>
 /// <param name="Level">"debug", "info", "warning" or "error", as in the settings.</param>
-/// <param name="Part">Which actor says it, or "daemon".</param>
+/// <param name="Part">The logging actor, or "daemon".</param>
 /// <param name="Cause">The exception with its stack.</param>
 internal sealed record LogObject(string Time, string Level, string Part, string Message, string? Cause);
 

@@ -3,16 +3,13 @@ using Akka.Event;
 
 namespace MeshNet.Node.Logging;
 
-/// <summary>The levels of the log as people write them.</summary>
+/// <summary>The log levels by their user-facing names.</summary>
 public static class LogLevels
 {
-    /// <summary>From all that is said to the least.</summary>
+    /// <summary>From most to least verbose.</summary>
     public static ImmutableArray<(string Name, LogLevel Level)> All { get; } = [.. Enum.GetValues<LogLevel>().Select(level => (NameOf(level), level))];
 
-    /// <summary>
-    /// What Akka says by itself, of messages to actors that have ended or of hosts that it does not reach, means something only to people who work on
-    /// MeshNet; except for its errors.
-    /// </summary>
+    /// <summary>Demotes Akka's own lines (dead letters, unreachable hosts) to debug, as they matter only to MeshNet's developers. Errors keep their level.</summary>
     internal static LogLevel Of(LogEvent logged) =>
         logged.LogLevel() < LogLevel.ErrorLevel
             && logged.LogClass?.Namespace?.StartsWith(nameof(Akka), StringComparison.Ordinal) == true

@@ -3,21 +3,21 @@ using Akka.Event;
 namespace MeshNet.Node.Logging;
 
 /// <summary>
-/// Lets so many lines of one kind through in each period, and counts the rest: a flood must fill neither the disk nor the eyes of somebody who looks for
-/// another line. Lines are of one kind when they differ only in what was filled in.
+/// Rate-limits log lines per kind and period, and counts the rest, so that a flood neither fills the disk nor buries other lines. Lines are of one kind if they differ
+/// only in their arguments.
 /// </summary>
 internal sealed class LogLimit
 {
-    /// <summary>A hundred containers may start at once and all be told of.</summary>
+    /// <summary>Enough to log a hundred containers starting at once.</summary>
     public const int LinesMax = 100;
 
-    /// <summary>The code has fewer kinds. What comes above is all of one.</summary>
+    /// <summary>More than the code has. Any further kinds share one counter.</summary>
     private const int KindsMax = 1000;
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, Kind> _kinds = new(StringComparer.Ordinal);
 
-    /// <summary>False where the line is only counted.</summary>
+    /// <summary>False if the line is suppressed.</summary>
     public bool Takes(LogEvent logged)
     {
         lock (_gate)
@@ -29,7 +29,7 @@ internal sealed class LogLimit
         }
     }
 
-    /// <returns>For each kind of which lines were left out, the last of them and how many they were.</returns>
+    /// <returns>For each kind with suppressed lines, the last line and the count.</returns>
     public ImmutableArray<(LogEvent Last, long Count)> EndPeriod()
     {
         lock (_gate)
@@ -57,7 +57,7 @@ internal sealed class LogLimit
         return kind;
     }
 
-    /// <summary>A sentence that was made elsewhere has no template of its own; the type of what it is about tells it from others.</summary>
+    /// <summary>A preformatted message has no template of its own, so the type of its first argument is part of the key.</summary>
     private static string NameOf(LogEvent logged) => $"{logged.LogLevel()} {logged.GetTemplate()} {logged.GetParameters().FirstOrDefault()?.GetType()}";
 
     private sealed class Kind

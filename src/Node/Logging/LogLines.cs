@@ -3,7 +3,7 @@ using Akka.Event;
 
 namespace MeshNet.Node.Logging;
 
-/// <summary>Hands what an actor system logs to the daemon's log, at once and on the thread that logs, so that a crash loses nothing.</summary>
+/// <summary>Passes an actor system's log events to the daemon's log synchronously, so that a crash loses nothing.</summary>
 internal sealed class LogLines(IActorRefProvider provider, DaemonLog log) : MinimalActorRef
 {
     public override ActorPath Path { get; } = provider.RootPath / "log";
@@ -19,7 +19,7 @@ internal sealed class LogLines(IActorRefProvider provider, DaemonLog log) : Mini
         }
     }
 
-    /// <summary>For what is said on behalf of an actor, though not by it.</summary>
+    /// <summary>A logger for code that logs on behalf of an actor.</summary>
     public static ILoggingAdapter OfActor(ActorSystem system, IActorRef actor, Type type) =>
         new BusLogging(system.EventStream, actor.Path.ToString(), type, DefaultLogMessageFormatter.Instance);
 

@@ -3,12 +3,12 @@ using MeshNet.Node.Api;
 
 namespace MeshNet.Node.Logging;
 
-/// <summary>What the log tells of failed requests to the management API: who was refused, and of a failure that nobody foresaw also where it came from.</summary>
+/// <summary>Logs failed management API requests: denied clients as warnings, and unexpected failures with their stack trace.</summary>
 internal static class RequestLog
 {
     public static RequestFailed On(ILoggingAdapter log) => (request, status, cause) =>
     {
-        const string Known = "{0} is answered with {1}: {2}";
+        const string Known = "{0} failed with status {1}: {2}";
         switch ((HttpStatusCode)status)
         {
             case HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden:
@@ -24,7 +24,7 @@ internal static class RequestLog
                 }
                 else
                 {
-                    log.Error(cause, "{0} is answered with {1}", request, status);
+                    log.Error(cause, "{0} failed with status {1}", request, status);
                 }
 
                 break;

@@ -6,14 +6,14 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Pings from within a network namespace, which nobody on the way may cut into pieces: a container needs no program for it.</summary>
-/// <param name="from">Whose interfaces and routes are used.</param>
+/// <summary>Sends Don't Fragment pings from inside a network namespace, so that a container needs no ping program.</summary>
+/// <param name="from">The namespace whose interfaces and routes are used.</param>
 public sealed class Echo(NetworkNamespace from)
 {
     private const int IPHeaderBytesMax = 60;
     private const int HeaderBytes = 8;
 
-    /// <summary>Type, code and checksum. What follows, the reply gives back.</summary>
+    /// <summary>Type, code and checksum. The reply echoes the rest.</summary>
     private const int HeadBytes = 4;
 
     private const int IPPROTO_IPV6 = 41;
@@ -24,13 +24,12 @@ public sealed class Echo(NetworkNamespace from)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>How long pings go on that nobody answers.</summary>
+    /// <summary>The total duration of an unanswered probe.</summary>
     public static readonly TimeSpan Longest = Timeout * Tries;
 
-    /// <param name="to">Who is to answer.</param>
-    /// <param name="packetBytes">Of the whole packet, from its IP header on.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <returns>The time until the answer came; null when none did, or the packet could not be sent at this size.</returns>
+    /// <param name="to">The destination.</param>
+    /// <param name="packetBytes">The packet size, including the IP header.</param>
+    /// <returns>The round-trip time; null if no reply came or a packet of this size could not be sent.</returns>
     /// <exception cref="IOException">No socket can be opened in the namespace.</exception>
     public async Task<TimeSpan?> TryAsync(IPAddress to, int packetBytes, CancellationToken cancellation)
     {
@@ -78,7 +77,7 @@ public sealed class Echo(NetworkNamespace from)
         }
         catch (SocketException)
         {
-            // The kernel knows that there is no way, or none for a packet of this size.
+            // There is no route, or the packet exceeds the known path MTU.
             return null;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -87,13 +86,13 @@ public sealed class Echo(NetworkNamespace from)
         }
     }
 
-    /// <summary>An echo request with random contents, by which its reply is known.</summary>
+    /// <summary>An echo request with a random payload that identifies its reply.</summary>
     private static byte[] Write(byte type, int bytes)
     {
         byte[] message = new byte[Math.Max(bytes, HeaderBytes)];
         RandomNumberGenerator.Fill(message.AsSpan(HeadBytes));
         message[0] = type;
-        // Of ICMPv6 the kernel writes it itself.
+        // For ICMPv6 the kernel computes the checksum itself.
         BinaryPrimitives.WriteUInt16BigEndian(message.AsSpan(2), InternetChecksum.Of(message));
         return message;
     }

@@ -3,10 +3,10 @@ using MeshNet.Node.Doctor;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Judges what a host has for a container of its own: the container's side, its port, and the overlay behind it.</summary>
+/// <summary>Checks a local container's setup: its own namespace, its bridge port, and the overlay behind it.</summary>
 internal static class EndpointCheck
 {
-    /// <summary>The daemon compares all that it has made with what should be there, and loses no packet of what is right.</summary>
+    /// <summary>A restart reconciles all kernel state, and drops no packet where that is already correct.</summary>
     public const string Restart = "systemctl restart meshnet";
 
     public static Finding? Container(TraceHalf half)
@@ -19,12 +19,12 @@ internal static class EndpointCheck
         string enter = $"nsenter -t {container.ProcessId} -n ip";
         return container switch
         {
-            { ProcessId: 0 } => new($"{name} does not run", ShellCommand.Of($"docker start {name}")),
-            { IsPaused: true } => new($"{name} is paused, so its programs answer nobody", ShellCommand.Of($"docker unpause {name}")),
+            { ProcessId: 0 } => new($"{name} is not running", ShellCommand.Of($"docker start {name}")),
+            { IsPaused: true } => new($"{name} is paused, so its programs do not respond", ShellCommand.Of($"docker unpause {name}")),
             { Interface: "" } => new($"{name} has no interface on network {half.Network.Name}", ShellCommand.Of($"docker restart {name}")),
             { IsUp: false } => new($"{container.Interface} of {name} is down", $"{enter} link set {container.Interface} up"),
             _ when container.Mac != own.Mac && !half.Network.AllowsSpoofing => new(
-                $"{container.Interface} of {name} has the MAC {container.Mac}, but the mesh knows it by {own.Mac}, so its frames are dropped as forged",
+                $"{container.Interface} of {name} has the MAC {container.Mac}, but the mesh knows it by {own.Mac}, so its frames are dropped as spoofed",
                 $"{enter} link set {container.Interface} address {own.Mac}"),
             _ when !container.Addresses.Any(address => address.StartsWith($"{own.Address}/", StringComparison.Ordinal)) => new(
                 $"{container.Interface} of {name} has lost its address {own.Address}",
@@ -37,10 +37,10 @@ internal static class EndpointCheck
                     ? $"{enter} route del {container.Detour}"
                     : $"{enter} route replace {peerSubnet} dev {container.Interface} src {own.Address}"),
             _ when container.FixedMac.Length > 0 && container.FixedMac != half.Peer.Mac => new(
-                $"somebody has told {name} that {half.Peer.Address} has the MAC {container.FixedMac}, but {half.Peer.Name} has {half.Peer.Mac}",
+                $"{name} has a static neighbour entry that maps {half.Peer.Address} to {container.FixedMac}, but {half.Peer.Name} has {half.Peer.Mac}",
                 $"{enter} neigh del {half.Peer.Address} dev {container.Interface}"),
             _ when container.LinkMtu > 0 && half.Overlay.Port is { } port && container.LinkMtu != port.Mtu => new(
-                $"{container.Interface} of {name} has an MTU of {container.LinkMtu} bytes, but the other end of its link {port.Mtu}: larger packets are lost",
+                $"{container.Interface} of {name} has an MTU of {container.LinkMtu} bytes, but its veth peer has {port.Mtu}: larger packets are lost",
                 $"{enter} link set {container.Interface} mtu {port.Mtu}"),
             _ => null,
         };
@@ -57,9 +57,9 @@ internal static class EndpointCheck
                 : new($"the rules on the port of {name} drop what it sends from its own address {half.Own.Address} and MAC {half.Own.Mac}", Restart));
     }
 
-    /// <summary>What leads to the other container, held against what the mesh says, here and on its own host.</summary>
-    /// <param name="half">Of the host that sends.</param>
-    /// <param name="other">Of the other container's; null when it said nothing.</param>
+    /// <summary>Compares the forwarding state for the peer with this host's replica and with that of the peer's host.</summary>
+    /// <param name="half">The sending host's report.</param>
+    /// <param name="other">The report of the peer's host; null if it did not respond.</param>
     public static Finding? Peer(TraceHalf half, TraceHalf? other)
     {
         TraceStation peer = half.Peer;
@@ -72,7 +72,7 @@ internal static class EndpointCheck
         if (other is not null && (peer.Address, peer.Mac, peer.Vtep) != (other.Own.Address, other.Own.Mac, other.Own.Vtep))
         {
             return new(
-                $"{half.Node} knows {peer.Name} as {Place(peer)}, but {other.Node} says {Place(other.Own)}: the news has not arrived", "meshnet doctor");
+                $"{half.Node} knows {peer.Name} as {Place(peer)}, but {other.Node} says {Place(other.Own)}: the update has not been replicated yet", "meshnet doctor");
         }
 
         return half.Underlay is null ? null
@@ -86,7 +86,7 @@ internal static class EndpointCheck
             : new($"the {kind} entry for {key} says {actual}, but {peer.Name} is at {wanted}", Restart);
     }
 
-    private static string Place(TraceStation station) => $"{station.Address} ({station.Mac}) behind {station.Vtep}";
+    private static string Place(TraceStation endpoint) => $"{endpoint.Address} ({endpoint.Mac}) behind {endpoint.Vtep}";
 
     private static Finding? Link(TraceLink? link, string what) => link switch
     {

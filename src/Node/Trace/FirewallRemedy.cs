@@ -4,12 +4,12 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>The command that lets packets through the rules of a host or of a container, whoever wrote these.</summary>
+/// <summary>Builds the command that allows packets through a host's or container's firewall, whichever tool wrote its rules.</summary>
 internal static class FirewallRemedy
 {
     private const string Separator = ", ";
 
-    /// <summary>The chains that a rule of iptables does not open.</summary>
+    /// <summary>The base chains that an iptables rule does not affect.</summary>
     public static TraceRules Read(NetworkNamespace inside)
     {
         BaseChain[] others = [.. BaseChain.List(inside).Where(chain => !chain.IsOwn && !chain.IsOfIptables)];
@@ -18,16 +18,16 @@ internal static class FirewallRemedy
         string On(string hook) => string.Join(Separator, others.Where(chain => chain.Hook == hook));
     }
 
-    /// <param name="rules">Null when the host did not say.</param>
-    /// <param name="enter">What leads into the namespace, with a space behind it; empty on the host itself.</param>
-    /// <param name="address">Who sends.</param>
-    /// <param name="port">Of UDP; null for all that he sends.</param>
+    /// <param name="rules">Null if not reported.</param>
+    /// <param name="enter">The nsenter prefix, with a trailing space; empty on the host itself.</param>
+    /// <param name="address">The source address.</param>
+    /// <param name="port">The UDP port; null for all traffic.</param>
     public static string ForArriving(TraceRules? rules, string enter, string address, int? port = null) =>
         Write("INPUT", "-s", "saddr", rules?.Input, enter, address, port);
 
-    /// <param name="rules">Null when the host did not say.</param>
+    /// <param name="rules">Null if not reported.</param>
     /// <param name="enter">As above.</param>
-    /// <param name="address">For whom it is.</param>
+    /// <param name="address">The destination address.</param>
     /// <param name="port">As above.</param>
     public static string ForLeaving(TraceRules? rules, string enter, string address, int? port = null) =>
         Write("OUTPUT", "-d", "daddr", rules?.Output, enter, address, port);

@@ -3,7 +3,7 @@ using MeshNet.Node.Doctor;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Judges a ping from one container to the other, when nothing else on the way is wrong.</summary>
+/// <summary>Checks the ping from one container to the other, once no other fault is found on the path.</summary>
 internal static class PingCheck
 {
     public static TraceStep Evaluate(TraceHalf half, TraceHalf? other)
@@ -13,7 +13,7 @@ internal static class PingCheck
             { Small.Milliseconds: null } => Silence(half, other),
             { Full: { Milliseconds: null, PacketBytes: var bytes } } => (half.Node, new(
                 $"{half.Peer.Name} answers small pings from {half.Own.Name}, but none of {bytes} bytes",
-                "find out what the path carries, and set meshnet.driver.underlay-mtu to that in /etc/meshnet/meshnet.conf on every host; then systemctl reload meshnet")),
+                "find the path MTU, and set meshnet.driver.underlay-mtu to that in /etc/meshnet/meshnet.conf on every host; then systemctl reload meshnet")),
             _ => (half.Node, null),
         };
         return new(node, $"{half.Own.Name} pings {half.Peer.Name}", Describe(half.Probe!), fault);
@@ -23,21 +23,21 @@ internal static class PingCheck
         CultureInfo.InvariantCulture,
         $"{probe.Small.PacketBytes} bytes in {probe.Small.Milliseconds:0.0} ms, {probe.Full.PacketBytes} bytes in {probe.Full.Milliseconds:0.0} ms");
 
-    /// <summary>Both ends saw how far the ping and its answer came.</summary>
+    /// <summary>Locates a lost ping from the packet captures at both ends.</summary>
     private static (string Node, Finding Fault) Silence(TraceHalf half, TraceHalf? other)
     {
         string peer = half.Peer.Name;
         TraceHeard? there = other?.Probe?.Heard;
         return half.Probe!.Heard switch
         {
-            // Its own host knows whether it holds its containers to the rules.
+            // Only the peer's own host knows whether it enforces policies.
             _ when (other?.Own ?? half.Peer).RefusesPings => (half.Node, new(
-                $"{peer} does not let in pings from {half.Own.Name}, by its label or its network's icc=false, so the way cannot be tried",
+                $"{peer} denies pings from {half.Own.Name}, by its label or its network's icc=false, so the path cannot be probed",
                 ShellCommand.Of($"meshnet policy explain {half.Own.Name} {peer} PORT"))),
             { Asked: false } => Leaving(half),
             { WasAnswered: true } => Arriving(half),
             _ when other?.Container.IgnoresPings == true => (other.Node, new(
-                $"{peer} ignores all pings, so nothing can be said about the way to it",
+                $"{peer} ignores all pings, so the path to it cannot be probed",
                 $"{Enter(other)}sysctl -w {PingSwitch(half.Peer.Address)}=0")),
             _ when there is { WasAsked: true, Answered: false, Asked: false } => Leaving(other!),
             _ when there is { WasAsked: true, Answered: false } => Arriving(other!),
@@ -48,11 +48,11 @@ internal static class PingCheck
     }
 
     private static (string Node, Finding Fault) Leaving(TraceHalf at) => (at.Node, new(
-        $"rules within {at.Own.Name} drop what it sends to {at.Peer.Name}: {Shown(at)}",
+        $"firewall rules in {at.Own.Name} drop what it sends to {at.Peer.Name}: {Shown(at)}",
         FirewallRemedy.ForLeaving(at.Container.Rules, Enter(at), at.Peer.Address)));
 
     private static (string Node, Finding Fault) Arriving(TraceHalf at) => (at.Node, new(
-        $"rules within {at.Own.Name} drop what it gets from {at.Peer.Name}: {Shown(at)}",
+        $"firewall rules in {at.Own.Name} drop what it gets from {at.Peer.Name}: {Shown(at)}",
         FirewallRemedy.ForArriving(at.Container.Rules, Enter(at), at.Peer.Address)));
 
     private static string Shown(TraceHalf at) => $"'{Enter(at)}nft list ruleset' shows them";
@@ -62,8 +62,8 @@ internal static class PingCheck
 
     private static string Enter(TraceHalf at) => $"nsenter -t {at.Container.ProcessId} -n ";
 
-    /// <param name="half">Of the container that asked.</param>
-    /// <param name="other">Null when the other host said nothing.</param>
+    /// <param name="half">The report for the container that pinged.</param>
+    /// <param name="other">Null if the other host did not respond.</param>
     /// <param name="isAnswer">The ping arrived, and its answer was lost.</param>
     private static (string Node, Finding Fault) Lost(TraceHalf half, TraceHalf? other, bool isAnswer)
     {
@@ -74,14 +74,14 @@ internal static class PingCheck
         if (filter is not null)
         {
             return (filter.Node, new(
-                $"{lost}, and somebody has put rules into the network's namespace: table {filter.Overlay.OtherTable}",
+                $"{lost}, and the network's namespace has foreign nftables rules: table {filter.Overlay.OtherTable}",
                 $"nsenter --net={filter.Overlay.Namespace} nft delete table {filter.Overlay.OtherTable}"));
         }
 
         return (half.Node, half.Overlay.IsDirect
             ? new(
                 $"{lost}: something between the hosts drops packets with containers' addresses, as many clouds do",
-                $"have the network between the hosts let such packets pass, or make network {half.Network.Name} without -o mode=direct")
-            : new($"{lost}, although nothing was found on the way", EndpointCheck.Restart));
+                $"allow such packets on the network between the hosts, or create network {half.Network.Name} without -o mode=direct")
+            : new($"{lost}, although no fault was found on the path", EndpointCheck.Restart));
     }
 }

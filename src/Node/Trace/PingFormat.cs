@@ -1,10 +1,10 @@
 namespace MeshNet.Node.Trace;
 
-/// <summary>What a ping looks like in a packet: ICMP over IPv4 (RFC 791, 792) or ICMPv6 over IPv6 (RFC 8200, 4443).</summary>
-/// <param name="HeaderBytes">Of an IP header without options.</param>
-/// <param name="ProtocolOffset">Where the IP header says what follows it.</param>
-/// <param name="AddressOffset">Where the sender's address is; the receiver's follows it.</param>
-/// <param name="FilterOption">The option of a raw socket that keeps out what is not a reply.</param>
+/// <summary>The packet layout of a ping: ICMP over IPv4 (RFC 791, 792) or ICMPv6 over IPv6 (RFC 8200, 4443).</summary>
+/// <param name="HeaderBytes">The size of an IP header without options.</param>
+/// <param name="ProtocolOffset">The offset of the protocol (next header) field.</param>
+/// <param name="AddressOffset">The offset of the source address; the destination follows it.</param>
+/// <param name="FilterOption">The raw socket option that filters by ICMP type.</param>
 internal sealed record PingFormat(
     AddressFamily Family,
     ProtocolType Protocol,
@@ -24,7 +24,7 @@ internal sealed record PingFormat(
 
     public static PingFormat For(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? s_ipv6 : s_ipv4;
 
-    /// <summary>A set bit keeps out the messages of its number. IPv4 has 32 of them (linux/icmp.h), IPv6 has 256 (linux/icmpv6.h).</summary>
+    /// <summary>A set bit blocks that ICMP type. The filter has 32 bits for IPv4 (linux/icmp.h) and 256 for IPv6 (linux/icmpv6.h).</summary>
     public byte[] RepliesOnly()
     {
         byte[] filter = new byte[(Family == AddressFamily.InterNetworkV6 ? FilterBits : sizeof(uint) * 8) / 8];
@@ -33,7 +33,7 @@ internal sealed record PingFormat(
         return filter;
     }
 
-    /// <summary>The type of the ICMP message that a packet carries, and between whom; null for any other packet.</summary>
+    /// <summary>A packet's ICMP type and addresses; null if it is not ICMP.</summary>
     public byte? Read(ReadOnlySpan<byte> packet, out ReadOnlySpan<byte> source, out ReadOnlySpan<byte> target)
     {
         source = [];

@@ -5,12 +5,12 @@ using MeshNet.Node.Contracts;
 namespace MeshNet.Node.Trace;
 
 /// <summary>
-/// Sees the pings between two containers where they pass the interface of one of them: what leaves, after the rules in that container, and what
-/// arrives, before them. So a ping without an answer tells who dropped it.
+/// Captures the pings between two containers on the interface of one: outgoing packets after its firewall, incoming ones before it. This shows where a lost ping was
+/// dropped.
 /// </summary>
 internal sealed class PingWatch : IDisposable
 {
-    /// <summary>ETH_P_ALL in the order of the network: no other protocol of a packet socket hears what leaves.</summary>
+    /// <summary>ETH_P_ALL in network byte order: only with it does a packet socket see outgoing packets.</summary>
     private const ProtocolType Everything = (ProtocolType)0x0300;
 
     private const int PacketBytesMax = 65_536;
@@ -30,7 +30,7 @@ internal sealed class PingWatch : IDisposable
         WatchAsync().Observe("the packet capture of a trace");
     }
 
-    /// <summary>What was seen until now.</summary>
+    /// <summary>What has been captured so far.</summary>
     public TraceHeard Heard => _heard;
 
     public void Dispose() => _socket.Dispose();

@@ -5,14 +5,14 @@ using MeshNet.Linux.Routes;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Where a network namespace sends what is for an address, and what somebody has set by hand on that way.</summary>
-/// <param name="Path">Null when there is none.</param>
-/// <param name="Interface">The one that it leaves by; empty when there is no way.</param>
-/// <param name="Detour">The route that is in force instead of the link on which the address is, for <c>ip route del</c>; empty for none.</param>
-/// <param name="Fixed">The next hop and its MAC, where they were set by hand.</param>
+/// <summary>A network namespace's route to an address, with any manual overrides.</summary>
+/// <param name="Path">Null if there is no route.</param>
+/// <param name="Interface">The outgoing interface; empty if there is no route.</param>
+/// <param name="Detour">A route that overrides the on-link route, for <c>ip route del</c>; empty for none.</param>
+/// <param name="Fixed">The next hop's static neighbour entry, if any.</param>
 internal sealed record RouteView(RouteLookup? Path, string Interface, string Detour, NeighbourEntry? Fixed)
 {
-    /// <summary>What a lookup fails with where there is no route, and where one is unreachable, a black hole or prohibited.</summary>
+    /// <summary>The errnos of a lookup that finds no route, or an unreachable, blackhole or prohibit route.</summary>
     private static readonly ImmutableArray<int> Refusals =
         [Tmds.Linux.LibC.ENETUNREACH, Tmds.Linux.LibC.EHOSTUNREACH, Tmds.Linux.LibC.EINVAL, Tmds.Linux.LibC.EACCES];
 
@@ -37,7 +37,7 @@ internal sealed record RouteView(RouteLookup? Path, string Interface, string Det
         }
     }
 
-    /// <summary>Whoever is on a link needs no gateway, and no other link.</summary>
+    /// <summary>An on-link destination needs no gateway and no other interface.</summary>
     private static bool IsDetour(Route first, IEnumerable<Route> rest) =>
         first.Refusal is not null || rest.Any(route => route is { Gateway: null, Refusal: null } && (first.Gateway is not null || route.LinkIndex != first.LinkIndex));
 

@@ -3,7 +3,7 @@ using MeshNet.Node.Doctor;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Judges a way by what the hosts at its two ends say, in the order in which a packet takes it: there, and back.</summary>
+/// <summary>Checks a path from the reports of the hosts at its ends, in packet order: forward, then back.</summary>
 public static class TraceCheck
 {
     public static ImmutableArray<TraceStep> Evaluate(TraceAnswer from, TraceAnswer to) =>
@@ -28,7 +28,7 @@ public static class TraceCheck
         yield return new(half.Node, $"network {half.Network.Name}", DescribeNetwork(half), EndpointCheck.Peer(half, to.Half));
         if (half.Underlay is { } underlay)
         {
-            yield return new(half.Node, $"way to {half.Peer.Node}", UnderlayCheck.Describe(underlay, half.Peer), UnderlayCheck.Leave(half, to.Half));
+            yield return new(half.Node, $"path to {half.Peer.Node}", UnderlayCheck.Describe(underlay, half.Peer), UnderlayCheck.Leave(half, to.Half));
         }
     }
 
@@ -42,15 +42,15 @@ public static class TraceCheck
         Finding? fault = UnderlayCheck.Arrive(from.Half, to.Half);
         if (to.Half is not null || fault is not null)
         {
-            yield return new(to.Node, $"way from {from.Node}", $"{(underlay.Tunnel is null ? "VXLAN" : "WireGuard")} packets are let in", fault);
+            yield return new(to.Node, $"path from {from.Node}", $"{(underlay.Tunnel is null ? "VXLAN" : "WireGuard")} packets are accepted", fault);
         }
     }
 
     private static string DescribeNetwork(TraceHalf half)
     {
         string path = half.Overlay.IsDirect ? "without VXLAN" : $"VNI {half.Network.Vni}";
-        string bridge = !half.Overlay.IsFast ? "over the bridge" : half.Overlay.IsTcpOnly ? "established TCP past the bridge" : "past the bridge";
-        string flowCache = half.Overlay is { IsFast: true, HasFlowCache: true } ? ", with the shortcut" : "";
+        string bridge = !half.Overlay.IsFast ? "over the bridge" : half.Overlay.IsTcpOnly ? "eBPF fast path for established TCP" : "eBPF fast path";
+        string flowCache = half.Overlay is { IsFast: true, HasFlowCache: true } ? ", with the flow cache" : "";
         return half.Underlay is null
             ? $"{half.Peer.Address} is on this host, {bridge}"
             : $"{path}, {bridge}{flowCache}; {half.Peer.Address} has {half.Overlay.Neighbour}, which is behind {half.Overlay.Vtep}";
@@ -65,24 +65,27 @@ public static class TraceCheck
             .Where(pair => pair.Own?.Probe is not null)
             .Select(pair => PingCheck.Evaluate(pair.Own!, pair.Other));
 
-    /// <summary>After all that is known to be wrong, since packets need no daemon; before the pings, whose failure it may hide the reason of.</summary>
+    /// <summary>
+    /// Reports hosts that did not respond. This comes after the known faults, as packets need no daemon, and before the pings, as the missing report might explain their
+    /// failure.
+    /// </summary>
     private static IEnumerable<TraceStep> Missing(TraceAnswer from, TraceAnswer to)
     {
-        string heard = new[] { from, to }.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers hear each other, but " : "";
+        string prefix = new[] { from, to }.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
         return new[] { from, to }.Where(answer => answer.Half is null).DistinctBy(answer => answer.Node)
             .Select(answer => new TraceStep(
-                answer.Node, "its own view", "", new($"{heard}{answer.Node} did not say what it has: {answer.Error}", EndpointCheck.Restart)));
+                answer.Node, "its own view", "", new($"{prefix}{answer.Node} did not report its state: {answer.Error}", EndpointCheck.Restart)));
     }
 }
 
-/// <summary>What the host of one of the containers said.</summary>
-/// <param name="Half">Null when it said nothing.</param>
-/// <param name="Error">Why not, as a sentence.</param>
+/// <summary>The report of one container's host.</summary>
+/// <param name="Half">Null if the host did not respond.</param>
+/// <param name="Error">Why there is no report.</param>
 public sealed record TraceAnswer(string Node, TraceHalf? Half, string Error = "");
 
-/// <summary>A part of the way.</summary>
-/// <param name="Node">The host that it is on, where its fault is mended.</param>
-/// <param name="Matter">Such as "way to web".</param>
-/// <param name="Seen">What is there.</param>
-/// <param name="Fault">Null when it is as it should be.</param>
+/// <summary>One step of the path.</summary>
+/// <param name="Node">The step's host, where its fault is to be fixed.</param>
+/// <param name="Matter">Such as "path to web".</param>
+/// <param name="Seen">What was observed.</param>
+/// <param name="Fault">Null if the step is healthy.</param>
 public sealed record TraceStep(string Node, string Matter, string Seen, Finding? Fault);

@@ -9,11 +9,11 @@ public sealed record TracePair(NetworkView Network, EndpointView From, EndpointV
 
     public TraceEnds Show(MeshView view) => new(Network.Record.Name, Show(view, From), Show(view, To));
 
-    /// <summary>What sentences call a container.</summary>
+    /// <summary>A container's name in messages.</summary>
     public static string NameOf(EndpointView endpoint) =>
         endpoint.Name.Length > 0 ? endpoint.Name : endpoint.Id.ToString()[..IdDigits];
 
-    /// <summary>What sentences call a host.</summary>
+    /// <summary>A host's name in messages.</summary>
     public static string NameOf(MeshView view, NodeId node) => view.Nodes.GetValueOrDefault(node)?.Name ?? node.ToShortString();
 
     private static TraceEnd Show(MeshView view, EndpointView endpoint) => new(endpoint.Id.ToString(), NameOf(endpoint), NameOf(view, endpoint.Owner), endpoint.Owner == view.Self);

@@ -6,23 +6,23 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>The way from a container of this host to another, as the replica says that it should be.</summary>
+/// <summary>The expected path from a local container to another, according to the replica.</summary>
 /// <param name="Node">This host's name.</param>
-/// <param name="Plan">What the kernel here should have of the network.</param>
+/// <param name="Plan">The network's desired kernel state on this host.</param>
 /// <param name="ContainerId">Docker's id of the container here.</param>
-/// <param name="Own">The container here.</param>
-/// <param name="Peer">The other one.</param>
-/// <param name="PeerNode">The other one's host.</param>
+/// <param name="Own">The local container.</param>
+/// <param name="Peer">The peer container.</param>
+/// <param name="PeerNode">The peer's host.</param>
 public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId, OverlayLink Own, OverlayLink Peer, NodeId PeerNode)
 {
     public required TraceStation OwnStation { get; init; }
 
     public required TraceStation PeerStation { get; init; }
 
-    /// <summary>Where packets for the other container go; null where it is on this host, or its host is not known yet.</summary>
+    /// <summary>The VTEP of the peer's host; null if the peer is local or its host is not known yet.</summary>
     public IPAddress? PeerVtep { get; init; }
 
-    /// <param name="isPolicyDryRun">This host's containers let in what they should not.</param>
+    /// <param name="isPolicyDryRun">This host does not enforce policies.</param>
     /// <exception cref="ControlException">The first container is not on this host, or not enough is known of it yet.</exception>
     public static TracePath Of(MeshView view, TracePair pair, bool isPolicyDryRun = false)
     {
@@ -35,11 +35,11 @@ public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId
 
         if (from.Record.ContainerId.Length == 0)
         {
-            throw ControlException.Conflict($"Docker has not told yet which container has endpoint {name}: try again in a moment, or see 'meshnet status'");
+            throw ControlException.Conflict($"Docker has not yet reported which container has endpoint {name}: try again in a moment, or see 'meshnet status'");
         }
 
         NetworkPlan plan = new NetworkPlanner().Plan(view, network, [from.Id])
-            ?? throw ControlException.Conflict("this host has not told the mesh its own underlay address yet: try again in a moment");
+            ?? throw ControlException.Conflict("this host has not announced its underlay address yet: try again in a moment");
         NetworkNames names = new(network);
         NetworkPolicy policy = new(network);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)

@@ -15,10 +15,10 @@ using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Reads from the kernel what it has of a way, and tries the way. It changes nothing.</summary>
+/// <summary>Reads a path's kernel state and probes the path. Changes nothing.</summary>
 /// <param name="host">This host.</param>
 /// <param name="vxlanPort">The UDP port of VXLAN.</param>
-/// <param name="passes">Whether a packet of so many bytes reaches another host over the underlay and is answered.</param>
+/// <param name="passes">Whether a ping of this size to another host is answered over the underlay.</param>
 public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddress, int, CancellationToken, Task<bool>> passes)
 {
     private const int SmallPacketBytes = 84;
@@ -28,71 +28,70 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
 
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(1);
 
-    /// <param name="way">As it should be.</param>
-    /// <param name="processId">Of the container here; 0 when it does not run.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="IOException">The kernel refuses to tell; the message says what.</exception>
-    public async Task<TraceHalf> ReadAsync(TracePath way, int processId, CancellationToken cancellation)
+    /// <param name="path">The expected path.</param>
+    /// <param name="processId">The local container's pid; 0 if it is not running.</param>
+    /// <exception cref="IOException">A kernel call failed; the message says which.</exception>
+    public async Task<TraceHalf> ReadAsync(TracePath path, int processId, CancellationToken cancellation)
     {
-        ArgumentNullException.ThrowIfNull(way);
-        (TraceOverlay overlay, Link? port) = ReadOverlay(way);
+        ArgumentNullException.ThrowIfNull(path);
+        (TraceOverlay overlay, Link? port) = ReadOverlay(path);
         using ContainerSide? inside = processId == 0 ? null : ContainerSide.Open(processId);
-        TraceContainer container = inside is null ? TraceContainer.Bare : ReadContainer(inside, way, port) with { ProcessId = processId };
-        Task<TraceUnderlay?> underlay = ReadUnderlayAsync(way, cancellation);
-        Task<TraceProbe?> probe = ProbeAsync(inside, way, container, PacketBytesMax(way, overlay.IsDirect), cancellation);
+        TraceContainer container = inside is null ? TraceContainer.Bare : ReadContainer(inside, path, port) with { ProcessId = processId };
+        Task<TraceUnderlay?> underlay = ReadUnderlayAsync(path, cancellation);
+        Task<TraceProbe?> probe = ProbeAsync(inside, path, container, PacketBytesMax(path, overlay.IsDirect), cancellation);
         await Task.WhenAll(underlay, probe).ConfigureAwait(false);
-        NetworkPlan plan = way.Plan;
-        Block? own = plan.Subnets.Holding(way.Own.Address);
-        Block? peer = plan.Subnets.Holding(way.Peer.Address);
+        NetworkPlan plan = path.Plan;
+        Block? own = plan.Subnets.Holding(path.Own.Address);
+        Block? peer = plan.Subnets.Holding(path.Peer.Address);
         return new(
-            way.Node,
+            path.Node,
             new(plan.Network.ToString(), plan.Name, plan.HasIpv4 ? $"{own}" : $"{plan.Ipv6}", plan.Vni, plan.Mtu, plan.AllowsSpoofing)
             {
                 PeerSubnet = peer == own ? "" : $"{peer}",
             },
-            way.OwnStation,
-            way.PeerStation,
+            path.OwnStation,
+            path.PeerStation,
             container,
             overlay,
             await underlay.ConfigureAwait(false),
             await probe.ConfigureAwait(false));
     }
 
-    /// <summary>Where a network goes directly to some hosts, its containers send more than passes through VXLAN to others: they are told then.</summary>
-    private static int PacketBytesMax(TracePath way, bool isDirect) =>
-        way.PeerVtep is not { } vtep || isDirect ? way.Plan.Mtu : way.Plan.UnderlayBytesMax - NetworkPlanner.Overhead(vtep);
+    /// <summary>In direct mode the containers' MTU exceeds what fits through VXLAN to other hosts; such packets get a "too big" error.</summary>
+    private static int PacketBytesMax(TracePath path, bool isDirect) =>
+        path.PeerVtep is not { } vtep || isDirect ? path.Plan.Mtu : path.Plan.UnderlayBytesMax - NetworkPlanner.Overhead(vtep);
 
-    private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath way)
+    private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath path)
     {
-        using OverlayNetwork network = host.Open(way.Plan.Network.ToString());
-        string path = network.NamespacePath;
-        if (!NamespaceFile.IsNamespace(path))
+        using OverlayNetwork network = host.Open(path.Plan.Network.ToString());
+        string file = network.NamespacePath;
+        if (!NamespaceFile.IsNamespace(file))
         {
-            return (new(path, null, null, null, false, "", ""), null);
+            return (new(file, null, null, null, false, "", ""), null);
         }
 
-        using NetworkNamespace hidden = NetworkNamespace.Open(path);
+        using NetworkNamespace hidden = NetworkNamespace.Open(file);
         using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
         IReadOnlyList<Link> links = netlink.Links.List();
         Link? bridge = links.FirstOrDefault(link => link.Name == OverlayNames.Bridge);
-        Link? port = links.FirstOrDefault(link => link.Name == OverlayLinks.NameOf(way.Own.Endpoint));
+        Link? port = links.FirstOrDefault(link => link.Name == OverlayLinks.NameOf(path.Own.Endpoint));
         Link? vxlan = links.FirstOrDefault(link => link.Name == OverlayNames.Vxlan);
         OverlayTables? tables = network.ReadTables();
-        IPAddress peer = way.Plan.AddressOf(way.Peer.Address);
-        FastPackets fast = network.TakesFastPath(OverlayPlans.Veth(way.Plan, way.Own), way.Peer.Mac);
+        IPAddress peer = path.Plan.AddressOf(path.Peer.Address);
+        FastPackets fast = network.TakesFastPath(OverlayPlans.Veth(path.Plan, path.Own), path.Peer.Mac);
         TraceOverlay overlay = new(
-            path,
+            file,
             Show(bridge, bridge),
             Show(port, bridge),
             Show(vxlan, bridge),
-            network.LetsSpeak(OverlayPlans.Veth(way.Plan, way.Own)),
+            network.LetsSpeak(OverlayPlans.Veth(path.Plan, path.Own)),
             tables?.Neighbours.FirstOrDefault(entry => entry.Address.Equals(peer))?.Mac?.ToString() ?? "",
-            tables?.Fdb.FirstOrDefault(entry => entry.Mac == way.Peer.Mac)?.Vtep?.ToString() ?? "",
+            tables?.Fdb.FirstOrDefault(entry => entry.Mac == path.Peer.Mac)?.Vtep?.ToString() ?? "",
             BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn)?.Table ?? "",
             links.FirstOrDefault(link => link.Name == OverlayNames.DirectPort) is { } direct
-                && netlink.Fdb.ListPinned(direct.Index).Any(station => station.Mac == way.Peer.Mac),
+                && netlink.Fdb.ListPinned(direct.Index).Any(entry => entry.Mac == path.Peer.Mac),
             fast != FastPackets.None,
-            network.UsesFlowCache(way.Plan.Vni, way.Peer.Mac),
+            network.UsesFlowCache(path.Plan.Vni, path.Peer.Mac),
             fast == FastPackets.EstablishedTcp);
         return (overlay, port);
     }
@@ -100,18 +99,18 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
     private static TraceLink? Show(Link? link, Link? bridge) =>
         link is null ? null : new(link.Name, link.IsUp, link == bridge || (bridge is not null && link.MasterIndex == bridge.Index), link.Mtu);
 
-    private static TraceContainer ReadContainer(ContainerSide inside, TracePath way, Link? port)
+    private static TraceContainer ReadContainer(ContainerSide inside, TracePath path, Link? port)
     {
         IReadOnlyList<Link> links = inside.Netlink.Links.List();
-        // Somebody in the container may have given it another MAC.
+        // Match by veth peer first: the MAC may have been changed inside the container.
         Link? link = links.FirstOrDefault(link => link.Index == port?.PeerIndex && link.PeerIndex == port.Index)
-            ?? links.FirstOrDefault(link => link.Mac == way.Own.Mac);
+            ?? links.FirstOrDefault(link => link.Mac == path.Own.Mac);
         if (link is null)
         {
             return TraceContainer.Bare;
         }
 
-        IPAddress peer = way.Plan.AddressOf(way.Peer.Address);
+        IPAddress peer = path.Plan.AddressOf(path.Peer.Address);
         IReadOnlyList<InterfaceAddress> addresses = inside.Netlink.Addresses.List();
         RouteView routeView = RouteView.Take(inside.Netlink, peer);
         return new(
@@ -135,25 +134,25 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             Rules: FirewallRemedy.Read(inside.Namespace));
     }
 
-    private async Task<TraceUnderlay?> ReadUnderlayAsync(TracePath way, CancellationToken cancellation)
+    private async Task<TraceUnderlay?> ReadUnderlayAsync(TracePath path, CancellationToken cancellation)
     {
-        if (way.PeerVtep is not { } vtep)
+        if (path.PeerVtep is not { } vtep)
         {
             return null;
         }
 
-        WireGuardPeer? tunnel = way.Plan.IsEncrypted ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
+        WireGuardPeer? tunnel = path.Plan.IsEncrypted ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
         Task<bool?> answers = Task.Run(() => tunnel is null ? null : host.Tunnel.Reaches(vtep, TunnelTimeout), cancellation);
         int port = tunnel?.Endpoint?.Port ?? vxlanPort;
         RouteView routeView = RouteView.Take(host.Netlink, vtep);
-        int wanted = way.Plan.UnderlayBytesMax;
+        int wanted = path.Plan.UnderlayBytesMax;
         UnderlayTable guard = new(host, vxlanPort, noteFile: "");
-        using PingWatch watch = new(host.Namespace, way.Plan.Vtep, vtep);
+        using PingWatch watch = new(host.Namespace, path.Plan.Vtep, vtep);
         int? passing = routeView.Path is null
             ? null
             : await new PathMtus(passes, before: null).MeasureAsync(vtep, wanted, wanted, cancellation).ConfigureAwait(false);
         return new(
-            way.Plan.Vtep.ToString(),
+            path.Plan.Vtep.ToString(),
             port,
             routeView.Interface,
             routeView.Path?.Source.ToString() ?? "",
@@ -166,9 +165,9 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             Detour: routeView.Detour,
             FixedNeighbour: routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
             Rules: FirewallRemedy.Read(host.Namespace),
-            DownInterface: DownInterface(way.Plan.Vtep),
+            DownInterface: DownInterface(path.Plan.Vtep),
             Heard: watch.Heard,
-            Tunnel: way.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null);
+            Tunnel: path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null);
     }
 
     private string DownInterface(IPAddress own)
@@ -177,28 +176,28 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         return index is { } found && host.Netlink.Links.Find(found) is { IsUp: false } link ? link.Name : "";
     }
 
-    /// <summary>The kernel tells a sender at once that a rule for what leaves this host has dropped his packet.</summary>
+    /// <summary>A send fails at once if an output rule drops the packet.</summary>
     private bool LetsOut(IPEndPoint peer)
     {
         using Socket socket = host.Namespace.CreateSocket(peer.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         return VxlanPortProbe.Send(socket, peer, trial: 0) != SocketError.AccessDenied;
     }
 
-    private static async Task<TraceProbe?> ProbeAsync(ContainerSide? inside, TracePath way, TraceContainer container, int packetBytesMax, CancellationToken cancellation)
+    private static async Task<TraceProbe?> ProbeAsync(ContainerSide? inside, TracePath path, TraceContainer container, int packetBytesMax, CancellationToken cancellation)
     {
         if (inside is null || container.Route.Length == 0)
         {
             return null;
         }
 
-        IPAddress peer = way.Plan.AddressOf(way.Peer.Address);
-        using PingWatch watch = new(inside.Namespace, way.Plan.AddressOf(way.Own.Address), peer);
+        IPAddress peer = path.Plan.AddressOf(path.Peer.Address);
+        using PingWatch watch = new(inside.Namespace, path.Plan.AddressOf(path.Own.Address), peer);
         Echo echo = new(inside.Namespace);
         Task theirs = Task.Delay(Echo.Longest, cancellation);
         TimeSpan? small = await echo.TryAsync(peer, SmallPacketBytes, cancellation).ConfigureAwait(false);
         if (small is null)
         {
-            // A ping that may not leave fails at once, but the other container's pings are still to be seen.
+            // A blocked ping fails at once, but the peer's pings must still be captured.
             await theirs.ConfigureAwait(false);
         }
 

@@ -2,16 +2,16 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Has the hosts of two containers say what they have of the way between them, and judges that.</summary>
+/// <summary>Collects the trace reports of two containers' hosts and evaluates them.</summary>
 public static class TraceRun
 {
-    /// <summary>A host whose container hears nothing tries every way for four seconds.</summary>
+    /// <summary>A host whose container gets no reply probes all paths for four seconds.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
-    /// <summary>What a host is asked for its half of the way.</summary>
+    /// <summary>The API route for a host's half of the trace.</summary>
     public static string PathOfHalf(TraceEnd own, TraceEnd peer) => $"trace/{own.Endpoint}/{peer.Endpoint}/half";
 
-    /// <param name="ask">Asks the host of the first container for its half of the way to the other one.</param>
+    /// <param name="ask">Requests the half of the first container's host.</param>
     public static async Task<TraceReport> FollowAsync(TraceEnds ends, Func<TraceEnd, TraceEnd, Task<TraceAnswer>> ask)
     {
         TraceAnswer[] answers = await Task.WhenAll(ask(ends.From, ends.To), ask(ends.To, ends.From)).ConfigureAwait(false);

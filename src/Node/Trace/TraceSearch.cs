@@ -3,15 +3,15 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Trace;
 
-/// <summary>Finds the two containers that a user means: by name, alias, <c>name.network</c>, address or the beginning of an id.</summary>
+/// <summary>Resolves a trace's two containers by name, alias, <c>name.network</c>, address or id prefix.</summary>
 public static class TraceSearch
 {
-    /// <summary>Fewer digits would often be a word.</summary>
+    /// <summary>A shorter prefix could be an ordinary word.</summary>
     private const int IdDigitsMin = 8;
 
     private const int ListedMax = 10;
 
-    /// <exception cref="ControlException">There is no such pair, or more than one: the sentence lists what was meant perhaps.</exception>
+    /// <exception cref="ControlException">No pair matches, or several do; the message lists candidates.</exception>
     public static TracePair Find(MeshView view, string from, string to)
     {
         Found[] starts = Matches(view, from);
@@ -28,7 +28,7 @@ public static class TraceSearch
             [var pair] => new(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint),
             [] => throw NoPair(view, (from, starts), (to, ends)),
             _ => throw ControlException.Conflict(
-                $"'{from}' and '{to}' may mean several containers: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address"),
+                $"'{from}' and '{to}' match several containers: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address"),
         };
     }
 
@@ -57,13 +57,13 @@ public static class TraceSearch
         }
 
         return from.Matches is [var one] && to.Matches is [var other] && one.Endpoint.Id == other.Endpoint.Id
-            ? ControlException.BadRequest($"'{from.Text}' and '{to.Text}' are one container: name two")
+            ? ControlException.BadRequest($"'{from.Text}' and '{to.Text}' are the same container: name two")
             : ControlException.Conflict(
                 $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
                 + ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}"));
     }
 
-    /// <summary>A container that does not run has no endpoint, but its host says that it refers to the network.</summary>
+    /// <summary>A stopped container has no endpoint, but its host still reports its use of the network.</summary>
     private static ControlException? Stopped(MeshView view, string text)
     {
         foreach (NetworkView network in view.Networks.Values.Where(network => !network.IsIpamOnly))
@@ -74,7 +74,7 @@ public static class TraceSearch
                 {
                     string node = TracePair.NameOf(view, owner);
                     return ControlException.Conflict(
-                        $"{stopped} on {node} belongs to network {network.Record.Name}, but does not run. To mend it, on {node}: docker start {ShellCommand.Word(stopped)}");
+                        $"{stopped} on {node} belongs to network {network.Record.Name}, but is not running. To fix it, on {node}: docker start {ShellCommand.Word(stopped)}");
                 }
             }
         }

@@ -3,40 +3,39 @@ using System.Collections.Concurrent;
 namespace MeshNet.Node.Underlay;
 
 /// <summary>
-/// How large a packet reaches each other host without being fragmented: a path may carry less than the links at its ends, and where
-/// nobody on it says so, whatever is larger vanishes. One host is tried at a time, in turn, by a full-size ping, which its kernel answers.
+/// Path MTU discovery to each other host. A path may have a lower MTU than its end links, and without ICMP errors larger packets vanish. Hosts are probed round-robin
+/// with a full-size ping, which their kernel answers.
 /// </summary>
-/// <param name="passes">Whether a packet of so many bytes reaches a host and is answered.</param>
-/// <param name="before">What passed to all hosts before this start; null for what the link carries.</param>
+/// <param name="passes">Whether a ping of this size to a host is answered.</param>
+/// <param name="before">The smallest path MTU before this start; null for the link MTU.</param>
 internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool>> passes, int? before)
 {
-    /// <summary>What every path has to carry: it tells a host that does not answer from a path that carries less.</summary>
+    /// <summary>The size that every path must carry: distinguishes an unresponsive host from a low path MTU.</summary>
     public const int BytesMin = 576;
 
-    /// <summary>Whatever the link carries, also when that changes.</summary>
+    /// <summary>Stands for the link MTU, even after that changes.</summary>
     private const int AsLink = int.MaxValue;
 
-    /// <summary>One lost packet does not make a path narrow.</summary>
+    /// <summary>One lost packet must not lower the path MTU.</summary>
     private const int Tries = 3;
 
-    /// <summary>Sizes that are tried at once: three rounds find any size below 9,000 exactly, or to a byte or two.</summary>
+    /// <summary>Sizes probed in parallel: three rounds find any MTU below 9,000 to within a byte or two.</summary>
     private const int SizesPerRound = 24;
 
     private readonly ConcurrentDictionary<IPAddress, int> _sizes = new();
     private volatile int _untried = before ?? AsLink;
     private NodeId _last;
 
-    /// <summary>What the narrowest path to one of these hosts carries, or what the link does.</summary>
+    /// <summary>The smallest path MTU to these hosts, capped at the link MTU.</summary>
     public int Smallest(IEnumerable<IPAddress> hosts, int link) =>
         hosts.Select(host => _sizes.GetValueOrDefault(host, _untried)).DefaultIfEmpty(_untried).Append(link).Min();
 
-    /// <summary>Tries the next host.</summary>
-    /// <param name="peers">The others.</param>
-    /// <param name="link">What the link carries.</param>
-    /// <param name="told">What the mesh has been told last.</param>
-    /// <param name="cancellation">Ends the trial.</param>
-    /// <returns>True where the mesh has to be told something else.</returns>
-    public async Task<bool> TryNextAsync(IReadOnlyList<Member> peers, int link, int told, CancellationToken cancellation)
+    /// <summary>Probes the next host.</summary>
+    /// <param name="peers">The other hosts.</param>
+    /// <param name="link">The link MTU.</param>
+    /// <param name="announced">The MTU last announced to the mesh.</param>
+    /// <returns>True if a different MTU must be announced.</returns>
+    public async Task<bool> TryNextAsync(IReadOnlyList<Member> peers, int link, int announced, CancellationToken cancellation)
     {
         if (peers.Count == 0)
         {
@@ -62,10 +61,10 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
             _untried = AsLink;
         }
 
-        return Smallest(peers.Select(peer => peer.Address.Address), link) != told;
+        return Smallest(peers.Select(peer => peer.Address.Address), link) != announced;
     }
 
-    /// <returns>Null where the host answers no ping at all, which tells nothing about its path.</returns>
+    /// <returns>Null if the host answers no ping at all, which leaves its path MTU unknown.</returns>
     public async Task<int?> MeasureAsync(IPAddress address, int link, int known, CancellationToken cancellation)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
@@ -87,7 +86,7 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
             return null;
         }
 
-        // A host that has just come back did not hear the first ones.
+        // A host that has just come back missed the first probes.
         return await passes(address, link, cancellation).ConfigureAwait(false)
             ? link
             : await SearchAsync(address, BytesMin, link, cancellation).ConfigureAwait(false);

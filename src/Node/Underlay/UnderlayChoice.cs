@@ -4,23 +4,23 @@ using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Underlay;
 
-/// <summary>Chooses among a host's addresses the one that the others go on to reach it at.</summary>
-/// <param name="addresses">Those that it has.</param>
-/// <param name="suggest">The one that goes with its default route, or the only one, if there is any.</param>
+/// <summary>Chooses which of a host's addresses to keep advertising.</summary>
+/// <param name="addresses">The host's addresses.</param>
+/// <param name="suggest">The default route's address, or the only address, if any.</param>
 internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<HostAddress?> suggest)
 {
-    /// <summary>Of the names that Docker makes for its bridges: br- and so many digits of the network's id.</summary>
+    /// <summary>Docker names its bridges br- plus this many digits of the network id.</summary>
     private const int BridgeDigits = 12;
 
-    /// <summary>So many of an interface's further addresses are remembered.</summary>
+    /// <summary>Limit on the secondary addresses remembered for an interface.</summary>
     private const int SecondariesMax = 1024;
 
     private static readonly SearchValues<char> s_digits = SearchValues.Create("0123456789abcdef");
 
     public HostAddress? Find(IPAddress address) => addresses.FirstOrDefault(candidate => candidate.Address.Equals(address));
 
-    /// <param name="given">What the operator has named, the most telling first.</param>
-    /// <param name="last">Where the host was reached; null where that is not known.</param>
+    /// <param name="given">The addresses that the operator gave, by priority.</param>
+    /// <param name="last">The last underlay address; null if unknown.</param>
     public HostAddress? Resume(IReadOnlyList<IPAddress> given, LastUnderlay? last) =>
         given.Select(Find).FirstOrDefault(found => found is not null)
         ?? (last is not null ? Find(last.Joined ?? last.Address) ?? Find(last.Address) ?? Successor(last)
@@ -32,8 +32,8 @@ internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<
         [.. Beside(chosen.LinkName, chosen.Address).Where(other => !other.IsDynamic).Select(other => other.Address).Take(SecondariesMax)];
 
     /// <summary>
-    /// What took the place of an address that is gone, as after a new DHCP lease. It is never on another interface, which the other hosts may not
-    /// reach, and never a floating address, which may be another host's in a moment: one that was there before, or one without a subnet.
+    /// The replacement for a lost address, as after a new DHCP lease. Never one on another interface, which other hosts may not reach, nor a floating IP, which may move
+    /// to another host: an address that was there before, or one without a subnet.
     /// </summary>
     private HostAddress? Successor(LastUnderlay last) => Beside(last.LinkName, last.Address)
         .Where(other => other.IsDynamic || (!last.Secondaries.Contains(other.Address) && other.PrefixLength < 8 * other.Address.GetAddressBytes().Length))
@@ -43,9 +43,7 @@ internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<
     private IEnumerable<HostAddress> Beside(string link, IPAddress address) =>
         addresses.Where(other => other.LinkName == link && other.Address.AddressFamily == address.AddressFamily && !other.Address.Equals(address));
 
-    /// <summary>
-    /// Null for an address on one of Docker's own bridges or ours, where no other host reaches this one. One such as br-lan may well be the way out.
-    /// </summary>
+    /// <summary>Null for an address on a Docker or MeshNet bridge, which other hosts cannot reach. A bridge such as br-lan may be the uplink.</summary>
     public static HostAddress? Reachable(HostAddress? address) =>
         address is null
         || address.LinkName is GatewayLinks.Bridge or "lo"

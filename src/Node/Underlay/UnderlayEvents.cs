@@ -4,7 +4,7 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Node.Underlay;
 
-/// <summary>The kernel's word that this host's addresses, or one of its links, have changed.</summary>
+/// <summary>Watches netlink for changes to this host's addresses or its underlay link.</summary>
 internal sealed class UnderlayEvents : IDisposable
 {
     private readonly NetworkMonitor _monitor;
@@ -40,7 +40,7 @@ internal sealed class UnderlayEvents : IDisposable
         }
         catch (IOException)
         {
-            // The socket broke: the regular looks find what it would have reported.
+            // The socket failed; the periodic resync finds any further changes.
             changed();
         }
     }

@@ -6,25 +6,25 @@ using MeshNet.Node.Configuration;
 
 namespace MeshNet.Node.Underlay;
 
-/// <summary>This host's place in the underlay: the address that the others reach it at, and what carries it.</summary>
-/// <param name="Address">Where the others reach this host.</param>
+/// <summary>This host's underlay address, interface and MTU.</summary>
+/// <param name="Address">The advertised address.</param>
 /// <param name="LinkName">The interface that has this host's own address.</param>
-/// <param name="LinkMtu">What that interface carries, in bytes, or what the settings say.</param>
+/// <param name="LinkMtu">The interface's MTU, or the configured one.</param>
 public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkMtu)
 {
-    /// <summary>The address that this host itself has: another one where something on the way translates it.</summary>
+    /// <summary>The local address, which differs from the advertised one behind NAT.</summary>
     public IPAddress Own { get; init; } = Address.Address;
 
-    /// <summary>What passes to all other hosts, in bytes.</summary>
+    /// <summary>The smallest path MTU to any other host.</summary>
     public int Mtu { get; init; } = LinkMtu;
 
-    /// <summary>The interface's; null where it is not Ethernet.</summary>
+    /// <summary>The interface's MAC; null if it is not Ethernet.</summary>
     public MacAddress? Mac { get; init; }
 
-    /// <summary>The settings say what passes, so nothing is to be measured.</summary>
+    /// <summary>The MTU is configured, so path MTU discovery is off.</summary>
     public bool IsMtuGiven { get; init; }
 
-    /// <summary>What is wrong with the settings; null for nothing.</summary>
+    /// <summary>A configuration error; null for none.</summary>
     public string? Problem { get; init; }
 
     /// <inheritdoc cref="LastUnderlay.Joined"/>
@@ -33,15 +33,15 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <inheritdoc cref="LastUnderlay.Secondaries"/>
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
-    /// <summary>What the next start has to know of this.</summary>
+    /// <summary>The state to persist for the next start.</summary>
     public LastUnderlay Last => new(Own, LinkName, Mtu < LinkMtu ? Mtu : null) { Joined = Joined, Secondaries = Secondaries };
 
-    /// <summary>Where a path carries less than the link, as was measured.</summary>
+    /// <summary>Lowers the MTU to a measured path MTU.</summary>
     public UnderlayLink Narrowed(int path) => IsMtuGiven ? this : this with { Mtu = Math.Min(LinkMtu, path) };
 
-    /// <summary>An address to begin with: for an init or a join.</summary>
+    /// <summary>Chooses the address for an init or join.</summary>
     /// <param name="advertise">An address with or without a port; empty: the configured one, else the one that the routes choose.</param>
-    /// <param name="contact">The host that is joined, to which the routes lead from some address of this one; null: the default route decides.</param>
+    /// <param name="contact">The member to join, whose route determines the source address; null: use the default route.</param>
     /// <param name="settings">The settings.</param>
     /// <exception cref="ControlException">The address is not one of this host's, or there is none to choose.</exception>
     public static UnderlayLink Find(string advertise, IPAddress? contact, MeshNetSettings settings)
@@ -60,17 +60,17 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         return host.Network.Find(wanted) is { } found
             ? Of(found, port, settings)
             : throw ControlException.BadRequest(
-                $"{text} is not an address of this host (see: ip address). If its address is translated on the way, set meshnet.advertise-external to that one");
+                $"{text} is not an address of this host (see: ip address). If the host is behind 1:1 NAT, set meshnet.advertise-external to its public address");
     }
 
     /// <summary>
-    /// The address to go on with, after a restart or a change of this host's addresses: of those given, the first that this host has; else
-    /// the one of the join; else the last one; else one that has replaced it on its interface.
+    /// Chooses the address after a restart or an address change: the first given one that this host has; else that of the join; else the last one; else its replacement
+    /// on the same interface.
     /// </summary>
-    /// <param name="advertise">What the init or join was given, or empty. Once it is gone, the configured one is what is meant.</param>
-    /// <param name="last">Where this host was reached.</param>
+    /// <param name="advertise">The address given to init or join, or empty. If it is gone, the configured one applies.</param>
+    /// <param name="last">The last underlay address.</param>
     /// <param name="settings">The settings.</param>
-    /// <param name="listening">The family that gossip listens in already; null for none.</param>
+    /// <param name="listening">The gossip socket's address family; null if it is not open.</param>
     /// <returns>Null while this host has none.</returns>
     public static UnderlayLink? Resume(string advertise, LastUnderlay? last, MeshNetSettings settings, AddressFamily? listening)
     {
@@ -143,7 +143,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
 
         public HostNetwork Network { get; }
 
-        /// <summary>The address that packets to another host come from; null where there is no route, or others cannot reach it.</summary>
+        /// <summary>The source address for another host; null if there is no route or others cannot reach it.</summary>
         public HostAddress? SourceTo(IPAddress contact)
         {
             try
@@ -152,7 +152,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
             }
             catch (NetlinkException)
             {
-                // The join says what it could not reach; the address is chosen as if nobody had been named.
+                // Fall back to the default route; the join then reports the unreachable contact.
                 return null;
             }
         }
@@ -165,10 +165,10 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     }
 }
 
-/// <summary>Where this host was reached last.</summary>
+/// <summary>The underlay address last used.</summary>
 /// <param name="Address">The address.</param>
 /// <param name="LinkName">The interface that had the address.</param>
-/// <param name="PathMtu">What passed to all other hosts, in bytes, where that was less than the interface carries; else null.</param>
+/// <param name="PathMtu">The smallest path MTU, if it was below the link MTU; otherwise null.</param>
 public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathMtu = null)
 {
     private const char Separator = ' ';
@@ -176,7 +176,7 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathM
     /// <summary>The address of the init or join, to which this host returns when it is back; null while that is <see cref="Address"/>.</summary>
     public IPAddress? Joined { get; init; }
 
-    /// <summary>The static addresses that the interface had besides. They may be floating ones, so this host never moves to them.</summary>
+    /// <summary>The interface's other static addresses. They may be floating IPs, so this host never moves to them.</summary>
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
     public bool Equals(LastUnderlay? other) =>
@@ -187,7 +187,7 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathM
     public override string ToString() =>
         $"{Address}{Separator}{LinkName}" + (PathMtu is { } mtu ? string.Create(CultureInfo.InvariantCulture, $"{Separator}{mtu}") : "");
 
-    /// <summary>Null for what is not one.</summary>
+    /// <summary>Null if the text is invalid.</summary>
     public static LastUnderlay? Parse(string text) =>
         text.Split(Separator) is [var address, { Length: > 0 } link, .. { Length: <= 1 } rest]
         && IPAddress.TryParse(address, out IPAddress? parsed)

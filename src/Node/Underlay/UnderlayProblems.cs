@@ -3,14 +3,14 @@ using Akka.Event;
 
 namespace MeshNet.Node.Underlay;
 
-/// <summary>What is wrong with this host's place in the underlay, as long as it is: one sentence at most for each concern.</summary>
+/// <summary>The current underlay problems, at most one per concern.</summary>
 internal sealed class UnderlayProblems(ILoggingAdapter log)
 {
     private readonly ConcurrentDictionary<UnderlayConcern, string> _open = new();
 
     public ImmutableArray<string> All => [.. _open.OrderBy(problem => problem.Key).Select(problem => problem.Value)];
 
-    /// <param name="problem">Null where all is well.</param>
+    /// <param name="problem">Null clears the problem.</param>
     public void Set(UnderlayConcern concern, string? problem)
     {
         if (problem is null)
@@ -25,18 +25,18 @@ internal sealed class UnderlayProblems(ILoggingAdapter log)
     }
 }
 
-/// <summary>What can be wrong by itself.</summary>
+/// <summary>The parts that can fail independently.</summary>
 internal enum UnderlayConcern
 {
-    /// <summary>The address that the others reach this host at.</summary>
+    /// <summary>The advertised address.</summary>
     Address,
 
-    /// <summary>Its row on the disk.</summary>
+    /// <summary>Persisting the address.</summary>
     Row,
 
-    /// <summary>The kernel's word on changes.</summary>
+    /// <summary>Netlink change notifications.</summary>
     Events,
 
-    /// <summary>What the paths to the others carry.</summary>
+    /// <summary>Path MTU discovery.</summary>
     Paths,
 }

@@ -11,20 +11,19 @@ using MeshNet.Node.Lifecycle;
 namespace MeshNet.Node.Underlay;
 
 /// <summary>
-/// Follows what this host is in the underlay, its address, what its link and the paths to the others carry, and tells the mesh when that has
-/// changed. It acts on levels: the kernel's word only hastens the look that comes every few seconds anyway, and what the mesh has been told
-/// it is told again, which changes nothing.
+/// Tracks this host's underlay address, link MTU and path MTUs, and announces changes to the mesh. Level-triggered: a netlink event only brings the periodic resync
+/// forward, and every resync repeats the announcement, which is idempotent.
 /// </summary>
 public sealed class UnderlayWatch : IAsyncDisposable
 {
-    /// <summary>Between two looks that nothing has hastened.</summary>
+    /// <summary>The periodic resync interval.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
-    /// <summary>Between two packets that measure the path to another host.</summary>
+    /// <summary>The interval between path MTU probes.</summary>
     private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>From the kernel's word to the look: a change of an address comes as a removal and an addition, or the other way round.</summary>
-    private static readonly TimeSpan Settles = TimeSpan.FromMilliseconds(250);
+    /// <summary>Debounces netlink events: an address change arrives as a removal and an addition, in either order.</summary>
+    private static readonly TimeSpan DebounceDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly IMeshAdapters _adapters;
     private readonly NodeRows _rows;
@@ -35,16 +34,16 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private readonly PathMtus _paths;
     private readonly UnderlayProblems _problems;
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _hastened = new(0, 1);
+    private readonly SemaphoreSlim _resyncRequested = new(0, 1);
     private readonly CancellationTokenSource _stop = new();
-    private readonly Task _looking;
+    private readonly Task _resyncing;
     private readonly Task _measuring;
     private volatile IReadOnlyList<Member> _peers = [];
     private volatile UnderlayLink _current;
     private LastUnderlay? _remembered;
     private ImmutableArray<IPAddress> _secondariesSeen;
 
-    /// <param name="record">This host as it was described at the start.</param>
+    /// <param name="record">This host's record at startup.</param>
     public UnderlayWatch(IMeshAdapters adapters, NodeRows rows, MeshNodeParts parts, NodeRecord record, UnderlayLink current, ILoggingAdapter log)
     {
         _adapters = adapters;
@@ -59,15 +58,15 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _paths = new PathMtus(UnfragmentedPing.PassesAsync, current.Last.PathMtu);
         _problems = new UnderlayProblems(log);
         _problems.Set(UnderlayConcern.Address, current.Problem);
-        _looking = Task.Run(RunAsync);
-        _looking.ObserveLoop("the watch over the underlay address");
+        _resyncing = Task.Run(RunAsync);
+        _resyncing.ObserveLoop("the underlay address watcher");
         _measuring = Task.Run(MeasureAsync);
         _measuring.ObserveLoop("path MTU discovery");
     }
 
     public UnderlayLink Current => _current;
 
-    /// <summary>Why the others may not reach this host, or not for long.</summary>
+    /// <summary>Problems that make, or will make, this host unreachable.</summary>
     public ImmutableArray<string> Problems => _problems.All;
 
     public async ValueTask DisposeAsync()
@@ -75,14 +74,14 @@ public sealed class UnderlayWatch : IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         try
         {
-            await Task.WhenAll(_looking, _measuring).ConfigureAwait(false);
+            await Task.WhenAll(_resyncing, _measuring).ConfigureAwait(false);
         }
         finally
         {
             lock (_gate)
             {
                 _stop.Dispose();
-                _hastened.Dispose();
+                _resyncRequested.Dispose();
             }
         }
     }
@@ -95,12 +94,12 @@ public sealed class UnderlayWatch : IAsyncDisposable
             while (true)
             {
                 events ??= Listen();
-                if (await _hastened.WaitAsync(Interval, _stop.Token).ConfigureAwait(false))
+                if (await _resyncRequested.WaitAsync(Interval, _stop.Token).ConfigureAwait(false))
                 {
-                    await Task.Delay(Settles, _stop.Token).ConfigureAwait(false);
+                    await Task.Delay(DebounceDelay, _stop.Token).ConfigureAwait(false);
                 }
 
-                Follow();
+                Resync();
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -113,12 +112,12 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
     }
 
-    /// <returns>Null where the kernel refuses; the next look asks again.</returns>
+    /// <returns>Null if subscribing fails; the next resync retries.</returns>
     private IDisposable? Listen()
     {
         try
         {
-            IDisposable events = _adapters.WatchUnderlay(() => _current.LinkName, Look);
+            IDisposable events = _adapters.WatchUnderlay(() => _current.LinkName, RequestResync);
             _problems.Set(UnderlayConcern.Events, null);
             return events;
         }
@@ -126,7 +125,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         {
             _problems.Set(
                 UnderlayConcern.Events,
-                $"a change of this host's addresses is noticed after {Interval.TotalSeconds:0} s only, because the kernel does not report "
+                $"a change of this host's addresses takes up to {Interval.TotalSeconds:0} s to be noticed, because the kernel does not report "
                 + $"it: {failure.Message}");
             return null;
         }
@@ -158,7 +157,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
             _problems.Set(UnderlayConcern.Paths, null);
             if (differs)
             {
-                Look();
+                RequestResync();
             }
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
@@ -166,18 +165,18 @@ public sealed class UnderlayWatch : IAsyncDisposable
             // The next round tries again.
             _problems.Set(
                 UnderlayConcern.Paths,
-                $"what the paths to the other hosts carry could not be measured, so large packets may get lost ({failure.Message}): if this "
-                + "stays, set driver.underlay-mtu to what passes, and reload the daemon");
+                $"the path MTU to the other hosts could not be measured, so large packets may get lost ({failure.Message}): if this "
+                + "persists, set driver.underlay-mtu to the path MTU, and reload the daemon");
         }
     }
 
-    /// <summary>Also notes who can be tried. Where no container has a network no packet of theirs can get lost.</summary>
+    /// <summary>Whether this host has any overlay, as otherwise the path MTU does not matter. Also refreshes the peers to probe.</summary>
     private async Task<bool> IsUsedAsync()
     {
         try
         {
             MembershipView members = await _parts.Membership
-                .AskAsync<MembershipView>("the membership", new GetMembershipView(), MeasureInterval, _stop.Token).ConfigureAwait(false);
+                .AskAsync<MembershipView>("the membership actor", new GetMembershipView(), MeasureInterval, _stop.Token).ConfigureAwait(false);
             _peers =
             [
                 .. members.Members.Values.Where(member =>
@@ -190,24 +189,24 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
         catch (ControlException)
         {
-            // An actor that is busy answers the next time.
+            // The actor is busy; the next round retries.
             return false;
         }
     }
 
-    private void Look()
+    private void RequestResync()
     {
         lock (_gate)
         {
-            // One look that is due is enough, and who calls may not know yet that the mesh has ended.
-            if (!_stop.IsCancellationRequested && _hastened.CurrentCount == 0)
+            // One pending resync is enough, and the caller may not know yet that the mesh has stopped.
+            if (!_stop.IsCancellationRequested && _resyncRequested.CurrentCount == 0)
             {
-                _hastened.Release();
+                _resyncRequested.Release();
             }
         }
     }
 
-    private void Follow()
+    private void Resync()
     {
         try
         {
@@ -217,37 +216,37 @@ public sealed class UnderlayWatch : IAsyncDisposable
                 _problems.Set(
                     UnderlayConcern.Address,
                     $"this host no longer has the address {_current.Own} that the others reach it at, and no new one has replaced it on "
-                    + $"{_current.LinkName}. It goes on when the address is back; to move to another ('ip address' shows what it has), set meshnet.advertise "
+                    + $"{_current.LinkName}. It resumes when the address is back; to move to another ('ip address' shows what it has), set meshnet.advertise "
                     + "and reload the daemon");
                 return;
             }
 
             _problems.Set(UnderlayConcern.Address, now.Problem);
 
-            // A new address is often added just before the old one is deleted, so only one that two looks have seen is a secondary.
+            // A new address is often added just before the old one is deleted, so a secondary must be seen by two resyncs.
             (_secondariesSeen, now) = (now.Secondaries, now with { Secondaries = [.. now.Secondaries.Intersect(_secondariesSeen)] });
-            Tell(now.Narrowed(_paths.Smallest(_peers.Select(peer => peer.Address.Address), now.LinkMtu)));
+            Announce(now.Narrowed(_paths.Smallest(_peers.Select(peer => peer.Address.Address), now.LinkMtu)));
         }
         catch (Exception failure)
         {
-            // The next look tries again.
-            _problems.Set(UnderlayConcern.Address, $"this host's addresses could not be looked at: {failure.Message}");
+            // The next resync retries.
+            _problems.Set(UnderlayConcern.Address, $"this host's addresses could not be read: {failure.Message}");
             return;
         }
 
         Remember();
     }
 
-    private void Tell(UnderlayLink now)
+    private void Announce(UnderlayLink now)
     {
         if (!now.Address.Equals(_current.Address))
         {
-            _log.Warning("this host's underlay address {0} has become {1} on {2}: the others are told", _current.Address, now.Address, now.LinkName);
+            _log.Warning("this host's underlay address {0} changed to {1} on {2}; announcing it to the other hosts", _current.Address, now.Address, now.LinkName);
         }
 
         if (now.Mtu != _current.Mtu)
         {
-            _log.Warning("what passes from {0} to all other hosts has become {1} bytes, from {2}: the others are told", now.LinkName, now.Mtu, _current.Mtu);
+            _log.Warning("the path MTU on {0} changed to {1} bytes from {2}; announcing it to the other hosts", now.LinkName, now.Mtu, _current.Mtu);
         }
 
         _current = now;
@@ -255,7 +254,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _parts.Actors.Mesh.Tell(new DescribeHost(_record with { Vtep = now.Address.Address, UnderlayMtu = now.Mtu, Mac = now.Mac }));
     }
 
-    /// <summary>Comes last: the others have to know even where the disk takes nothing.</summary>
+    /// <summary>Runs last: other hosts must learn of the change even if the store is unwritable.</summary>
     private void Remember()
     {
         try
@@ -273,7 +272,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         {
             _problems.Set(
                 UnderlayConcern.Row,
-                $"the others know that this host is at {_current.Address.Address} on {_current.LinkName}, but a restart does not, because that "
+                $"this host's address {_current.Address.Address} on {_current.LinkName} was announced, but will not survive a restart, because it "
                 + $"could not be written: {refused.Message}");
         }
     }

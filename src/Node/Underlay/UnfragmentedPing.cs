@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 
 namespace MeshNet.Node.Underlay;
 
-/// <summary>One ping of an exact size, which nobody on the way may cut into pieces, nor the own kernel.</summary>
+/// <summary>Sends one ping of an exact size that neither routers nor the local kernel may fragment.</summary>
 internal static class UnfragmentedPing
 {
-    /// <summary>The largest that can be sent: .NET takes 65,500 bytes of data.</summary>
+    /// <summary>The largest packet: .NET allows 65,500 bytes of payload.</summary>
     public const int BytesMax = DataMax + Ipv4Headers;
 
     private const int DataMax = 65_500;
@@ -22,17 +22,16 @@ internal static class UnfragmentedPing
     private const byte EchoRequest = 128;
     private const byte EchoReply = 129;
 
-    /// <summary>Type, code and checksum. What follows, the reply gives back.</summary>
+    /// <summary>Type, code and checksum. The reply echoes the rest.</summary>
     private const int HeadBytes = 4;
 
-    /// <summary>By which a reply is known: other pings get theirs from the same host.</summary>
+    /// <summary>Random bytes that match a reply to its request among concurrent pings to one host.</summary>
     private const int MarkBytes = 12;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(400);
 
-    /// <param name="address">Of a host.</param>
-    /// <param name="packetBytes">Of the whole packet, from its IP header on.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="address">The destination host.</param>
+    /// <param name="packetBytes">The packet size, including the IP header.</param>
     public static Task<bool> PassesAsync(IPAddress address, int packetBytes, CancellationToken cancellation) =>
         address.AddressFamily == AddressFamily.InterNetworkV6
             ? PassesOverIpv6Async(address, packetBytes - Ipv6Header, cancellation)
@@ -49,12 +48,12 @@ internal static class UnfragmentedPing
         }
         catch (PingException)
         {
-            // The kernel already knows that the packet is too large for the path, or there is no way there.
+            // The packet exceeds the known path MTU, or there is no route.
             return false;
         }
     }
 
-    /// <summary>.NET's ping keeps only IPv4 in one piece: the kernel would cut the next one once it knows of the narrow path.</summary>
+    /// <summary>.NET's ping disables fragmentation only for IPv4: the kernel would fragment IPv6 once it knows the path MTU.</summary>
     private static async Task<bool> PassesOverIpv6Async(IPAddress address, int messageBytes, CancellationToken cancellation)
     {
         using Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Raw, ProtocolType.IcmpV6);
@@ -73,7 +72,7 @@ internal static class UnfragmentedPing
             while (await socket.ReceiveAsync(reply, limit.Token).ConfigureAwait(false) < reply.Length
                 || !reply.AsSpan(HeadBytes).SequenceEqual(request.AsSpan(HeadBytes, MarkBytes)))
             {
-                // Somebody else's.
+                // A reply to another ping.
             }
 
             return true;
@@ -89,7 +88,7 @@ internal static class UnfragmentedPing
         }
     }
 
-    /// <summary>A set bit keeps out the messages of its number.</summary>
+    /// <summary>A set bit blocks that ICMPv6 type.</summary>
     private static byte[] RepliesOnly()
     {
         byte[] filter = new byte[FilterBytes];

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Api.AkkaManagement;
 
 /// <summary>
-/// The part of Akka Management's HTTP API that changes the cluster. Joining and leaving are of the node that is asked. Down removes a node for
-/// good as <c>meshnet node rm</c> does, and like that is refused while the node answers.
+/// The write routes of Akka Management's HTTP API. Join and leave apply to the host that gets the request. Down removes a host permanently, like <c>meshnet node rm</c>,
+/// and is likewise refused while that host is reachable.
 /// </summary>
 public static class ClusterCommands
 {
@@ -26,7 +26,7 @@ public static class ClusterCommands
         routes.MapDelete(ClusterRoutes.MemberPath, delete);
     }
 
-    /// <summary>Akka lets a node join whomever it can reach; a mesh takes in only who has its token.</summary>
+    /// <summary>Unlike Akka, which lets any reachable node join, a mesh requires its token.</summary>
     private static async Task JoinAsync(HttpContext context, IMeshControl control)
     {
         string address = await FieldAsync(context, "address").ConfigureAwait(false);
@@ -41,12 +41,12 @@ public static class ClusterCommands
         await AnswerAsync(context, $"Joining {address}").ConfigureAwait(false);
     }
 
-    /// <summary>Akka prepares for a full shutdown so that nothing moves from node to node meanwhile. Here nothing ever does.</summary>
+    /// <summary>Akka's full-shutdown preparation stops rebalancing between nodes. A mesh never rebalances.</summary>
     private static async Task PrepareAsync(HttpContext context)
     {
         string operation = await FieldAsync(context, "operation").ConfigureAwait(false);
         throw ControlException.BadRequest(operation.Equals("prepare-for-full-shutdown", StringComparison.OrdinalIgnoreCase)
-            ? "Operation not supported: a mesh needs no preparation. Stop its hosts in any order: each keeps its addresses and networks, and goes on with them"
+            ? "Operation not supported: a mesh needs no preparation. Stop its hosts in any order: each keeps its addresses and networks, and resumes with them"
             : "Operation not supported");
     }
 
@@ -80,7 +80,7 @@ public static class ClusterCommands
         }
         catch (Exception error) when (error is InvalidDataException or (IOException and not BadHttpRequestException))
         {
-            // A form of several parts that ends too soon is an IOException, and one that is too large has a status of its own.
+            // A truncated multipart form throws IOException; an oversized one has its own status code.
             throw ControlException.BadRequest($"the form cannot be read: {error.Message}");
         }
     }

@@ -10,19 +10,19 @@ using Microsoft.Extensions.Hosting;
 namespace MeshNet.Node.Api.AkkaManagement;
 
 /// <summary>
-/// The part of Akka Management's HTTP API that reads, in its very shape, so that what watches an Akka cluster can watch a mesh. Without
-/// <see cref="ClusterCommands"/> other methods are answered with 405, as by default in Akka.
+/// The read routes of Akka Management's HTTP API, in the same format, so that Akka cluster monitoring works for a mesh. Without <see cref="ClusterCommands"/>, other
+/// methods get 405, as is Akka's default.
 /// </summary>
 public static class ClusterRoutes
 {
-    /// <summary>The rest of the path is the address: as it is, with its two slashes, or escaped.</summary>
+    /// <summary>The rest of the path is the address, either literal (with its two slashes) or escaped.</summary>
     internal const string MemberPath = "/cluster/members/{**address}";
 
     internal const string PlainText = "text/plain; charset=utf-8";
 
     private const string Ready = "ready";
 
-    /// <summary>Akka's; proxies give a silent connection a minute or so.</summary>
+    /// <summary>As in Akka. Proxies close idle connections after about a minute.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(10);
 
     public static void Map(IEndpointRouteBuilder routes, IMeshControl control)
@@ -76,19 +76,19 @@ public static class ClusterRoutes
                 stream.End();
             }
         });
-        // Else an open stream would hold up the end of the daemon.
+        // Otherwise an open stream would delay shutdown.
         using CancellationTokenRegistration stopping =
             context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(stream.End);
-        MembershipView? told = null;
+        MembershipView? previous = null;
         await stream.SendAsync(context, view =>
         {
-            DomainEvent[] news = [.. DomainEvents.Between(told, view).Where(happened => wanted.Contains(happened.Type))];
-            told = view;
-            return news.Select(happened => new StreamedEvent(happened.Type, JsonSerializer.Serialize(happened, ClusterJson.Default.DomainEvent)));
+            DomainEvent[] changes = [.. DomainEvents.Between(previous, view).Where(happened => wanted.Contains(happened.Type))];
+            previous = view;
+            return changes.Select(happened => new StreamedEvent(happened.Type, JsonSerializer.Serialize(happened, ClusterJson.Default.DomainEvent)));
         }).ConfigureAwait(false);
     }
 
-    /// <summary>Those who call a health check read a status and a line of text.</summary>
+    /// <summary>Health checks get a status code and a line of plain text.</summary>
     internal static bool IsHealthCheck(PathString path) => path.Value is "/ready" or "/health" or "/alive";
 
     /// <summary>The member that the request's path names.</summary>
@@ -98,7 +98,7 @@ public static class ClusterRoutes
         return ClusterView.Find(view, address) ?? throw ControlException.NotFound($"Member [{address}] not found");
     }
 
-    /// <summary>Ready means that work may be sent here: in a mesh, and not in quarantine.</summary>
+    /// <summary>Ready means that the host accepts work: it is in a mesh and not in quarantine.</summary>
     private static async Task ReadyAsync(HttpContext context, IMeshControl control)
     {
         StatusReport status = await control.StatusAsync(context.RequestAborted).ConfigureAwait(false);
@@ -106,7 +106,7 @@ public static class ClusterRoutes
         {
             context.Response.StatusCode = StatusCodes.Status500InternalServerError;
             context.Response.ContentType = PlainText;
-            await context.Response.WriteAsync($"Not Healthy: this node is {status.State}", context.RequestAborted).ConfigureAwait(false);
+            await context.Response.WriteAsync($"Not Healthy: this host is {status.State}", context.RequestAborted).ConfigureAwait(false);
         }
     }
 

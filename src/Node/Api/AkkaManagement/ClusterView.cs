@@ -1,12 +1,12 @@
 namespace MeshNet.Node.Api.AkkaManagement;
 
 /// <summary>
-/// The members in Akka's words: alive is Up; suspect is Up and unreachable; dead is Down and unreachable, although its containers
-/// stay connected and it is welcome back at any time; one that left is removed, and so not there.
+/// Maps member states to Akka's: alive is Up; suspect is Up and unreachable; dead is Down and unreachable, although its containers stay connected and it may return at
+/// any time; left is removed, and so not listed.
 /// </summary>
 public static class ClusterView
 {
-    /// <summary>Akka gives no more to join by.</summary>
+    /// <summary>Akka's limit.</summary>
     private const int SeedNodesMax = 5;
 
     private const string Protocol = "akka://";
@@ -33,7 +33,7 @@ public static class ClusterView
                 .Select(member => new SeedNode(Address(member), Uid(member), Status(member), [])),
         ]);
 
-    /// <summary>The member of an address, with or without the protocol before it; null when there is none.</summary>
+    /// <summary>The member at an address, given with or without the protocol prefix; null if there is none.</summary>
     public static Member? Find(MembershipView view, string address) =>
         Present(view).FirstOrDefault(member => Address(member) == address || Address(member) == Protocol + address);
 
@@ -44,7 +44,7 @@ public static class ClusterView
     public static string Address(Member member) =>
         string.Create(CultureInfo.InvariantCulture, $"{Protocol}{System}@{Host(member.Address)}:{member.Address.Port}");
 
-    /// <summary>The first member by address that answers; null when there is none.</summary>
+    /// <summary>The first alive member in address order; null if there is none.</summary>
     internal static string? Leader(MembershipView view) =>
         Present(view).FirstOrDefault(member => member.Status == MemberStatus.Alive) is { } leader ? Address(leader) : null;
 

@@ -1,9 +1,9 @@
 namespace MeshNet.Node.Api.AkkaManagement;
 
-/// <summary>What Akka would have told between two views of the members: see <see cref="ClusterView"/> for the words.</summary>
+/// <summary>Derives Akka's cluster events from two membership views; <see cref="ClusterView"/> maps the states.</summary>
 public static class DomainEvents
 {
-    /// <summary>The types that a client may ask for, with the groups that Akka has; the last ones never happen here, where nobody has roles or data centres.</summary>
+    /// <summary>The event types that a client may request, in Akka's groups. Role and data centre events never occur, as a mesh has neither.</summary>
     private static readonly ImmutableSortedDictionary<string, ImmutableArray<string>> s_groups = new Dictionary<string, ImmutableArray<string>>
     {
         ["MemberEvent"] = ["MemberJoined", "MemberWeaklyUp", "MemberUp", "MemberLeft", "MemberExited", "MemberDowned", "MemberRemoved"],
@@ -14,7 +14,7 @@ public static class DomainEvents
 
     private static readonly ImmutableSortedSet<string> s_all = [.. s_groups.Values.SelectMany(types => types)];
 
-    /// <summary>The types that are meant by those asked for; all when none is.</summary>
+    /// <summary>Expands the requested types and groups; all types if none is given.</summary>
     /// <exception cref="ControlException">There is no such type.</exception>
     public static ImmutableSortedSet<string> Wanted(IEnumerable<string?> asked)
     {
@@ -26,7 +26,7 @@ public static class DomainEvents
             : [.. names.SelectMany(name => s_groups.GetValueOrDefault(name, [name]))];
     }
 
-    /// <param name="before">Null for a client that knows nothing yet: it is told how things are as if it had just happened.</param>
+    /// <param name="before">Null for a new client, which gets the current state as events.</param>
     public static IEnumerable<DomainEvent> Between(MembershipView? before, MembershipView after)
     {
         ImmutableDictionary<MemberKey, Member> former = Present(before);
@@ -41,7 +41,7 @@ public static class DomainEvents
             }
         }
 
-        // Departures first, as in Akka: a node that has started anew has its old address, and who goes by that would take it for gone.
+        // Departures first, as in Akka: a restarted host keeps its address, and a client keyed by address would otherwise drop it.
         foreach (DomainEvent departure in former.Values.Where(member => !present.ContainsKey(MemberKey.Of(member)))
             .OrderBy(member => member.Id)
             .SelectMany(member => Departure(member, after)))
@@ -69,10 +69,10 @@ public static class DomainEvents
         }
     }
 
-    /// <summary>This host is out of the mesh, and nothing more will happen there.</summary>
+    /// <summary>Whether this host has left the mesh, so that no more events follow.</summary>
     public static bool HasLeft(MembershipView view) => view.Members.TryGetValue(view.Self, out Member? self) && self.Status == MemberStatus.Left;
 
-    /// <summary>Who says goodbye is Leaving before it is gone; who is taken out, or has started anew, is gone from whatever it was.</summary>
+    /// <summary>A member that leaves gracefully passes through Leaving; one that is removed or has restarted goes straight to Removed.</summary>
     private static IEnumerable<DomainEvent> Departure(Member member, MembershipView after)
     {
         bool saidGoodbye = after.Members.TryGetValue(member.Id, out Member? now) && now.Status == MemberStatus.Left;
@@ -90,7 +90,7 @@ public static class DomainEvents
     private static ImmutableDictionary<MemberKey, Member> Present(MembershipView? view) =>
         view is null ? [] : ClusterView.Present(view).ToImmutableDictionary(MemberKey.Of);
 
-    /// <summary>Akka's unique address: after a restart a node is another one.</summary>
+    /// <summary>Akka's unique address, which changes on every restart.</summary>
     private readonly record struct MemberKey(IPEndPoint Address, ulong StartNonce)
     {
         public static MemberKey Of(Member member) => new(member.Address, member.StartNonce);
@@ -99,12 +99,12 @@ public static class DomainEvents
 
 /// <summary>One event of Akka's cluster, as its Management API writes it.</summary>
 /// <param name="Type">One of Akka's, such as MemberUp.</param>
-/// <param name="Member">Whom it is about.</param>
-/// <param name="PreviousStatus">What a removed member was before.</param>
-/// <param name="Address">The new leader's.</param>
+/// <param name="Member">The event's subject.</param>
+/// <param name="PreviousStatus">A removed member's last status.</param>
+/// <param name="Address">The new leader's address.</param>
 public sealed record DomainEvent(string Type, DomainEventMember? Member = null, string? PreviousStatus = null, string? Address = null);
 
 public sealed record DomainEventMember(UniqueAddress UniqueAddress, string Status, ImmutableArray<string> Roles, string DataCenter);
 
-/// <param name="LongUid">Another one after each start.</param>
+/// <param name="LongUid">Changes on every start.</param>
 public sealed record UniqueAddress(string Address, long LongUid);

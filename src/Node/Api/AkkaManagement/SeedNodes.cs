@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace MeshNet.Node.Api.AkkaManagement;
 
-/// <summary>What Akka Management answers to <c>GET /bootstrap/seed-nodes</c>: whom a new node could join.</summary>
-/// <param name="SelfNode">The node that is asked.</param>
-/// <param name="Members">Up to five members that answer.</param>
+/// <summary>Akka Management's response to <c>GET /bootstrap/seed-nodes</c>: members that a new host can join.</summary>
+/// <param name="SelfNode">The responding host.</param>
+/// <param name="Members">Up to five reachable members.</param>
 public sealed record SeedNodes(string SelfNode, [property: JsonPropertyName("seedNodes")] ImmutableArray<SeedNode> Members);
 
-/// <param name="NodeUid">A number here, although it is text among the members.</param>
+/// <param name="NodeUid">A number here, but a string in the member list.</param>
 public sealed record SeedNode(string Node, long NodeUid, string Status, ImmutableArray<string> Roles);
