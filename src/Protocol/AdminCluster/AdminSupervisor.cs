@@ -1,16 +1,16 @@
 namespace MeshNet.Protocol.AdminCluster;
 
 /// <summary>
-/// Decides the life of this host's admin system, so that the admin systems of all live hosts come to be one Akka.Cluster. Membership says who
-/// lives; Akka.Cluster is told. There are five rules:
+/// Supervises this host's admin system so that those of all live hosts converge on one Akka.Cluster. SWIM membership decides which hosts
+/// are alive, and Akka.Cluster follows it. There are five rules:
 /// <list type="number">
 /// <item>While no live host is in a cluster, the one with the lowest id founds one. All others join the largest there is.</item>
-/// <item>A cluster's first live member, and no other, declares down who does not live any more.</item>
+/// <item>Only a cluster's oldest live member downs dead members.</item>
 /// <item>Of several clusters the largest stays. The members of the others restart, and join it.</item>
-/// <item>An admin system that the others have shut out restarts.</item>
-/// <item>A restart is always the same: declare oneself down, end, begin anew.</item>
+/// <item>An admin system that the others have evicted restarts.</item>
+/// <item>Every restart has the same steps: down itself, terminate, start again.</item>
 /// </list>
-/// Every input takes the monotonic time and gives the effects to carry out, in order. <see cref="Advance"/> is due at <see cref="NextWakeUp"/>.
+/// Every input takes the monotonic time and returns the effects to carry out, in order. <see cref="Advance"/> is due at <see cref="NextWakeUp"/>.
 /// </summary>
 public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 {
@@ -25,7 +25,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     private TimeSpan? _aloneSince;
     private TimeSpan? _elsewhereSince;
     private TimeSpan? _dividedSince;
-    private TimeSpan? _calmSince;
+    private TimeSpan? _stableSince;
     private TimeSpan? _joinAgainAt;
     private bool _hasConverged;
     private bool _isDivided;
@@ -34,29 +34,29 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     /// <summary>Null while only an input can change anything.</summary>
     public TimeSpan? NextWakeUp { get; private set; }
 
-    /// <summary>Members that do not live any more: what Akka.Cluster's failure detector has to say.</summary>
+    /// <summary>Dead members, for Akka.Cluster's failure detector to report.</summary>
     public ImmutableSortedSet<NodeId> Unreachable { get; private set; } = [];
 
-    /// <summary>The admin systems of all live hosts are one cluster, and have had time to agree on that: Akka.Cluster has nothing to do.</summary>
+    /// <summary>The admin systems of all live hosts form one cluster and have had time to converge, so Akka.Cluster can idle.</summary>
     public bool IsCalm { get; private set; }
 
     /// <summary>The admin system runs and is in no cluster: after the daemon's start, and after each <see cref="AdminSupervisorEffect.Restart"/>.</summary>
     /// <param name="start">The uid of its unique address.</param>
     public IReadOnlyList<AdminSupervisorEffect> Started(TimeSpan now, uint start) => Run(now, () => Move(_retired ? AdminPlace.None : new(start, 0)));
 
-    /// <summary>What membership sees, at each change.</summary>
+    /// <summary>Takes the SWIM membership view, on every change.</summary>
     public IReadOnlyList<AdminSupervisorEffect> See(TimeSpan now, MembershipView view) => Run(now, () =>
     {
         SortedDictionary<NodeId, AdminPlace> others = new(view.Members.Values
             .Where(member => member.Id != self && member.Status is MemberStatus.Alive or MemberStatus.Suspect)
             .ToDictionary(member => member.Id, member => member.Admin));
-        _calmSince = others.SequenceEqual(_others) ? _calmSince : null;
+        _stableSince = others.SequenceEqual(_others) ? _stableSince : null;
         _others = others;
     });
 
-    /// <summary>What Akka.Cluster says of this host's cluster, at each change.</summary>
+    /// <summary>Takes Akka.Cluster's state of this host's cluster, on every change.</summary>
     /// <param name="members">The oldest first.</param>
-    /// <param name="hasConverged">All of them are reached, and have seen this very state.</param>
+    /// <param name="hasConverged">All members are reachable and have seen this state.</param>
     public IReadOnlyList<AdminSupervisorEffect> See(TimeSpan now, IReadOnlyList<AdminMember> members, bool hasConverged) => Run(now, () =>
     {
         _dividedSince = members.SequenceEqual(_members) ? _dividedSince : null;
@@ -65,11 +65,11 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         _arrivals = new(members.ToDictionary(
             member => (member.Host, member.Start), member => _arrivals.GetValueOrDefault((member.Host, member.Start), now)));
 
-        // A member that was removed may come back with the news of another, and has to be removed again.
+        // Gossip can bring a removed member back, and it must then be downed again.
         _downed.IntersectWith(_arrivals.Keys);
     });
 
-    /// <summary>The admin system has ended, as it does when others declare it down, or one of them tells it that it was shut out.</summary>
+    /// <summary>The admin system terminated because others downed it, or a member reported its eviction.</summary>
     public IReadOnlyList<AdminSupervisorEffect> ShutOut(TimeSpan now) => Run(now, Restart);
 
     /// <summary>This host leaves the mesh, or was removed from it.</summary>
@@ -96,11 +96,11 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         {
             if (_members.Any(IsSelf))
             {
-                Keep();
+                Supervise();
             }
             else
             {
-                Seek();
+                JoinOrFound();
             }
         }
 
@@ -110,8 +110,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         return taken;
     }
 
-    /// <summary>Rule 1, of a host that is in no cluster.</summary>
-    private void Seek()
+    /// <summary>Rule 1, for a host that is in no cluster.</summary>
+    private void JoinOrFound()
     {
         uint partition = Largest();
         if (partition != 0)
@@ -119,14 +119,14 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
             _aloneSince = null;
             Join(partition);
         }
-        else if (HasLongBeen(ref _aloneSince, _others.All(other => other.Key > self || other.Value == AdminPlace.None), options.Settle))
+        else if (HasHeldFor(ref _aloneSince, _others.All(other => other.Key > self || other.Value == AdminPlace.None), options.Settle))
         {
             _aloneSince = null;
             _effects.Add(new AdminSupervisorEffect.Found());
         }
     }
 
-    /// <summary>Asks the members of an island in turn: the way to one of them may be cut.</summary>
+    /// <summary>Tries the members of a partition in turn, since some may be unreachable.</summary>
     private void Join(uint partition)
     {
         if (_joinAgainAt is null || _joinAgainAt <= _now)
@@ -139,8 +139,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         WakeUp(_joinAgainAt);
     }
 
-    /// <summary>Rules 2 and 3, of a host that is in a cluster.</summary>
-    private void Keep()
+    /// <summary>Rules 2 and 3, for a host that is in a cluster.</summary>
+    private void Supervise()
     {
         _joinAgainAt = null;
         AdminMember[] live = [.. _members.Where(member => member.Status < AdminMemberStatus.Quarantined && IsLive(member))];
@@ -155,8 +155,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
             DownTheDead();
         }
 
-        IsCalm = HasLongBeen(ref _calmSince, _hasConverged && IsWhole(), options.Calm);
-        if (HasLongBeen(ref _elsewhereSince, Largest() != _place.Partition, options.Settle))
+        IsCalm = HasHeldFor(ref _stableSince, _hasConverged && IsWhole(), options.Calm);
+        if (HasHeldFor(ref _elsewhereSince, Largest() != _place.Partition, options.Settle))
         {
             Restart();
         }
@@ -171,15 +171,15 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     }
 
     /// <summary>
-    /// An island has the name of its first member's start. But Akka.Cluster ignores the gossip of hosts that it does not know, so members may know
-    /// different ones for ever. They are several islands then, each with a name made of whom it knows.
+    /// A partition is named after its oldest member's uid. But Akka.Cluster ignores gossip from unknown hosts, so member lists can diverge for good. Each distinct
+    /// list then counts as a partition, named by a hash of its members.
     /// </summary>
     private uint Name(AdminMember[] live)
     {
         uint name = _isDivided ? _place.Partition : live[0].Start;
-        IEnumerable<NodeId> company = _others.Where(other => other.Value.Partition == name).Select(other => other.Key).Append(self);
-        bool isWhole = company.Order().SequenceEqual(live.Select(member => member.Host).Order());
-        _isDivided = HasLongBeen(ref _dividedSince, !isWhole, options.Timeout);
+        IEnumerable<NodeId> hosts = _others.Where(other => other.Value.Partition == name).Select(other => other.Key).Append(self);
+        bool isWhole = hosts.Order().SequenceEqual(live.Select(member => member.Host).Order());
+        _isDivided = HasHeldFor(ref _dividedSince, !isWhole, options.Timeout);
         return _isDivided ? (uint)live.Aggregate(0UL, (hash, member) => hash ^ SplitMix64.Mix(member.Start)) : live[0].Start;
     }
 
@@ -212,7 +212,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
             _aloneSince = null;
             _elsewhereSince = null;
             _dividedSince = null;
-            _calmSince = null;
+            _stableSince = null;
             _isDivided = false;
             _joinAgainAt = null;
         }
@@ -224,7 +224,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         }
     }
 
-    /// <summary>The island with the most hosts, of equals the one with the lower name; 0 if there is none.</summary>
+    /// <summary>The partition with the most hosts, ties going to the lower name; 0 if there is none.</summary>
     private uint Largest() => _others.Values.Append(_place)
         .Where(place => place.Partition != 0)
         .CountBy(place => place.Partition)
@@ -237,25 +237,25 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
     private bool IsLive(AdminMember member) =>
         IsSelf(member)
-        || (_others.TryGetValue(member.Host, out AdminPlace place) && (place.Start == member.Start || MayBeNews(member)));
+        || (_others.TryGetValue(member.Host, out AdminPlace place) && (place.Start == member.Start || IsInGracePeriod(member)));
 
-    /// <summary>Who has just come in may be a member before membership has brought the news of its start.</summary>
-    private bool MayBeNews(AdminMember member)
+    /// <summary>Grace period: a new member can appear in Akka.Cluster before SWIM has announced its uid.</summary>
+    private bool IsInGracePeriod(AdminMember member)
     {
-        TimeSpan newsDue = _arrivals[(member.Host, member.Start)] + options.Settle;
-        if (newsDue <= _now)
+        TimeSpan graceEnd = _arrivals[(member.Host, member.Start)] + options.Settle;
+        if (graceEnd <= _now)
         {
             return false;
         }
 
-        WakeUp(newsDue);
+        WakeUp(graceEnd);
         return true;
     }
 
-    /// <summary>True once this has been so for as long.</summary>
-    private bool HasLongBeen(ref TimeSpan? since, bool isSo, TimeSpan time)
+    /// <summary>True once the condition has held for the given time.</summary>
+    private bool HasHeldFor(ref TimeSpan? since, bool condition, TimeSpan time)
     {
-        since = isSo ? since ?? _now : null;
+        since = condition ? since ?? _now : null;
         if (since + time <= _now)
         {
             return true;

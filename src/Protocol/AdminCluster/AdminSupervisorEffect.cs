@@ -7,21 +7,21 @@ public abstract record AdminSupervisorEffect
     {
     }
 
-    /// <summary>Join oneself, which makes a cluster of one.</summary>
+    /// <summary>Join self, forming a one-member cluster.</summary>
     public sealed record Found : AdminSupervisorEffect;
 
-    /// <summary>Ask this host's admin system to be let into its cluster. If it does not answer, another is asked later.</summary>
+    /// <summary>Join through the given host's admin system. On a timeout, another host is tried.</summary>
     public sealed record Join(NodeId Host) : AdminSupervisorEffect;
 
-    /// <summary>Declare this member down, so that the cluster admits others again.</summary>
+    /// <summary>Down this member, so that the cluster can admit new ones again.</summary>
     public sealed record Down(NodeId Host) : AdminSupervisorEffect;
 
-    /// <summary>Make a new admin system. If one still runs, it declares itself down and ends first. <see cref="AdminSupervisor.Started"/> follows.</summary>
+    /// <summary>Start a new admin system, after downing and terminating any running one. <see cref="AdminSupervisor.Started"/> follows.</summary>
     public sealed record Restart : AdminSupervisorEffect;
 
-    /// <summary>Declare oneself down and end the admin system: this host is not of the mesh any more.</summary>
+    /// <summary>Down self and terminate the admin system: this host is no longer in the mesh.</summary>
     public sealed record End : AdminSupervisorEffect;
 
-    /// <summary>Have membership tell the others.</summary>
+    /// <summary>Gossip the new place through membership.</summary>
     public sealed record Announce(AdminPlace Place) : AdminSupervisorEffect;
 }

@@ -1,20 +1,17 @@
 namespace MeshNet.Protocol.AdminCluster;
 
-/// <summary>The steward's constants.</summary>
+/// <summary>Timing of the admin cluster supervisor.</summary>
 public sealed record AdminSupervisorOptions
 {
-    /// <summary>What leads to a new cluster or a restart must have been so for this long: news of the others is still on its way.</summary>
+    /// <summary>How long the reason to found a cluster or restart must persist, since gossip may still be in flight.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a member that hears nothing new may know other members than it should, before its island counts as divided.</summary>
+    /// <summary>How long an unchanged member list may differ from the expected one before the partition counts as split.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>
-    /// How long nothing must have changed before Akka.Cluster rests. A host that comes back may have been shut out meanwhile, and hears of it only when it
-    /// speaks.
-    /// </summary>
+    /// <summary>Time without changes before Akka.Cluster may idle. A returning host may have been evicted meanwhile, and finds out only when it sends.</summary>
     public TimeSpan Calm { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a host that was asked to let this one in has, before another is asked.</summary>
+    /// <summary>Timeout of one join attempt, after which another host is tried.</summary>
     public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromSeconds(1);
 }

@@ -53,6 +53,6 @@ public sealed class BridgeService(MeshContext context)
     }
 
     private string Collision(ExportBridge asked, Block subnet, string holder, NodeId node) =>
-        $"{asked.Name} has the subnet {asked.Subnet}, which overlaps {subnet} of {holder} on {context.Table.NameOf(node)}: give one of them another. "
-            + "For docker0 that is \"bip\" in /etc/docker/daemon.json";
+        $"{asked.Name} has the subnet {asked.Subnet}, which overlaps {subnet} of {holder} on {context.Table.NameOf(node)}: change one of the two. "
+            + "For docker0, set \"bip\" in /etc/docker/daemon.json";
 }

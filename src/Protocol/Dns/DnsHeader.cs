@@ -53,6 +53,6 @@ public readonly record struct DnsHeader(
         BinaryPrimitives.WriteUInt16BigEndian(destination[10..], Additionals);
     }
 
-    /// <summary>Gives another id, in place, to a message that is passed on.</summary>
+    /// <summary>Rewrites the id of a forwarded message in place.</summary>
     public static void WriteId(Span<byte> message, ushort id) => BinaryPrimitives.WriteUInt16BigEndian(message, id);
 }

@@ -7,19 +7,19 @@ public static class DnsName
 {
     public const int BytesMax = 255;
 
-    /// <summary>As text, in which a byte may take four characters.</summary>
+    /// <summary>The longest name as text, where an escaped byte takes four characters.</summary>
     public const int CharactersMax = 4 * BytesMax;
 
     private const int LabelBytesMax = 63;
 
-    /// <summary>Whether a container's or a network's name, dots and all, can be asked for.</summary>
+    /// <summary>Whether a container or network name, including its dots, is a valid DNS name.</summary>
     public static bool IsValid(string name)
     {
         Span<byte> bytes = stackalloc byte[BytesMax];
         return TryWrite(name, bytes, out _);
     }
 
-    /// <summary>Writes the labels and the final zero, uncompressed. False: not a name that DNS can carry, or no room.</summary>
+    /// <summary>Writes the labels and the final zero, uncompressed. False if the name is invalid or does not fit.</summary>
     public static bool TryWrite(string name, Span<byte> destination, out int bytes)
     {
         bytes = 0;
@@ -40,7 +40,7 @@ public static class DnsName
     }
 }
 
-/// <summary>Names that ask for the holder of an address: 10.1.2.3 is <c>3.2.1.10.in-addr.arpa</c> (RFC 1035 section 3.5).</summary>
+/// <summary>A reverse lookup name: 10.1.2.3 is <c>3.2.1.10.in-addr.arpa</c> (RFC 1035 section 3.5).</summary>
 public readonly record struct ReverseName(UInt128 Address, bool IsIpv6)
 {
     private const string Suffix = ".in-addr.arpa";

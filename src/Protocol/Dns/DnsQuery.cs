@@ -2,16 +2,16 @@ namespace MeshNet.Protocol.Dns;
 
 /// <summary>A query as a container's resolver library sent it (RFC 1035 section 4, RFC 6891).</summary>
 /// <param name="QuestionBytes">How long the question section is; it begins after the header.</param>
-/// <param name="Edns">What its OPT record says, where it has one.</param>
+/// <param name="Edns">Its OPT record, if any.</param>
 public readonly record struct DnsQuery(DnsHeader Header, DnsQuestion Question, int QuestionBytes, DnsEdns? Edns)
 {
     /// <summary>The largest reply that goes into one datagram without EDNS (RFC 1035 section 4.2.1).</summary>
     public const int DatagramBytesMin = 512;
 
-    /// <summary>No datagram of ours is larger, whatever the asker would take; it comes back over TCP for the rest.</summary>
+    /// <summary>Our largest UDP reply, whatever the client advertises; the client retries over TCP.</summary>
     public const int DatagramBytesMax = 4096;
 
-    /// <summary>The largest reply that this asker takes in a datagram.</summary>
+    /// <summary>The largest UDP reply that this client accepts.</summary>
     public int DatagramReplyBytesMax =>
         Edns is { } edns ? Math.Clamp((int)edns.PayloadBytes, DatagramBytesMin, DatagramBytesMax) : DatagramBytesMin;
 
@@ -20,7 +20,7 @@ public readonly record struct DnsQuery(DnsHeader Header, DnsQuestion Question, i
     public static DnsQueryStatus Read(ReadOnlySpan<byte> message, out DnsQuery query) =>
         Read(message, new char[DnsName.CharactersMax], out query);
 
-    /// <summary>The same without an allocation.</summary>
+    /// <summary>Reads a message without allocating.</summary>
     /// <param name="name">Takes the question's name, and has room for <see cref="DnsName.CharactersMax"/>.</param>
     public static DnsQueryStatus Read(ReadOnlySpan<byte> message, Memory<char> name, out DnsQuery query)
     {
@@ -59,7 +59,7 @@ public readonly record struct DnsQuery(DnsHeader Header, DnsQuestion Question, i
     {
         edns = null;
         Span<char> owner = stackalloc char[DnsName.CharactersMax];
-        // Each record takes bytes of the message, so a lie in a count ends the loop with the message.
+        // Each record consumes bytes, so a forged count cannot loop past the end of the message.
         int records = header.Answers + header.Authorities + header.Additionals;
         for (int i = 0; i < records; i++)
         {
@@ -95,7 +95,7 @@ public enum DnsQueryStatus
 {
     Valid,
 
-    /// <summary>No answer at all: too short for a header, or itself a reply, which two servers could send each other for ever.</summary>
+    /// <summary>Dropped: too short for a header, or itself a reply, which could loop between two servers.</summary>
     Ignored,
 
     /// <summary>To be answered with <see cref="DnsResponseCode.FormatError"/>.</summary>
@@ -110,6 +110,6 @@ public enum DnsQueryStatus
 public readonly record struct DnsQuestion(NameText Name, DnsType Type, DnsClass Class);
 
 /// <summary>What a query's OPT record says (RFC 6891 section 6.1.2).</summary>
-/// <param name="PayloadBytes">The largest datagram that the asker takes; below 512 it means 512.</param>
+/// <param name="PayloadBytes">The client's UDP payload size; below 512 it means 512.</param>
 /// <param name="Version">0 is the only one in use.</param>
 public readonly record struct DnsEdns(ushort PayloadBytes, byte Version);

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>Reads a message from anyone: every method says false where the bytes end too early or make no sense, and none throws.</summary>
+/// <summary>Parses an untrusted DNS message. Methods return false on truncated or malformed input, and never throw.</summary>
 public ref struct DnsReader(ReadOnlySpan<byte> message, int position = 0)
 {
     private const int LabelBytesMax = 63;
@@ -60,7 +60,7 @@ public ref struct DnsReader(ReadOnlySpan<byte> message, int position = 0)
     {
         characters = 0;
         int at = Position;
-        // A pointer may only lead to before the labels that it ends, and not into the header, so that every chain of them ends.
+        // A compression pointer must point before the labels that it ends, and not into the header, which rules out loops.
         int pointerLimit = Position;
         int bytes = 1;
         bool jumped = false;

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>Another server's reply, as far as a forwarder needs to know it.</summary>
+/// <summary>The checks that the forwarder makes on an upstream server's reply.</summary>
 public static class DnsReply
 {
     /// <summary>Same id, same question (RFC 5452, 9). A server may change the question's case, or omit it in an error.</summary>
@@ -28,10 +28,10 @@ public static class DnsReply
             && EqualsIgnoringCase(question, repeated[..question.Length]);
     }
 
-    /// <summary>Whether the server could not or would not say, so that another may be asked. NXDOMAIN is an answer.</summary>
+    /// <summary>Whether the next upstream may be tried (SERVFAIL, REFUSED). NXDOMAIN is an answer.</summary>
     public static bool IsFailure(DnsResponseCode code) => code is DnsResponseCode.ServerFailure or DnsResponseCode.Refused;
 
-    /// <summary>What remains of a reply that did not fit the buffer: header and question, marked as cut (RFC 2181 section 9).</summary>
+    /// <summary>Truncates a reply that did not fit the buffer to header and question, and sets TC (RFC 2181 section 9).</summary>
     /// <param name="query">The query that the reply matches.</param>
     public static byte[] Cut(ReadOnlySpan<byte> query, ReadOnlySpan<byte> reply)
     {

@@ -3,26 +3,26 @@ using System.Diagnostics;
 
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>Writes our own replies. The question goes back byte for byte: resolvers may hide a secret in its case.</summary>
+/// <summary>Writes our own replies. The question is echoed byte for byte, since resolvers may randomize its case (0x20).</summary>
 public static class DnsReplyWriter
 {
-    /// <summary>What a reply without records can take at most: header, question, OPT.</summary>
+    /// <summary>The maximum size of a reply without records: header, question, OPT.</summary>
     public const int BytesMin = DnsHeader.Bytes + DnsName.BytesMax + 4 + OptBytes;
 
     private const int OptBytes = 11;
     private const int RecordHeadBytes = 12;
     private const int Ipv6Bytes = 16;
 
-    /// <summary>Priority, weight and port, which stand before the name in an SRV record (RFC 2782).</summary>
+    /// <summary>Priority, weight and port, which precede the name in an SRV record (RFC 2782).</summary>
     private const int ServiceBytes = 6;
 
     /// <summary>A pointer to the question's name, which always begins after the header.</summary>
     private const ushort QuestionName = 0xC000 | DnsHeader.Bytes;
 
-    /// <summary>Writes a reply with the answer's records; those that do not fit are left out and the reply says that it was cut.</summary>
+    /// <summary>Writes a reply with the answer's records. If some do not fit, they are left out and TC is set.</summary>
     /// <param name="message">The query as it came.</param>
-    /// <param name="bytesMax">The largest reply that the asker takes, at least 512.</param>
-    /// <param name="order">The places of the answer's addresses or hosts, in the order in which they are written; empty: as they are.</param>
+    /// <param name="bytesMax">The largest reply that the client accepts, at least 512.</param>
+    /// <param name="order">Indexes of the answer's addresses or hosts, in output order; empty keeps their order.</param>
     /// <returns>The reply's length.</returns>
     public static int Write(
         ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, TimeSpan timeToLive, int bytesMax, Span<byte> destination,
@@ -84,7 +84,7 @@ public static class DnsReplyWriter
             case NameAnswerKind.Pointer:
                 return (DnsType.Ptr, WriteName(answer.Pointer!, destination));
             case NameAnswerKind.Service:
-                // All alike, and a weight above 0, by which askers choose at random.
+                // Equal priority and a nonzero weight, so that clients choose at random.
                 BinaryPrimitives.WriteUInt16BigEndian(destination, 0);
                 BinaryPrimitives.WriteUInt16BigEndian(destination[2..], 1);
                 BinaryPrimitives.WriteUInt16BigEndian(destination[4..], answer.Port);

@@ -23,7 +23,7 @@ public enum DnsClass : ushort
     Any = 255,
 }
 
-/// <summary>What a reply says of the query (RFC 1035 section 4.1.1). Codes above 15 need EDNS (RFC 6891 section 6.1.3).</summary>
+/// <summary>A reply's RCODE (RFC 1035 section 4.1.1). Codes above 15 need EDNS (RFC 6891 section 6.1.3).</summary>
 public enum DnsResponseCode : ushort
 {
     NoError = 0,

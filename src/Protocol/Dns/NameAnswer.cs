@@ -2,18 +2,18 @@ namespace MeshNet.Protocol.Dns;
 
 /// <summary>The mesh's answer to one question.</summary>
 /// <param name="Addresses">IPv4 addresses, for <see cref="NameAnswerKind.Addresses"/> and <see cref="NameAnswerKind.OneAddress"/>.</param>
-/// <param name="Pointer">The name of an address's holder, for <see cref="NameAnswerKind.Pointer"/>.</param>
+/// <param name="Pointer">The PTR target, for <see cref="NameAnswerKind.Pointer"/>.</param>
 public readonly record struct NameAnswer(NameAnswerKind Kind, ImmutableArray<uint> Addresses, string? Pointer)
 {
-    /// <summary>The network whose IPv6 addresses go with <see cref="Addresses"/> and are the answer; null where the IPv4 addresses are.</summary>
+    /// <summary>For AAAA answers, the network that maps <see cref="Addresses"/> to IPv6; null for A answers.</summary>
     public NetworkRecord? Ipv6Network { get; init; }
 
-    /// <summary>The names of those that serve <see cref="Port"/>, for <see cref="NameAnswerKind.Service"/>.</summary>
+    /// <summary>The SRV targets that serve <see cref="Port"/>, for <see cref="NameAnswerKind.Service"/>.</summary>
     public ImmutableArray<string> Hosts { get; init; } = [];
 
     public ushort Port { get; private init; }
 
-    /// <summary>The addresses are those of containers that do not run yet.</summary>
+    /// <summary>The addresses belong to containers that are not running yet.</summary>
     public bool IsEarly { get; init; }
 
     public static readonly NameAnswer Unknown = new(NameAnswerKind.Unknown, [], null);
@@ -34,25 +34,25 @@ public readonly record struct NameAnswer(NameAnswerKind Kind, ImmutableArray<uin
 /// <summary>What the mesh knows of a question.</summary>
 public enum NameAnswerKind
 {
-    /// <summary>Not ours: somebody else may know.</summary>
+    /// <summary>Not a mesh name: an upstream server may know it.</summary>
     Unknown,
 
     Addresses,
 
-    /// <summary>The first of the addresses alone: whoever replies draws their order anew for each question.</summary>
+    /// <summary>Only the first address is returned, after a shuffle for each query.</summary>
     OneAddress,
 
     /// <summary>
-    /// A container's name, but nothing of the type that was asked (AAAA of an IPv4 network): NOERROR without records. Without an SOA too:
-    /// that would allow askers to remember the absence (RFC 2308), and the next container may bring the name in a moment.
+    /// NODATA: the name exists but has no record of this type (AAAA on an IPv4 network). The reply has no SOA, to prevent negative caching (RFC 2308): the next
+    /// container may add the record at any moment.
     /// </summary>
     NoData,
 
-    /// <summary>An address of ours that nobody holds: NXDOMAIN.</summary>
+    /// <summary>An unassigned address in one of our subnets: NXDOMAIN.</summary>
     NoSuchName,
 
     Pointer,
 
-    /// <summary>Who serves a port: SRV records.</summary>
+    /// <summary>SRV records.</summary>
     Service,
 }

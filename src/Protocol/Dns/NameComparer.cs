@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>
-/// DNS's rule for equal names (RFC 4343): letters A to Z count as a to z, and nothing else is folded. It holds for containers, aliases
-/// and networks, wherever two names are compared: two that a resolver cannot tell apart must not be two here.
+/// DNS name equality (RFC 4343): only ASCII letters are case-folded. Used for all container, alias and network names, so that names that a resolver cannot
+/// distinguish are equal here too.
 /// </summary>
 public sealed class NameComparer : StringComparer
 {
@@ -12,7 +12,7 @@ public sealed class NameComparer : StringComparer
     {
     }
 
-    /// <summary>The form of a name that all its spellings share.</summary>
+    /// <summary>The canonical, lower-case form of a name.</summary>
     public static string Fold(string name) => name.AsSpan().ContainsAnyInRange('A', 'Z')
         ? string.Create(name.Length, name, (folded, original) =>
         {

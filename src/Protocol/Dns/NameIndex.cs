@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>Who is called what on one network, and who has which address. Made from an earlier one, it costs what has changed since. Immutable.</summary>
+/// <summary>One network's endpoints by name and by address. Immutable, and built incrementally from an earlier index.</summary>
 public sealed class NameIndex
 {
     public static readonly NameIndex Empty =
@@ -20,7 +20,7 @@ public sealed class NameIndex
 
     public EndpointView? HolderOf(uint address) => _holders.GetValueOrDefault(address);
 
-    /// <summary>All that an endpoint is called, well or not; the one that a pointer shows first.</summary>
+    /// <summary>All names of an endpoint, healthy or not, the preferred PTR name first.</summary>
     public static IEnumerable<string> CalledBy(EndpointView endpoint)
     {
         EndpointRecord record = endpoint.Record;
@@ -28,10 +28,10 @@ public sealed class NameIndex
         return names.Concat(record.Aliases).Append(EndpointRecord.ShortId(record.ContainerId)).Where(name => name.Length > 0);
     }
 
-    /// <summary>The same in lower case, each once.</summary>
+    /// <summary>An endpoint's distinct names, in lower case.</summary>
     public static IEnumerable<string> NamesOf(EndpointView endpoint) => CalledBy(endpoint).Select(NameComparer.Fold).Distinct(StringComparer.Ordinal);
 
-    /// <summary>The index of other endpoints, best those of the same network a little later.</summary>
+    /// <summary>The index for a new set of endpoints; cheapest for a later state of the same network.</summary>
     public NameIndex Next(SharedDictionary<EndpointId, EndpointView> endpoints)
     {
         ImmutableSortedDictionary<NameText, Namesakes>.Builder names = _names.ToBuilder();
@@ -75,7 +75,7 @@ public sealed class NameIndex
     }
 }
 
-/// <summary>The endpoints that answer to one name.</summary>
+/// <summary>The endpoints that share one DNS name.</summary>
 /// <param name="endpoints">In the order of their ids.</param>
 public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
 {
@@ -83,21 +83,21 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
 
     public ImmutableArray<EndpointView> Endpoints => endpoints;
 
-    /// <summary>A single container is given whatever its state; of several only those most likely to answer (libnetwork#2137).</summary>
+    /// <summary>A single container is returned in any state; of several, only the healthiest (libnetwork#2137).</summary>
     public ImmutableArray<uint> Addresses => Answer.Addresses;
 
     /// <summary>None of them runs yet.</summary>
     public bool AreJoining => Answer.AreJoining;
 
-    /// <summary>Found out when somebody asks, by any thread, and at worst twice.</summary>
+    /// <summary>Computed lazily on any thread; a race only repeats the work.</summary>
     private Found Answer => field ??= Find();
 
-    public Namesakes With(EndpointView endpoint) => new(endpoints.Insert(PlaceOf(endpoint), endpoint));
+    public Namesakes With(EndpointView endpoint) => new(endpoints.Insert(IndexOf(endpoint), endpoint));
 
     /// <param name="endpoint">One of them.</param>
-    public Namesakes Without(EndpointView endpoint) => new(endpoints.RemoveAt(PlaceOf(endpoint)));
+    public Namesakes Without(EndpointView endpoint) => new(endpoints.RemoveAt(IndexOf(endpoint)));
 
-    /// <summary>Of two that claim one address only the one that has it answers (R10).</summary>
+    /// <summary>If two endpoints claim one address, only the winner is returned (R10).</summary>
     private Found Find()
     {
         EndpointView[] best = [.. endpoints.Where(endpoint => endpoint.HasAddress).GroupBy(RankOf).MinBy(group => group.Key) ?? Enumerable.Empty<EndpointView>()];
@@ -112,8 +112,8 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
         _ => 1,
     });
 
-    /// <summary>Where it is, or belongs.</summary>
-    private int PlaceOf(EndpointView endpoint)
+    /// <summary>The endpoint's index or insertion point.</summary>
+    private int IndexOf(EndpointView endpoint)
     {
         int low = 0;
         int high = endpoints.Length;

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>What a sandbox can ask by name: the containers of its networks. Immutable, for any thread.</summary>
+/// <summary>The DNS records visible to a sandbox: the containers of its networks. Immutable and thread-safe.</summary>
 public sealed class NameTable
 {
     public static readonly NameTable Empty = new([]);
@@ -17,13 +17,13 @@ public sealed class NameTable
             .SetItems((links ?? []).Select(link => KeyValuePair.Create((NameText)NameComparer.Fold(link.Alias), NameComparer.Fold(link.Name))));
     }
 
-    /// <summary>Whether outside names may be asked for the sandbox: one with only internal networks must not (CVE-2024-29018).</summary>
+    /// <summary>Whether queries may be forwarded upstream: not for a sandbox with only internal networks (CVE-2024-29018).</summary>
     public bool AllowsOutside => _networks.Any(network => !network.Internal);
 
     /// <summary>Whether the address belongs to one of the sandbox's networks.</summary>
     public bool Holds(uint address) => _networks.Any(network => network.Holds(address));
 
-    /// <summary>What the sandbox can connect to and no container has.</summary>
+    /// <summary>The VIPs of the sandbox's networks.</summary>
     public ImmutableArray<VirtualIp> VirtualIps => [.. _networks.SelectMany(network => network.VirtualIps)];
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
@@ -37,7 +37,7 @@ public sealed class NameTable
     {
         if (question.Class is not (DnsClass.Internet or DnsClass.Any))
         {
-            // There is nothing of another class here, and nobody else is asked about a name of ours, whatever the class.
+            // We have only class IN records, and a query for one of our names is never forwarded, whatever its class.
             return Find(question with { Class = DnsClass.Internet }).Kind is NameAnswerKind.Unknown ? NameAnswer.Unknown : NameAnswer.NoData;
         }
 
@@ -46,7 +46,7 @@ public sealed class NameTable
             return FindHolder(address, question.Type);
         }
 
-        // Of a name that is ours, other types are never passed on: somebody else's AAAA would lead past the overlay.
+        // Never forward other record types for our names: an upstream AAAA would bypass the overlay.
         if (Locate(question.Name) is { } place)
         {
             return question.Type is DnsType.A || (question.Type is DnsType.Any && place.Network.Record.HasIpv4) ? place.Network.Answer(place.Name)
@@ -73,7 +73,7 @@ public sealed class NameTable
                 continue;
             }
 
-            // A container whose name is not known yet, or that DNS cannot carry: the address is in use, and nobody outside knows more of it.
+            // NODATA if the container's name is still unknown or invalid in DNS: the address is in use, and no upstream knows more.
             return type is DnsType.Ptr or DnsType.Any && name.Length > 0 ? NameAnswer.PointingTo(name) : NameAnswer.NoData;
         }
 

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>A name, or a part of one, that needs no string of its own. That of a query lies in a borrowed buffer: keep only a copy of it.</summary>
+/// <summary>A name or a slice of one, without a string allocation. A query's name is in a borrowed buffer: copy it to keep it.</summary>
 public readonly record struct NameText(ReadOnlyMemory<char> Characters)
 {
     public static readonly IComparer<NameText> Order = Comparer<NameText>.Create((left, right) => left.Span.SequenceCompareTo(right.Span));

@@ -3,13 +3,12 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>
-/// The names of one network's containers: a container answers to its name, its aliases and the first twelve digits of its id, as
-/// Docker's own resolver has it. A pure function of the replica (R10); the index is made at the first look-up, since most views
-/// are replaced before anybody asks.
+/// The DNS records of one network. As in Docker's resolver, a container resolves by its name, its aliases and the first twelve digits of its id. A pure function of
+/// the replica (R10); the index is built on the first lookup, since most views are replaced before any query.
 /// </summary>
 public sealed class NetworkNames
 {
-    /// <summary>As in Docker's Swarm: <c>tasks.web</c> is every container that answers to <c>web</c>, however the network answers.</summary>
+    /// <summary>As in Swarm, <c>tasks.web</c> resolves to every container named <c>web</c>, whatever the endpoint mode.</summary>
     private const string AllOf = "tasks.";
 
     private readonly NetworkView _view;
@@ -20,11 +19,11 @@ public sealed class NetworkNames
     /// <summary>Auxiliary addresses by their names in lower case.</summary>
     private readonly ImmutableSortedDictionary<NameText, Auxiliary> _auxiliary;
 
-    // Answers that have to be put together are kept: one for each address, and the latest for each name. Of two threads' one may be lost.
+    // Caches of computed answers: one per address, and the latest per name. A race between threads may lose an entry.
     private ImmutableSortedDictionary<uint, string> _pointers = ImmutableSortedDictionary<uint, string>.Empty;
     private ImmutableSortedDictionary<NameText, Served> _served = ImmutableSortedDictionary.Create<NameText, Served>(NameText.Order);
 
-    /// <param name="former">The names of the same network in an earlier view: what has not changed since is taken over.</param>
+    /// <param name="former">The same network in an earlier view, whose unchanged entries are reused.</param>
     public NetworkNames(NetworkView view, NetworkNames? former = null)
     {
         NameIndex known = former is null ? NameIndex.Empty : former._index.IsValueCreated ? former._index.Value : former._former;
@@ -48,36 +47,36 @@ public sealed class NetworkNames
 
     public bool Holds(uint address) => Record.HasIpv4 && Record.Ipv4Subnets.Holding(address) is not null;
 
-    /// <summary>The same for either family.</summary>
+    /// <summary>Whether an IPv4 or IPv6 address is in this network.</summary>
     public bool Holds(ReverseName asked) => asked.IsIpv6
         ? Record.Ipv6?.Contains(asked.Address) == true
         : Holds((uint)asked.Address);
 
-    /// <summary>The addresses of all that answer to the name; empty where nobody does.</summary>
-    /// <param name="name">In lower case, without the network's.</param>
+    /// <summary>The addresses of all containers with the name; empty if there are none.</summary>
+    /// <param name="name">In lower case, without the network suffix.</param>
     public ImmutableArray<uint> Find(NameText name)
     {
         ImmutableArray<uint> addresses = _index.Value[name].Addresses;
         return addresses.IsEmpty && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]].Addresses : addresses;
     }
 
-    /// <summary>Names that containers share and that the network has an auxiliary address for, in the order of the addresses.</summary>
+    /// <summary>VIPs: auxiliary addresses whose name is also a container name or alias, sorted by address.</summary>
     public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
     [
         .. _auxiliary.Select(auxiliary => new VirtualIp(auxiliary.Value.Address, _index.Value[auxiliary.Key].Addresses))
             .Where(address => !address.Containers.IsEmpty).OrderBy(address => address.Address),
     ];
 
-    /// <summary>What is said to who asks for the addresses of a name that <see cref="Find"/> finds.</summary>
+    /// <summary>The A answer for a name that <see cref="Find"/> finds.</summary>
     public NameAnswer Answer(NameText name) =>
         !Record.HasIpv4 ? NameAnswer.NoData
         : _auxiliary.TryGetValue(name, out Auxiliary? auxiliary) && IsContainers(name) ? auxiliary.Answer
         : OfContainers(name);
 
-    /// <summary>The same for their IPv6 addresses. Virtual addresses are IPv4: whoever asks here gets the containers' own.</summary>
+    /// <summary>The AAAA answer. VIPs are IPv4 only, so this returns the containers' own addresses.</summary>
     public NameAnswer AnswerIpv6(NameText name) => Record.Ipv6 is null ? NameAnswer.NoData : OfContainers(name) with { Ipv6Network = Record };
 
-    /// <summary>Those of a name that serve a port.</summary>
+    /// <summary>The SRV answer: containers with this name that serve the port.</summary>
     public NameAnswer Serving(NameText name, ServiceName service)
     {
         if (!_served.TryGetValue(name, out Served? served) || served.Port != service.Port || served.Protocol != service.Protocol)
@@ -89,8 +88,8 @@ public sealed class NetworkNames
         return served.Hosts.IsEmpty ? NameAnswer.NoData : NameAnswer.ServedBy(served.Hosts, service.Port);
     }
 
-    /// <summary>False: nobody holds the address.</summary>
-    /// <param name="name">The holder's name with the network's, empty while none is known.</param>
+    /// <summary>Reverse lookup. False if the address is unassigned.</summary>
+    /// <param name="name">The holder's name with the network suffix; empty while unknown.</param>
     public bool TryFindHolder(ReverseName asked, out string name)
     {
         uint? address = !Holds(asked) ? null
@@ -101,7 +100,7 @@ public sealed class NetworkNames
         return pointer is not null;
     }
 
-    /// <summary>All that leads to an endpoint, its container's name first; in lower case.</summary>
+    /// <summary>All names that resolve to an endpoint, in lower case, the container name first.</summary>
     public ImmutableArray<string> NamesOf(EndpointView endpoint) =>
         [.. NameIndex.NamesOf(endpoint).Where(name => Find(name).Contains(endpoint.Address))];
 
@@ -117,7 +116,7 @@ public sealed class NetworkNames
             .Select(holder => PointerTo(holder.Address)!).Where(pointer => pointer.Length > 0),
     ]);
 
-    /// <summary>The name that an address leads to; empty while none is known, or none that DNS can carry; null where nobody holds it.</summary>
+    /// <summary>An address's PTR name; empty if no valid DNS name is known yet; null if the address is unassigned.</summary>
     private string? PointerTo(uint address)
     {
         if (!_pointers.TryGetValue(address, out string? pointer) && NamesAt(address) is { } names)

@@ -10,13 +10,13 @@ public static class ResolverFile
     private const string End = "# meshnet: end";
     private const string Replaced = "# meshnet: replaced: ";
 
-    /// <summary>The name servers in their order; lines that hold no address are passed over, as resolver libraries do.</summary>
+    /// <summary>The name servers in order; lines without an address are skipped, as resolver libraries do.</summary>
     public static ImmutableArray<IPAddress> NameServers(string text)
     {
         ImmutableArray<IPAddress>.Builder servers = ImmutableArray.CreateBuilder<IPAddress>();
         foreach (string line in Lines(text))
         {
-            string[] words = Message(line);
+            string[] words = Fields(line);
             if (words.Length > 1 && words[0] == Keyword && IPAddress.TryParse(words[1], out IPAddress? address))
             {
                 servers.Add(address);
@@ -27,24 +27,23 @@ public static class ResolverFile
     }
 
     /// <summary>
-    /// The same file with <paramref name="server"/> as its first name server. Search list and options stay; <c>ndots:0</c> is added
-    /// unless the file says otherwise, since a container's name has no dot. The IPv4 servers that were there stay behind it, for the
-    /// time when it does not answer; others become comments, since nobody can keep resolver libraries that ask all servers at once
-    /// from believing them.
+    /// The same file with <paramref name="server"/> as its first name server. Search list and options stay; <c>ndots:0</c> is added unless the file sets ndots,
+    /// since a container's name has no dot. Existing IPv4 servers stay as fallbacks. Others are commented out, since libraries that query all servers in parallel
+    /// would accept their answers.
     /// </summary>
     public static string Redirect(string text, IPAddress server)
     {
         string[] original = Lines(Restore(text));
         List<string> lines = [Begin, $"{Keyword} {server}"];
-        bool saysDots = original.Select(Message).Any(words =>
+        bool setsNdots = original.Select(Fields).Any(words =>
             words is ["options", ..] && words.Any(word => word.StartsWith("ndots:", StringComparison.Ordinal)));
-        if (!saysDots)
+        if (!setsNdots)
         {
             lines.Add("options ndots:0");
         }
 
         lines.Add(End);
-        lines.AddRange(original.Select(line => Message(line) is not [Keyword, ..] || IsIpv4Server(line) ? line : Replaced + line));
+        lines.AddRange(original.Select(line => Fields(line) is not [Keyword, ..] || IsIpv4Server(line) ? line : Replaced + line));
         return Join(lines);
     }
 
@@ -69,5 +68,5 @@ public static class ResolverFile
 
     private static string[] Lines(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
 
-    private static string[] Message(string line) => line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Fields(string line) => line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
 }

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>Names that ask who serves a port: <c>_80._tcp.web</c> (RFC 2782).</summary>
-/// <param name="Host">The name behind them.</param>
+/// <summary>An SRV query name: <c>_80._tcp.web</c> (RFC 2782).</summary>
+/// <param name="Host">The name after the port and protocol labels.</param>
 public readonly record struct ServiceName(ushort Port, NameText Protocol, NameText Host)
 {
     /// <param name="name">In lower case, without the final dot.</param>

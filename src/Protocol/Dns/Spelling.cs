@@ -1,12 +1,12 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>How far a word is from one that is known, to ask whether that was meant.</summary>
+/// <summary>Edit distance, for "did you mean" suggestions.</summary>
 public static class Spelling
 {
-    /// <summary>What is longer is cut: the comparison then costs nothing, whatever a user made up.</summary>
+    /// <summary>Longer input is truncated, to bound the cost of the comparison.</summary>
     private const int LengthMax = 64;
 
-    /// <summary>How many letters to insert, delete, replace or swap with the next one; capital letters count as small ones.</summary>
+    /// <summary>The number of insertions, deletions, substitutions and adjacent swaps, ignoring case.</summary>
     public static int Distance(string left, string right)
     {
         left = NameComparer.Fold(left[..Math.Min(LengthMax, left.Length)]);

@@ -1,5 +1,5 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>One address for all containers that share a name: each connection to it goes to one of them.</summary>
-/// <param name="Containers">Addresses of those that are well, or of all where none is.</param>
+/// <summary>A VIP for all containers that share a name: each connection goes to one of them.</summary>
+/// <param name="Containers">The healthy containers' addresses, or all if none is healthy.</param>
 public sealed record VirtualIp(uint Address, ImmutableArray<uint> Containers);

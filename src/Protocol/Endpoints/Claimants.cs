@@ -11,13 +11,13 @@ internal sealed class Claimants<TClaim>(Func<EndpointView, TClaim> claimOf)
     /// <summary>In the order of their ids.</summary>
     public IEnumerable<EndpointView> Of(TClaim claim) => _all.From((claim, default)).TakeWhile(endpoint => claimOf(endpoint).CompareTo(claim) == 0);
 
-    /// <summary>Adds one, or what has become of it.</summary>
+    /// <summary>Adds or updates a claimant.</summary>
     public void Put(EndpointView claimant) => _all = _all.Put(claimant);
 
     public void Remove(EndpointView claimant) => _all = _all.Remove((claimOf(claimant), claimant.Id));
 }
 
-/// <summary>A name, however it is spelt.</summary>
+/// <summary>A case-insensitive name.</summary>
 internal readonly record struct ClaimedName(string Name) : IComparable<ClaimedName>
 {
     public int CompareTo(ClaimedName other) => NameComparer.Instance.Compare(Name, other.Name);

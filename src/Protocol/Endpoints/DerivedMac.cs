@@ -1,12 +1,12 @@
 namespace MeshNet.Protocol.Endpoints;
 
 /// <summary>
-/// The MAC that a container has unless somebody asks for another. Peers remember for half a minute and longer which MAC an address has: a
-/// container that comes back, or another one that gets the address, has to have the same. The replica tells tables whose it is (R10).
+/// A container's default MAC, derived from its address. Peers cache ARP entries for 30 s or more, so a restarted container, or the next one with the address, needs
+/// the same MAC. The replica decides which host its FDB entry points to (R10).
 /// </summary>
 public static class DerivedMac
 {
-    /// <summary>Docker's own habit: 02:42, then four bytes made of the address.</summary>
+    /// <summary>Docker's convention: 02:42, then four bytes derived from the address.</summary>
     private const ulong Prefix = 0x42_0000_0000;
 
     /// <summary>Different for each address of a network; those of two networks differ, since a container may be on both.</summary>

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Endpoints;
 
-/// <summary>Whose a MAC is, and which one a new endpoint gets.</summary>
+/// <summary>Checks MACs for conflicts and chooses one for a new endpoint.</summary>
 internal static class EndpointMacs
 {
     /// <summary>The endpoint that has the MAC, on any host.</summary>
@@ -12,10 +12,10 @@ internal static class EndpointMacs
         wanted is not { } mac ? null
         : HolderOf(context, network, mac) is { } holder ? $"MAC address {mac} is in use by {holder.Name} on {context.Table.NameOf(holder.Owner)}"
         : context.Table.Network(network) is { } known && mac == DerivedMac.Of(network, known.Record.Gateway)
-            ? $"MAC address {mac} is that of the network's gateway: choose another"
+            ? $"MAC address {mac} belongs to the network's gateway: choose another"
         : null;
 
-    /// <summary>What the address gives, unless a user has chosen just that for a container with another address.</summary>
+    /// <summary>The derived MAC, or a random one if a user has assigned that MAC to a container with another address.</summary>
     /// <param name="created">This host's endpoints that have no record yet.</param>
     public static MacAddress For(MeshContext context, IEnumerable<OwnEndpoint> created, NetworkId network, uint address)
     {

@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Endpoints;
 
 /// <summary>
-/// Who may take a container name on a network. Of equal names the smaller stamp wins (R16), so a container takes a name over from a dead host
-/// with a stamp below the holder's. Every version agrees on that winner, and it keeps the name when the dead host returns.
+/// Container name conflicts on a network. The smaller stamp wins (R16), so a container takes a name over from a dead host with a stamp below the holder's. Every
+/// version agrees on that winner, and it keeps the name when the dead host returns.
 /// </summary>
 internal static class EndpointNames
 {
@@ -10,7 +10,7 @@ internal static class EndpointNames
     public static string? Refusal(MeshContext context, NetworkId network, EndpointId self, string name) =>
         Others(context, network, self, name).FirstOrDefault(other => !other.IsOnDeadHost) is { } holder && context.Table.Network(network) is { } view
             ? $"endpoint with name {name} already exists in network {view.Record.Name}"
-                + (holder.Name == name ? "" : $", as {holder.Name}: names that differ only in case are one name")
+                + (holder.Name == name ? "" : $", as {holder.Name}: names are case-insensitive")
             : null;
 
     /// <summary>The stamp with which an endpoint takes a name over; null unless all others of that name are on dead hosts.</summary>

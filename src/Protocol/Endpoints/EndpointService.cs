@@ -5,13 +5,13 @@ using MeshNet.Protocol.Ownership;
 
 namespace MeshNet.Protocol.Endpoints;
 
-/// <summary>The endpoints of this host: created with a reserved address, replicated from their Join on, and ended.</summary>
+/// <summary>This host's endpoints: created with a reserved address, replicated from Join on, and deleted.</summary>
 public sealed class EndpointService(MeshContext context, NetworkService networks, AddressService addresses)
 {
     private readonly SortedDictionary<EndpointId, OwnEndpoint> _created = [];
     private readonly SortedDictionary<EndpointId, TimeSpan> _madeAt = [];
 
-    /// <summary>The network of each endpoint that has had a record in our log: its key there, without a look through all of them.</summary>
+    /// <summary>The network of each endpoint in our log, to find its record key without a scan.</summary>
     private readonly SortedDictionary<EndpointId, NetworkId> _networkOf = [];
     private ulong _allocations;
 
@@ -31,7 +31,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         {
             Confirm(request, known);
         }
-        else if (networks.Find(asked.EngineNetworkId) is not { } binding || context.Allocators.Find(binding.Network) is not { } book)
+        else if (networks.Find(asked.EngineNetworkId) is not { } binding || context.Allocators.Find(binding.Network) is not { } allocator)
         {
             context.Outbox.Refuse(request, "this network was removed from the mesh: remove it here too with 'docker network rm', then create it again");
         }
@@ -41,12 +41,12 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
         else if ((asked.Address ?? PlaceOf(binding.Network, asked.Ipv6)) is not { } address)
         {
-            context.Outbox.Refuse(request, $"'{asked.Ipv6}' is no address of this network: leave out --ip6");
+            context.Outbox.Refuse(request, $"'{asked.Ipv6}' is not an address of this network: leave out --ip6");
         }
-        else if (book.State(address) is not { Phase: AddressPhase.Reserved }
+        else if (allocator.State(address) is not { Phase: AddressPhase.Reserved }
             && context.Settings.Sabotage != Sabotage.CreateWithoutReservation)
         {
-            context.Outbox.Refuse(request, book.IsSpecial(address)
+            context.Outbox.Refuse(request, allocator.IsSpecial(address)
                 ? addresses.DescribeUse(binding.Network, address)
                 : $"the reservation of address {Ipv4.ToText(address)} on this host has expired: try again");
         }
@@ -56,7 +56,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
         else
         {
-            OwnEndpoint endpoint = Make(asked.Endpoint, binding.Network, book, address, asked.Mac);
+            OwnEndpoint endpoint = Make(asked.Endpoint, binding.Network, allocator, address, asked.Mac);
             _created[endpoint.Id] = endpoint;
             context.Outbox.WriteForHost(Buckets.Endpoint, Key(endpoint.Id), endpoint.Encode());
             Confirm(request, endpoint);
@@ -78,7 +78,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             EndpointRecord record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId };
             if (record.Aliases.IsEmpty && asked.ContainerId.Length > 0)
             {
-                // What every container answers to. The rest follows when its start is described.
+                // The short id is an alias of every container. The other aliases follow with DescribeEndpoint.
                 record = record with { Aliases = [EndpointRecord.ShortId(asked.ContainerId)], Health = EndpointHealth.Joining };
             }
 
@@ -117,7 +117,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
-    /// <summary>Takes the multicast groups that endpoints of this host listen to.</summary>
+    /// <summary>Publishes the multicast groups that this host's endpoints listen to.</summary>
     public void Describe(long request, DescribeListening asked)
     {
         if (asked.Groups.IsEmpty || !HasAny(asked.Network))
@@ -132,7 +132,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
-    /// <summary>Takes the ports that this host has opened for services.</summary>
+    /// <summary>Publishes the ingress ports that this host has opened.</summary>
     public void Describe(long request, DescribeIngress asked)
     {
         context.Journal.Put(RecordKey.Ingress, new IngressRecord(asked.Open).Encode());
@@ -172,8 +172,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             return;
         }
 
-        AddressAllocator book = context.Allocators.Open(network.Id, network.Record, context.Now);
-        addresses.Reserve(network.Id, book, asked.Address, new(asked.ContainerId, ByLabel: true), (address, reason) =>
+        AddressAllocator allocator = context.Allocators.Open(network.Id, network.Record, context.Now);
+        addresses.Reserve(network.Id, allocator, asked.Address, new(asked.ContainerId, ByLabel: true), (address, reason) =>
         {
             if (address is not { } granted)
             {
@@ -181,7 +181,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
                 return;
             }
 
-            OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, book, granted, asked.Mac);
+            OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, allocator, granted, asked.Mac);
             endpoint = endpoint with
             {
                 Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases },
@@ -191,7 +191,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         });
     }
 
-    /// <summary>Ends all endpoints of this host: it was removed from the mesh.</summary>
+    /// <summary>Deletes all endpoints of this host, after its removal from the mesh.</summary>
     public void EndAll()
     {
         foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
@@ -200,7 +200,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
     }
 
-    /// <summary>Ends what the engine no longer has, and lets reservations lapse that nothing uses (R4).</summary>
+    /// <summary>Deletes endpoints that the engine no longer has, and expires unused reservations (R4).</summary>
     public void Reconcile(ReconcileEngine listing)
     {
         foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
@@ -213,53 +213,50 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
 
         RetainIpamOnly(listing);
         HashSet<uint> inUse = [.. listing.Addresses];
-        foreach ((_, AddressAllocator book) in context.Allocators.All)
+        foreach ((_, AddressAllocator allocator) in context.Allocators.All)
         {
-            uint[] lapsed =
+            uint[] expired =
             [
-                .. book.States
+                .. allocator.States
                     .Where(pair => pair.Value.Phase == AddressPhase.Reserved && pair.Value.Until <= listing.ListedAt && !inUse.Contains(pair.Key))
                     .Select(pair => pair.Key),
             ];
-            foreach (uint address in lapsed)
+            foreach (uint address in expired)
             {
-                book.Hold(address, context.Now);
+                allocator.Hold(address, context.Now);
             }
 
             if (listing.Containers is { } containers)
             {
-                book.ForgetAllBut(containers);
+                allocator.ForgetAllBut(containers);
             }
         }
     }
 
-    /// <summary>
-    /// Addresses that other drivers' containers have and that this host does not remember, because its store was lost or their reservation has
-    /// lapsed meanwhile.
-    /// </summary>
+    /// <summary>Reserves addresses that other drivers' containers use but this host has no record of, because its store was lost or the reservation expired.</summary>
     private void RetainIpamOnly(ReconcileEngine listing)
     {
         foreach (NetworkView ipamOnlyNetwork in context.Table.Networks.Where(network => network.IsIpamOnly && networks.IsBound(network.Id)))
         {
-            AddressAllocator book = context.Allocators.Open(ipamOnlyNetwork.Id, ipamOnlyNetwork.Record, context.Now);
-            foreach (uint address in listing.Addresses.Where(book.IsVacant))
+            AddressAllocator allocator = context.Allocators.Open(ipamOnlyNetwork.Id, ipamOnlyNetwork.Record, context.Now);
+            foreach (uint address in listing.Addresses.Where(allocator.IsVacant))
             {
-                AddressState? state = book.State(address);
+                AddressState? state = allocator.State(address);
                 bool isReleasedSince = state is { Phase: AddressPhase.Held } && state.Until > listing.ListedAt + context.Settings.HoldTime;
                 if (!isReleasedSince)
                 {
-                    book.Reserve(address, context.Now, state?.Container ?? "");
+                    allocator.Reserve(address, context.Now, state?.Container ?? "");
                 }
             }
         }
     }
 
-    private OwnEndpoint Make(EndpointId id, NetworkId network, AddressAllocator book, uint address, MacAddress? mac)
+    private OwnEndpoint Make(EndpointId id, NetworkId network, AddressAllocator allocator, uint address, MacAddress? mac)
     {
         FreeSpace space = context.Ledger.Space(SpaceId.Of(network));
         ulong version = space.Covering(Block.Single(address)) is { } block ? space.Owned[block] : 0;
         MacAddress chosen = mac ?? EndpointMacs.For(context, _created.Values, network, address);
-        book.Bind(address, id);
+        allocator.Bind(address, id);
         _madeAt[id] = context.Now;
         EndpointRecord record = new(
             "", context.NextLamport(), address, chosen, version, ++_allocations, "", [], EndpointHealth.None);
@@ -293,11 +290,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             StopListening(endpoint.Network);
         }
 
-        if (context.Allocators.Find(endpoint.Network) is { } book
-            && book.State(endpoint.Record.Address) is { Phase: AddressPhase.Bound } state
+        if (context.Allocators.Find(endpoint.Network) is { } allocator
+            && allocator.State(endpoint.Record.Address) is { Phase: AddressPhase.Bound } state
             && state.Endpoint == endpoint.Id)
         {
-            book.Hold(endpoint.Record.Address, context.Now, endpoint.Record.ContainerId, endpoint.Record.Name);
+            allocator.Hold(endpoint.Record.Address, context.Now, endpoint.Record.ContainerId, endpoint.Record.Name);
         }
     }
 
@@ -319,7 +316,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Journal.Log.OfKind(RecordKind.Endpoint)
             .Select(entry => new OwnEndpoint(entry.Key.EndpointId, entry.Key.NetworkId, EndpointRecord.Decode(entry.Value!)));
 
-    /// <summary>The place of an IPv6 address; null if it is not on the network.</summary>
+    /// <summary>The allocator address that an IPv6 address maps to; null if it is not on the network.</summary>
     private uint? PlaceOf(NetworkId id, IPAddress? address) =>
         address is not null && context.Table.Network(id)?.Record is { Ipv6: { } subnet } record && subnet.TryFind(address, record.Ipv4Subnets, out uint place) ? place : null;
 

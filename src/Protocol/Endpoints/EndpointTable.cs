@@ -1,30 +1,29 @@
 namespace MeshNet.Protocol.Endpoints;
 
 /// <summary>
-/// One network's endpoints, and who has what several of them claim: of an address the later claim of its block (R10), of a MAC or a name the
-/// smaller stamp (R16). A change is a matter between those that claim the same, however many others there are.
+/// One network's endpoints, with conflicts resolved: an address goes to the later claim of its block (R10), a MAC or a name to the smaller stamp (R16). A change
+/// re-evaluates only the endpoints with the same claim, whatever the table's size.
 /// </summary>
 public sealed class EndpointTable(NetworkId network = default)
 {
-    /// <summary>Of those that claim an address the last has it: the later block, or the later allocation.</summary>
+    /// <summary>The maximum wins an address: the later block version, then the later allocation.</summary>
     private static readonly Comparer<EndpointView> s_byClaim = Comparer<EndpointView>.Create((left, right) => ClaimOf(left).CompareTo(ClaimOf(right)));
 
-    /// <summary>Of those that claim a MAC or a name the first has it.</summary>
+    /// <summary>The minimum wins a MAC or a name.</summary>
     private static readonly Comparer<EndpointView> s_byStamp = Comparer<EndpointView>.Create((left, right) => StampOf(left).CompareTo(StampOf(right)));
 
     private readonly Claimants<uint> _addresses = new(endpoint => endpoint.Address);
 
-    /// <summary>Only those that do not follow from the address, which are few.</summary>
+    /// <summary>Only the few MACs that are not derived from the address.</summary>
     private readonly Claimants<MacAddress> _macs = new(endpoint => endpoint.Mac);
     private readonly Claimants<ClaimedName> _names = new(endpoint => new(endpoint.Name));
 
-    /// <summary>All of them, as they are now.</summary>
     public SharedDictionary<EndpointId, EndpointView> All { get; private set; } = EndpointView.None;
 
-    /// <summary>Those whose name another has. The same instance until one of them changes.</summary>
+    /// <summary>Endpoints that lost a name conflict. The same instance until one changes.</summary>
     public SharedDictionary<EndpointId, EndpointView> NameLosers { get; private set; } = EndpointView.None;
 
-    /// <summary>These endpoints, each judged beside the others.</summary>
+    /// <summary>Resolves the conflicts among these endpoints.</summary>
     public static SharedDictionary<EndpointId, EndpointView> Evaluate(params IEnumerable<EndpointView> endpoints)
     {
         EndpointTable table = new();
@@ -45,10 +44,10 @@ public sealed class EndpointTable(NetworkId network = default)
         return IsChosen(mac, derivedFrom) ? _macs.Of(mac) : _macs.Of(mac).Concat(At(derivedFrom).Where(claimant => claimant.Mac == mac));
     }
 
-    /// <summary>Those whose container has this name, however it is spelt.</summary>
+    /// <summary>Endpoints with this container name, ignoring case.</summary>
     public IEnumerable<EndpointView> Named(string name) => _names.Of(new(name));
 
-    /// <summary>Adds an endpoint, or puts what has become of it in its place.</summary>
+    /// <summary>Adds or updates an endpoint.</summary>
     public void Put(EndpointView endpoint)
     {
         EndpointView? former = Withdraw(endpoint.Id);
@@ -80,7 +79,7 @@ public sealed class EndpointTable(NetworkId network = default)
 
     private bool IsChosen(MacAddress mac, uint address) => mac != DerivedMac.Of(network, address);
 
-    /// <summary>From now on an endpoint claims nothing.</summary>
+    /// <summary>Removes an endpoint's claims.</summary>
     private EndpointView? Withdraw(EndpointId id)
     {
         if (All.GetValueOrDefault(id) is not { } former)
@@ -110,7 +109,7 @@ public sealed class EndpointTable(NetworkId network = default)
         }
     }
 
-    /// <summary>Says anew who has what an endpoint claims, or has claimed.</summary>
+    /// <summary>Re-evaluates the winners of what an endpoint claims, or used to claim.</summary>
     private void Settle(EndpointView? endpoint)
     {
         if (endpoint is null)
@@ -139,7 +138,7 @@ public sealed class EndpointTable(NetworkId network = default)
             }
         }
 
-        // Only who has its address can have a MAC.
+        // Only an endpoint that wins its address can win a MAC.
         foreach (MacAddress mac in claimants.Select(claimant => claimant.Mac).Distinct())
         {
             SettleMac(mac);

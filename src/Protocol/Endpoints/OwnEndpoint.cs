@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Endpoints;
 
-/// <summary>An endpoint of this host. Between CreateEndpoint and Join it has its address, and the others do not know it yet.</summary>
+/// <summary>An endpoint of this host. Between CreateEndpoint and Join it has its address but is not replicated yet.</summary>
 public sealed record OwnEndpoint(EndpointId Id, NetworkId Network, EndpointRecord Record)
 {
     public byte[] Encode()

@@ -1,13 +1,13 @@
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>The voter's side of single-decree Paxos, every promise on disk first (R6). A later epoch's attempt replaces the row.</summary>
+/// <summary>The acceptor of single-decree Paxos; promises are persisted first (R6). A later epoch's attempt replaces the row.</summary>
 public sealed class EpochAcceptor(Outbox outbox)
 {
     private static readonly byte[] Key = [0];
 
     private AcceptorState _state = AcceptorState.None;
 
-    /// <summary>The decided epoch that the last vote rested on: perhaps nobody else is left who knows it.</summary>
+    /// <summary>The decided epoch that the last vote was based on: no other node may still know it.</summary>
     public EpochRecord? Base => _state.Base;
 
     /// <summary>What this voter has accepted for the epoch of this number, whether or not it is decided by now.</summary>
@@ -71,7 +71,7 @@ public sealed class EpochAcceptor(Outbox outbox)
     }
 }
 
-/// <summary>What a voter must never forget about the epoch that is being decided, and the epoch that it follows.</summary>
+/// <summary>An acceptor's durable state for the epoch being decided, with the epoch before it.</summary>
 /// <param name="Base">The decided epoch before it; null before the first vote.</param>
 public sealed record AcceptorState(EpochRecord? Base, Ballot Promised, Ballot AcceptedBallot, EpochRecord? Accepted)
 {

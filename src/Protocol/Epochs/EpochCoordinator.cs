@@ -1,17 +1,17 @@
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>Proposes removals this host was asked for and, as the smallest reachable voter, admissions and releases.</summary>
+/// <summary>Proposes the removals requested on this host and, as the lowest reachable voter, adds and releases voters.</summary>
 public sealed class EpochCoordinator
 {
-    /// <summary>After this many looks at an open accepted epoch, a voter finishes it: its proposer may have crashed.</summary>
-    private const int OpenLooksMax = 3;
+    /// <summary>After this many checks find an accepted but undecided epoch, a voter completes it: its proposer may have crashed.</summary>
+    private const int OpenChecksMax = 3;
 
     private readonly MeshContext _context;
     private readonly EpochAcceptor _acceptor;
     private readonly EpochProposer _proposer;
     private readonly List<PendingRemoval> _wanted = [];
-    private TimeSpan _nextLook;
-    private int _looksAtOpen;
+    private TimeSpan _nextCheck;
+    private int _openChecks;
 
     public EpochCoordinator(MeshContext context, uint start, EpochAcceptor acceptor)
     {
@@ -21,28 +21,28 @@ public sealed class EpochCoordinator
         _proposer.Decided += OnDecided;
     }
 
-    /// <summary>Somebody has proved that an epoch is decided.</summary>
+    /// <summary>Raised when an epoch is known to be decided.</summary>
     public event Action<EpochRecord>? Learnt;
 
-    private EpochHistory Book => _context.Epochs;
+    private EpochHistory History => _context.Epochs;
 
     private EpochQuorum Quorum => _context.Settings.Sabotage == Sabotage.JoinersVote
         ? new([.. _context.Table.Nodes.Keys])
-        : EpochQuorum.Of(Book.Current!);
+        : EpochQuorum.Of(History.Current!);
 
     private IEnumerable<NodeId> Reachable => _context.Requester.Peers.Append(_context.Self);
 
     /// <summary>The first epoch: the founder alone.</summary>
     public void Found() => OnDecided(new EpochRecord(1, [_context.Self], []));
 
-    /// <summary>Whether this node may finish leaving: no epoch that it has not heard of can name it as a voter or heir.</summary>
-    public bool IsReleased => !Book.IsVoter(_context.Self);
+    /// <summary>Whether this node may finish leaving: no epoch unknown to it can name it as a voter or successor.</summary>
+    public bool IsReleased => !History.IsVoter(_context.Self);
 
     public bool CanDecide(IReadOnlyCollection<NodeId> assertedOff) =>
-        Book.Current is not null
+        History.Current is not null
         && (QuorumFor(assertedOff).IsReached(Reachable) || _context.Settings.Sabotage == Sabotage.MajorityOfOthers);
 
-    /// <summary>Voters that cannot be reached, for the sentence that refuses a removal.</summary>
+    /// <summary>Unreachable voters, for the error that refuses a removal.</summary>
     public IEnumerable<NodeId> MissingVoters => Quorum.Voters.Except(Reachable);
 
     public int NeededVoters => Quorum.Needed;
@@ -95,15 +95,15 @@ public sealed class EpochCoordinator
 
     private void OnDecided(EpochRecord epoch)
     {
-        Book.Keep(epoch);
+        History.Keep(epoch);
         Learnt?.Invoke(epoch);
     }
 
-    /// <summary>A proposer that is behind is told what was decided, and cannot decide it again.</summary>
+    /// <summary>A proposer that is behind gets the decided epoch, so it cannot decide it again.</summary>
     private void Answer<T>(NodeId from, EpochRecord decided, Func<T, IWireMessage?> vote, T question)
     {
         Learnt?.Invoke(decided);
-        IWireMessage? answer = Book.Number > decided.Number ? new EpochNews(Book.Current!) : vote(question);
+        IWireMessage? answer = History.Number > decided.Number ? new EpochNews(History.Current!) : vote(question);
         if (answer is not null)
         {
             _context.Outbox.Send(from, answer);
@@ -112,7 +112,7 @@ public sealed class EpochCoordinator
 
     private void Propose()
     {
-        if (Book.Current is null || Book.IsRemoved(_context.Self) || !_proposer.IsReady(_context.Now))
+        if (History.Current is null || History.IsRemoved(_context.Self) || !_proposer.IsReady(_context.Now))
         {
             return;
         }
@@ -122,12 +122,12 @@ public sealed class EpochCoordinator
             Removal[] removals = [.. _wanted.SelectMany(wanted => wanted.Targets).DistinctBy(target => target.Node).Select(MakeRemoval)];
             Begin(removals, admit: false, QuorumFor([.. _wanted.Where(wanted => wanted.AssertOff).SelectMany(wanted => wanted.Targets).Select(target => target.Node)]));
         }
-        else if (_context.Now >= _nextLook)
+        else if (_context.Now >= _nextCheck)
         {
-            _nextLook = _context.Now + _context.Settings.EpochInterval;
+            _nextCheck = _context.Now + _context.Settings.EpochInterval;
             if (IsLeftOpen())
             {
-                _proposer.Begin(Book.Current, _acceptor.AcceptedFor(Book.Number + 1)!, Quorum, _context.Now);
+                _proposer.Begin(History.Current, _acceptor.AcceptedFor(History.Number + 1)!, Quorum, _context.Now);
             }
             else if (IsSmallestReachableVoter())
             {
@@ -138,30 +138,30 @@ public sealed class EpochCoordinator
 
     private bool IsLeftOpen()
     {
-        bool open = Book.IsVoter(_context.Self) && _acceptor.AcceptedFor(Book.Number + 1) is not null && CanDecide([]);
-        _looksAtOpen = open ? _looksAtOpen + 1 : 0;
-        return _looksAtOpen > OpenLooksMax;
+        bool open = History.IsVoter(_context.Self) && _acceptor.AcceptedFor(History.Number + 1) is not null && CanDecide([]);
+        _openChecks = open ? _openChecks + 1 : 0;
+        return _openChecks > OpenChecksMax;
     }
 
     private void Begin(Removal[] fresh, bool admit, EpochQuorum quorum)
     {
         EpochRecord next = Compose(fresh, admit);
-        bool changes = !next.Voters.AsSpan().SequenceEqual(Book.Current!.Voters.AsSpan()) || next.Removals.Length != Book.Current.Removals.Length;
+        bool changes = !next.Voters.AsSpan().SequenceEqual(History.Current!.Voters.AsSpan()) || next.Removals.Length != History.Current.Removals.Length;
         if (changes && next.Voters.Length > 0 && quorum.IsReached(Reachable))
         {
-            _proposer.Begin(Book.Current, next, quorum, _context.Now);
+            _proposer.Begin(History.Current, next, quorum, _context.Now);
         }
     }
 
     private EpochRecord Compose(Removal[] fresh, bool admit)
     {
-        SortedDictionary<NodeId, Removal> removals = new(Book.Removals.ToDictionary());
+        SortedDictionary<NodeId, Removal> removals = new(History.Removals.ToDictionary());
         foreach (Removal removal in fresh)
         {
             removals.TryAdd(removal.Node, removal);
         }
 
-        SortedSet<NodeId> voters = [.. Book.Current!.Voters];
+        SortedSet<NodeId> voters = [.. History.Current!.Voters];
         if (admit)
         {
             voters.UnionWith(_context.Requester.Peers.Where(_context.Table.Nodes.ContainsKey));
@@ -173,17 +173,17 @@ public sealed class EpochCoordinator
             voters.Add(_context.Self);
         }
 
-        return new EpochRecord(Book.Number + 1, [.. voters], [.. removals.Values]);
+        return new EpochRecord(History.Number + 1, [.. voters], [.. removals.Values]);
     }
 
     private Removal MakeRemoval(RemovalTarget target)
     {
         ImmutableSortedSet<NodeId> targets = [.. _wanted.SelectMany(wanted => wanted.Targets).Select(other => other.Node)];
         NodeId successor = Quorum.Voters.Intersect(Reachable).Except(targets).Where(voter => !_context.Replicas.IsLeaving(voter)).Append(_context.Self).First();
-        return new Removal(target.Node, target.Name, successor, Book.Number + 1, _context.Table.NameOf(_context.Self));
+        return new Removal(target.Node, target.Name, successor, History.Number + 1, _context.Table.NameOf(_context.Self));
     }
 
-    /// <summary>A majority of all voters if it can be reached; what the operator asserts counts only where it is needed.</summary>
+    /// <summary>A majority of all voters if one is reachable; <c>--assert-off</c> shrinks the quorum only otherwise.</summary>
     private EpochQuorum QuorumFor(IReadOnlyCollection<NodeId> assertedOff) =>
         _context.Settings.Sabotage == Sabotage.MajorityOfOthers
             ? Quorum.Without(_wanted.SelectMany(wanted => wanted.Targets).Select(target => target.Node))
@@ -191,5 +191,5 @@ public sealed class EpochCoordinator
 
     private bool IsSmallestReachableVoter() =>
         Quorum.Voters.FirstOrDefault(voter => voter == _context.Self || _context.Requester.Peers.Contains(voter)) == _context.Self
-        && Book.IsVoter(_context.Self);
+        && History.IsVoter(_context.Self);
 }

@@ -2,12 +2,12 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>The newest epoch that any log shows, and all removals. Even of two rival decisions, both removals stand.</summary>
+/// <summary>The newest epoch in any log, and all removals. If two decisions conflict, the removals of both apply.</summary>
 public sealed class EpochHistory(MeshContext context)
 {
     private readonly SortedDictionary<NodeId, Removal> _removals = [];
 
-    /// <summary>Null until this node has founded a cluster or heard from one.</summary>
+    /// <summary>Null until this node has founded a mesh or received an epoch.</summary>
     public EpochRecord? Current { get; private set; }
 
     public ulong Number => Current?.Number ?? 0;
@@ -18,7 +18,7 @@ public sealed class EpochHistory(MeshContext context)
 
     public bool IsVoter(NodeId node) => Current is { } current && current.Voters.Contains(node);
 
-    /// <summary>Takes note of a decided epoch and returns the removals that are new.</summary>
+    /// <summary>Records a decided epoch and returns the removals that are new.</summary>
     public IReadOnlyList<Removal> Learn(EpochRecord epoch)
     {
         if (Current is null || epoch > Current)
@@ -38,10 +38,10 @@ public sealed class EpochHistory(MeshContext context)
         return fresh;
     }
 
-    /// <summary>Puts an epoch that this node decided, or inherited, into its own log, from where it reaches everyone.</summary>
+    /// <summary>Writes an epoch that this node decided or inherited to its own log, which replicates it.</summary>
     public void Keep(EpochRecord epoch) => context.Journal.Put(RecordKey.Epoch, epoch.Encode());
 
-    /// <summary>Ends our copy when another member's log has a newer one.</summary>
+    /// <summary>Deletes our copy when another member's log has a newer one.</summary>
     public void Tidy()
     {
         if (context.Journal.Value(RecordKey.Epoch) is { } own && Current is { } current && EpochRecord.Decode(own).Number < current.Number
@@ -51,10 +51,10 @@ public sealed class EpochHistory(MeshContext context)
         }
     }
 
-    /// <summary>The heir of a removed node; the heir's heir if that one was removed as well, and so on in the order of epochs (R20).</summary>
+    /// <summary>A removed node's successor; if that was removed too, its successor, and so on in epoch order (R20).</summary>
     public NodeId SuccessorOf(Removal removal) => SuccessorsOf(removal).Last();
 
-    /// <summary>The heir that the removal named, and those that followed it because it was removed itself.</summary>
+    /// <summary>The successor that the removal named, then those that replaced it after its own removal.</summary>
     public IEnumerable<NodeId> SuccessorsOf(Removal removal)
     {
         NodeId successor = removal.Successor;

@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>
-/// The proposer's side of single-decree Paxos: one attempt at a time. An attempt that fails is simply dropped; whoever still wants
-/// something proposes again after a pause that grows and is random, so that two proposers do not hinder each other for long.
+/// The proposer of single-decree Paxos, one attempt at a time. A failed attempt is dropped; the caller retries after a randomized exponential back-off, so that two
+/// proposers do not duel for long.
 /// </summary>
 public sealed class EpochProposer(NodeId self, uint start, IRandomSource random, Outbox outbox, EpochAcceptor acceptor)
 {
@@ -22,7 +22,7 @@ public sealed class EpochProposer(NodeId self, uint start, IRandomSource random,
     public bool IsReady(TimeSpan now) => _attempt is null && now >= _pausedUntil;
 
     /// <param name="decided">The epoch before.</param>
-    /// <param name="quorum">Who decides, according to <paramref name="decided"/>.</param>
+    /// <param name="quorum">The voters of <paramref name="decided"/>.</param>
     public void Begin(EpochRecord decided, EpochRecord value, EpochQuorum quorum, TimeSpan now)
     {
         _attempt = new Attempt(decided, value, quorum, new Ballot(++_round, self, start), now + AttemptTime);
@@ -46,7 +46,7 @@ public sealed class EpochProposer(NodeId self, uint start, IRandomSource random,
         }
     }
 
-    /// <summary>An epoch has become known: an attempt at it or at one before is pointless.</summary>
+    /// <summary>Cancels any attempt at or below an epoch that is now decided.</summary>
     public void Passed(ulong number)
     {
         if (_attempt is { } attempt && attempt.Value.Number <= number)

@@ -4,34 +4,34 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>Epochs as the brain sees them: everything about who votes, who was removed, and what becomes of what they owned.</summary>
+/// <summary>The state machine's entry point for epochs: voters, removals, and removed nodes' orphaned allocations.</summary>
 public sealed class EpochService
 {
     private readonly MeshContext _context;
     private readonly EpochAcceptor _acceptor;
-    private readonly EpochCoordinator _keeper;
+    private readonly EpochCoordinator _coordinator;
     private readonly SealedLogs _logs;
     private readonly RemovalAcknowledgements _acknowledgements;
     private readonly OrphanService _orphans;
     private readonly RemovalService _removals;
     private readonly WithdrawalService _withdrawal;
     private readonly SortedSet<NodeId> _forgotten = [];
-    private TimeSpan _nextLook;
+    private TimeSpan _nextCheck;
 
     public EpochService(MeshContext context, uint start, NetworkService networks, EndpointService endpoints)
     {
         _context = context;
         _acceptor = new EpochAcceptor(context.Outbox);
-        _keeper = new EpochCoordinator(context, start, _acceptor);
-        _keeper.Learnt += Learn;
+        _coordinator = new EpochCoordinator(context, start, _acceptor);
+        _coordinator.Learnt += Learn;
         _logs = new SealedLogs(context);
         _acknowledgements = new RemovalAcknowledgements(context, _logs);
         _orphans = new OrphanService(context, _logs, _acknowledgements, networks);
-        _removals = new RemovalService(context, _keeper, _logs, _orphans);
+        _removals = new RemovalService(context, _coordinator, _logs, _orphans);
         _withdrawal = new WithdrawalService(context, endpoints);
     }
 
-    /// <summary>A removed host's blocks and networks have not passed to its heir yet.</summary>
+    /// <summary>A removed host's blocks and networks have not passed to its successor yet.</summary>
     public bool HasUnsettled => _logs.Unsettled.Any();
 
     /// <summary>Why this node refuses everything, if it was removed.</summary>
@@ -41,12 +41,12 @@ public sealed class EpochService
     public string? ReasonNotToLeave =>
         _logs.Unsettled.FirstOrDefault() is { } removal
             ? $"the removal of {removal.Name} is not finished and may still need this host: see 'meshnet node ls' for what it is waiting for, then try again"
-            : _context.Epochs.IsVoter(_context.Self) && !_keeper.CanDecide([])
+            : _context.Epochs.IsVoter(_context.Self) && !_coordinator.CanDecide([])
                 ? "leaving needs a majority of the voters, and too few can be reached: try again when they are back, or abandon them with 'meshnet reset --force'"
                 : null;
 
-    /// <summary>Whether this node, which is leaving, may end its records: nobody counts on it any more.</summary>
-    public bool IsReleased => _keeper.IsReleased && !_logs.Unsettled.Any();
+    /// <summary>Whether this leaving node may delete its records: no vote or removal depends on it any more.</summary>
+    public bool IsReleased => _coordinator.IsReleased && !_logs.Unsettled.Any();
 
     public void Load(ReadBucket read)
     {
@@ -70,9 +70,9 @@ public sealed class EpochService
         }
     }
 
-    public void Found() => _keeper.Found();
+    public void Found() => _coordinator.Found();
 
-    /// <summary>Whether a change must be ignored. An end never is: it may have overtaken the news of the removal.</summary>
+    /// <summary>Whether a change must be ignored. A deletion never is: it may have overtaken the removal's epoch.</summary>
     public bool Hides(RecordChange change) => change.New is not null && _logs.Hides(change.Owner, change.Key.Kind);
 
     public void TakeGrants(NodeId donor) => _acknowledgements.TakeGrants(donor);
@@ -83,11 +83,11 @@ public sealed class EpochService
 
     public EpochReport Report() => _removals.Report();
 
-    public bool Receive(NodeId from, IWireMessage message) => _keeper.Receive(from, message);
+    public bool Receive(NodeId from, IWireMessage message) => _coordinator.Receive(from, message);
 
     public void ToldRemoved(NodeId by) => _withdrawal.Told(by);
 
-    /// <summary>Follows a changed record of any log.</summary>
+    /// <summary>Applies a changed record of any log.</summary>
     public void Apply(RecordChange change)
     {
         switch (change.Key.Kind)
@@ -113,11 +113,11 @@ public sealed class EpochService
 
     public void Tick()
     {
-        _keeper.Tick();
+        _coordinator.Tick();
         _withdrawal.Tick();
-        if (_context.Now >= _nextLook)
+        if (_context.Now >= _nextCheck)
         {
-            _nextLook = _context.Now + _context.Settings.EpochInterval;
+            _nextCheck = _context.Now + _context.Settings.EpochInterval;
             _context.Epochs.Tidy();
             _orphans.Notice();
         }
@@ -128,13 +128,13 @@ public sealed class EpochService
         _withdrawal.Advance();
         if (_orphans.Advance())
         {
-            ForgetThoseOut();
+            ForgetRemoved();
         }
 
         _removals.Advance();
     }
 
-    private void ForgetThoseOut()
+    private void ForgetRemoved()
     {
         foreach (NodeId removed in _context.Epochs.Removals.Keys)
         {
@@ -164,7 +164,7 @@ public sealed class EpochService
         }
 
         _context.Requester.Peers = [.. _context.Requester.Peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
-        _keeper.Passed(epoch.Number);
+        _coordinator.Passed(epoch.Number);
         _orphans.Notice();
         return fresh;
     }

@@ -3,15 +3,15 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>A removed node's blocks pass to its heir in two steps (R20): all acknowledge with their claims; the rest is taken.</summary>
+/// <summary>A removed node's blocks pass to its successor in two steps (R20): all members acknowledge with their claims, then it takes the rest.</summary>
 public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalAcknowledgements acknowledgements, NetworkService networks)
 {
     private bool _due = true;
 
-    /// <summary>Something changed that an estate may be waiting for.</summary>
+    /// <summary>Schedules a check: something changed that a handover may be waiting for.</summary>
     public void Notice() => _due = true;
 
-    /// <summary>Acknowledges what is new and takes the estates that are complete. False when there was nothing to look at.</summary>
+    /// <summary>Acknowledges new removals and takes over the allocations that are ready. False if no check was due.</summary>
     public bool Advance()
     {
         if (!_due || context.Epochs.IsRemoved(context.Self))
@@ -37,12 +37,12 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         return true;
     }
 
-    /// <summary>The removed node no longer uses anything: it says so itself, or an operator does.</summary>
+    /// <summary>The removed node no longer uses anything: it has withdrawn, or was asserted off.</summary>
     public bool IsOut(NodeId removed) =>
         context.Replicas.Log(removed)?.Value(RecordKey.Withdrawn) is not null
         || context.Replicas.Logs.Any(log => log.Value(RecordKey.AssertedOff(removed)) is not null);
 
-    /// <summary>What is missing until the heir may take an estate, as phrases.</summary>
+    /// <summary>What the successor still waits for before it can take over, as phrases.</summary>
     public IEnumerable<string> WaitsFor(Removal removal)
     {
         foreach (Removal other in logs.Unsettled)
@@ -66,13 +66,13 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         }
     }
 
-    /// <summary>It may use its own, or get more until it acknowledges; as an heir it may have taken the estate before it knew.</summary>
+    /// <summary>A removed node may use its own blocks, accept grants until it acknowledges, or have taken over as successor before it knew.</summary>
     private bool MayStillAct(NodeId node, Removal removal) =>
         node == removal.Node
         || !acknowledgements.HasSeen(node, removal.Node)
         || context.Epochs.SuccessorsOf(removal).Contains(node);
 
-    /// <summary>Every remaining member, and whoever the removed node has given something to, known to us or not.</summary>
+    /// <summary>Every remaining member, and every recipient of a grant from the removed node, known to us or not.</summary>
     private SortedSet<NodeId> MustAcknowledge(NodeId removed)
     {
         SortedSet<NodeId> members = [.. context.Table.Nodes.Keys];
@@ -141,7 +141,7 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         return orphaned;
     }
 
-    /// <summary>What was on its way from one removed node to another belongs to the estate of the one that it was given to.</summary>
+    /// <summary>A grant in flight between two removed nodes counts among the recipient's orphaned allocations.</summary>
     private void AddOwn(OrphanedAllocations orphaned, NodeLog log) => Visit(log, orphaned.AddOwned, (key, claim) =>
     {
         if (!context.Epochs.IsRemoved(key.NodeId))
@@ -150,7 +150,7 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         }
     });
 
-    /// <summary>Whatever anyone granted to the removed node, and it never took, belongs to the estate.</summary>
+    /// <summary>Grants to the removed node that it never accepted are orphaned too.</summary>
     private void AddOwed(OrphanedAllocations orphaned, NodeLog donor, NodeId removed)
     {
         ulong taken = context.Replicas.Log(removed)?.Value(RecordKey.GrantTaken(donor.Owner)) is { } value ? GrantTaken.Decode(value).Number : 0;

@@ -1,13 +1,12 @@
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>
-/// What a removed node leaves: everything that its log says is its own or given away and not taken, less what others have claimed. What a
-/// member says it owns is its own; of all other claims the higher version is right (R3), since a block's version rises with every hand
-/// that it passes through.
+/// A removed node's leftover blocks: those that its log shows as owned, or as granted but not accepted, minus what others claim. A member's ownership claim always
+/// wins. Among other claims the higher version wins (R3), since every transfer raises it.
 /// </summary>
 public sealed class OrphanedAllocations
 {
-    /// <summary>Above every version: a member's word stands.</summary>
+    /// <summary>Outranks every version: a member's claim always wins.</summary>
     private const ulong Absolute = ulong.MaxValue;
 
     private readonly List<(BlockClaim Claim, ulong Rank)> _pieces = [];
@@ -17,13 +16,13 @@ public sealed class OrphanedAllocations
 
     public void AddGranted(BlockClaim claim) => _pieces.Add((claim, RankOfGranted(claim)));
 
-    /// <summary>A member has this, and it is not part of the estate.</summary>
+    /// <summary>Excludes a block that a member owns.</summary>
     public void ExceptClaimed(BlockClaim claim) => Except(claim, Absolute);
 
-    /// <summary>Another removed node's log has this.</summary>
+    /// <summary>Excludes a block owned in another removed node's log.</summary>
     public void ExceptOwned(BlockClaim claim) => Except(claim, RankOfOwned(claim));
 
-    /// <summary>Somebody has given this away, and the taker may have passed it on.</summary>
+    /// <summary>Excludes a granted block, which its recipient may have passed on.</summary>
     public void ExceptGranted(BlockClaim claim) => Except(claim, RankOfGranted(claim));
 
     /// <summary>The blocks that remain, none overlapping another, each with a version above the one it had.</summary>
@@ -66,7 +65,7 @@ public sealed class OrphanedAllocations
         claims.Add((claim.Block, rank));
     }
 
-    /// <summary>A grant and the claim that its taker makes of it have one version; the taker's word is the later one.</summary>
+    /// <summary>A grant and its recipient's claim have the same version; the claim is later, so it ranks higher.</summary>
     private static ulong RankOfOwned(BlockClaim claim) => (claim.Version * 2) + 1;
 
     private static ulong RankOfGranted(BlockClaim claim) => claim.Version * 2;

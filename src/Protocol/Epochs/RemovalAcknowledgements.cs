@@ -23,7 +23,7 @@ public sealed class RemovalAcknowledgements(MeshContext context, SealedLogs logs
         }
     }
 
-    /// <summary>A grant to a removed node stays as it is once we have acknowledged: the heir has to find it.</summary>
+    /// <summary>Once we have acknowledged, a grant to the removed node stays in our log for the successor to find.</summary>
     public void SettleGrants(NodeId recipient)
     {
         if (!HasSeen(context.Self, recipient))
@@ -49,7 +49,7 @@ public sealed class RemovalAcknowledgements(MeshContext context, SealedLogs logs
         context.Journal.Put(RecordKey.RemovalSeen(removal.Node), seen.Encode());
     }
 
-    /// <summary>The heir has the estate: neither our acknowledgement nor anything between us and the removed node matters any more.</summary>
+    /// <summary>The successor has taken over: deletes our acknowledgement and our grant records for the removed node.</summary>
     public void End(NodeId removed)
     {
         context.Journal.Delete(RecordKey.RemovalSeen(removed));

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>Finds the node that an operator means: by id where a host that was removed and rejoined shares its name.</summary>
+/// <summary>Resolves an operator's name or id to a node. A removed host that rejoined has the same name, and needs the id.</summary>
 public sealed class RemovalNames(MeshContext context, SealedLogs logs)
 {
     private const int DigitsMin = 4;
@@ -24,11 +24,11 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
             [var one] when one.Node == context.Self => (null, $"{text} is this host: take it out with 'meshnet leave'"),
             [var one] => (one, ""),
             [] => (null, $"there is no host {text}: see 'meshnet node ls'"),
-            _ => (null, $"{text} matches {string.Join(", ", found.Select(Describe))}: give 'meshnet node rm' the id of the one that you mean"),
+            _ => (null, $"{text} matches {string.Join(", ", found.Select(Describe))}: run 'meshnet node rm' with one of these ids"),
         };
     }
 
-    /// <summary>It left by itself, and nothing waits for it. If nobody confirmed that to it, it has told its operator to remove it.</summary>
+    /// <summary>The node left by itself and nothing waits for it. If its leave went unconfirmed, it told its operator to remove it.</summary>
     public bool HasLeft(RemovalTarget target) =>
         context.Replicas.HasLeft(target.Node) && !context.Epochs.IsVoter(target.Node) && !context.Epochs.IsRemoved(target.Node)
         && !logs.Unsettled.SelectMany(removal => Takers(removal.Node)).Contains(target.Node);
@@ -78,5 +78,5 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
         context.Replicas.Log(removed) is { } log ? log.OfKind(RecordKind.Grant).Select(entry => entry.Key.NodeId) : [];
 }
 
-/// <summary>A node that is meant by a name or an id, and the name that people know it by.</summary>
+/// <summary>A resolved node, with its display name.</summary>
 public sealed record RemovalTarget(NodeId Node, string Name);

@@ -1,10 +1,10 @@
 namespace MeshNet.Protocol.Epochs;
 
-/// <summary>Answers <c>meshnet node rm</c>: with what the removal still waits for, or with who is missing for a majority.</summary>
-public sealed class RemovalService(MeshContext context, EpochCoordinator keeper, SealedLogs logs, OrphanService orphans)
+/// <summary>Handles <c>meshnet node rm</c>: reports what the removal still waits for, or which voters are missing.</summary>
+public sealed class RemovalService(MeshContext context, EpochCoordinator coordinator, SealedLogs logs, OrphanService orphans)
 {
-    /// <summary>How long an answer waits for the acknowledgements of those who can be reached, so that it tells what is really missing.</summary>
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
+    /// <summary>How long the reply waits for reachable members to acknowledge, so that it lists only what is really missing.</summary>
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
     private readonly RemovalNames _names = new(context, logs);
     private readonly List<PendingRemoval> _undecided = [];
@@ -33,18 +33,18 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator keeper,
         {
             Decided(wanted);
         }
-        else if (!keeper.CanDecide(asked.AssertOff ? [.. wanted.Targets.Select(target => target.Node)] : []))
+        else if (!coordinator.CanDecide(asked.AssertOff ? [.. wanted.Targets.Select(target => target.Node)] : []))
         {
             context.Outbox.Refuse(request, NoMajority(wanted));
         }
         else
         {
             _undecided.Add(wanted);
-            keeper.Want(wanted);
+            coordinator.Want(wanted);
         }
     }
 
-    /// <summary>Answers everyone who has what they waited for, or has waited long enough.</summary>
+    /// <summary>Replies to the requests that have completed or timed out.</summary>
     public void Advance()
     {
         foreach (PendingRemoval wanted in _undecided.ToArray())
@@ -96,7 +96,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator keeper,
     private void Drop(PendingRemoval wanted)
     {
         _undecided.Remove(wanted);
-        keeper.Forget(wanted);
+        coordinator.Forget(wanted);
     }
 
     private void Decided(PendingRemoval wanted)
@@ -111,7 +111,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator keeper,
             }
         }
 
-        _decided.Add((wanted, context.Now + AnswerTime));
+        _decided.Add((wanted, context.Now + ReplyTimeout));
     }
 
     private string Describe(RemovalTarget target)
@@ -133,12 +133,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator keeper,
         string names = string.Join(", ", wanted.Targets.Select(target => target.Name));
         if (context.Epochs.Current is null)
         {
-            return $"{names} cannot be removed: this host does not know yet who votes in this mesh; try again when 'meshnet status' shows other hosts";
+            return $"{names} cannot be removed: this host does not know the mesh's voters yet; try again when 'meshnet status' shows other hosts";
         }
 
-        string missing = string.Join(", ", keeper.MissingVoters.Select(context.Table.NameOf));
-        string all = string.Join(' ', keeper.MissingVoters.Union(wanted.Targets.Select(target => target.Node)).Select(context.Table.NameOf).Select(ShellCommand.Word));
-        return $"removing {names} needs {keeper.NeededVoters} of the {keeper.VoterCount} voters, and too few can be reached"
+        string missing = string.Join(", ", coordinator.MissingVoters.Select(context.Table.NameOf));
+        string all = string.Join(' ', coordinator.MissingVoters.Union(wanted.Targets.Select(target => target.Node)).Select(context.Table.NameOf).Select(ShellCommand.Word));
+        return $"removing {names} needs {coordinator.NeededVoters} of the {coordinator.VoterCount} voters, and too few can be reached"
             + (missing.Length > 0 ? $" (no answer from {missing})" : "")
             + $": try again when they are back or, if they are off for good, name them all: 'meshnet node rm {all} --assert-off'";
     }

@@ -3,25 +3,25 @@ using MeshNet.Protocol.Replication;
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>
-/// The logs of removed nodes (R12). They are replicated as before, so that a withdrawal arrives and all replicas stay alike, but
-/// nothing is programmed from them: host and endpoints are gone at once; networks and blocks when the heir has them.
+/// The logs of removed nodes (R12). They still replicate, so that a withdrawal arrives and replicas converge, but nothing is programmed from them: host and
+/// endpoints go at once, networks and blocks when the successor has them.
 /// </summary>
 public sealed class SealedLogs(MeshContext context)
 {
     private readonly SortedSet<NodeId> _settled = [];
 
-    /// <summary>The heir has taken the removed node's blocks and networks over.</summary>
+    /// <summary>The successor has taken over the removed node's blocks and networks.</summary>
     public bool IsSettled(NodeId removed) => _settled.Contains(removed);
 
     public IEnumerable<Removal> Unsettled => context.Epochs.Removals.Values.Where(removal => !IsSettled(removal.Node));
 
-    /// <summary>Whether a record must not be acted on. If this node is the removed one, it ends its own records itself.</summary>
+    /// <summary>Whether a record must be ignored. If this node is the removed one, it deletes its own records itself.</summary>
     public bool Hides(NodeId owner, RecordKind kind) =>
         owner != context.Self
         && context.Epochs.IsRemoved(owner)
         && (EndsAtRemoval(kind) || (IsSettled(owner) && EndsAtSettlement(kind)));
 
-    /// <summary>The heir's word that it has the estate may have come before the news of the removal.</summary>
+    /// <summary>Hides a removed node's records. The successor's takeover record may have arrived before the removal.</summary>
     public void Seal(NodeId removed) => Strip(removed, kind => EndsAtRemoval(kind) || (IsSettled(removed) && EndsAtSettlement(kind)));
 
     public void Settle(NodeId removed)

@@ -3,8 +3,8 @@ using MeshNet.Protocol.Endpoints;
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>
-/// What a node does when it finds itself removed (R20): it ends its endpoints, refuses everything, and says in its log that it has
-/// withdrawn, once its kernel has had the time to follow. It leaves its blocks as they are, for the heir to see.
+/// A node's reaction to its own removal (R20): it deletes its endpoints, refuses all requests and, once the kernel has had time to follow, logs its withdrawal. Its
+/// blocks stay unchanged for the successor.
 /// </summary>
 public sealed class WithdrawalService(MeshContext context, EndpointService endpoints)
 {
@@ -13,12 +13,12 @@ public sealed class WithdrawalService(MeshContext context, EndpointService endpo
     /// <summary>Why this node refuses everything, as a sentence; null while it is a member.</summary>
     public string? Reason { get; private set; }
 
-    /// <summary>Another member's membership knows of a removal that we have not heard of by any epoch.</summary>
+    /// <summary>Another member's SWIM layer reports our removal before its epoch has arrived.</summary>
     public void Told(NodeId by)
     {
         if (Reason is null)
         {
-            Withdraw($"as {context.Table.NameOf(by)} says");
+            Withdraw($"according to {context.Table.NameOf(by)}");
         }
     }
 

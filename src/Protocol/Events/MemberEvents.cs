@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Events;
 
-/// <summary>What happened between two looks of one node at the members. A suspicion is none: most end within a second.</summary>
+/// <summary>The events between two membership views of one node. Suspicions raise none: most end within a second.</summary>
 public static class MemberEvents
 {
     private const string JoinedTheMesh = "joined the mesh";
@@ -16,21 +16,21 @@ public static class MemberEvents
         }
     }
 
-    /// <summary>A host's own entry, in the words in which the others tell of it.</summary>
+    /// <summary>A host's own join event, worded as on the other hosts.</summary>
     public static MeshEvent Joined(Member member) => new(EventKind.MemberJoined, member.Name, $"{member.Name} ({member.Address}) {JoinedTheMesh}");
 
-    /// <summary>The members that do not answer, for a node that has just started and compares with nothing.</summary>
+    /// <summary>Events for the unreachable members, on a node that has just started and has no earlier view.</summary>
     public static IEnumerable<MeshEvent> Lost(MembershipView view) =>
-        Between(view with { Members = ImmutableSortedDictionary<NodeId, Member>.Empty }, view).Where(told => told.Kind == EventKind.MemberLost);
+        Between(view with { Members = ImmutableSortedDictionary<NodeId, Member>.Empty }, view).Where(memberEvent => memberEvent.Kind == EventKind.MemberLost);
 
     private static (EventKind Kind, string What)? Change(Member? former, Member member) => (former?.Status, member.Status) switch
     {
         (not MemberStatus.Dead, MemberStatus.Dead) =>
-            (EventKind.MemberLost, "does not answer; its containers stay connected while the underlay carries their packets"),
+            (EventKind.MemberLost, "is unreachable; if only its daemon is down, its containers still work"),
         (null or MemberStatus.Left, MemberStatus.Alive or MemberStatus.Suspect) => (EventKind.MemberJoined, JoinedTheMesh),
-        (MemberStatus.Dead, MemberStatus.Alive or MemberStatus.Suspect) => (EventKind.MemberReturned, "answers again"),
+        (MemberStatus.Dead, MemberStatus.Alive or MemberStatus.Suspect) => (EventKind.MemberReturned, "is reachable again"),
         (not (null or MemberStatus.Left), MemberStatus.Left) => (EventKind.MemberLeft, "left the mesh"),
-        _ when former is not null && !former.Address.Equals(member.Address) => (EventKind.MemberMoved, $"was at {former.Address} before"),
+        _ when former is not null && !former.Address.Equals(member.Address) => (EventKind.MemberMoved, $"moved from {former.Address}"),
         _ => null,
     };
 }

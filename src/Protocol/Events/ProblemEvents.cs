@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Events;
 
-/// <summary>What is wrong stands as a sentence for as long as it lasts: events tell when it came and when it went.</summary>
+/// <summary>Turns two lists of current problems into events for those that began and ended.</summary>
 public static class ProblemEvents
 {
     public static IEnumerable<MeshEvent> Between(EventKind began, EventKind ended, ImmutableArray<string> before, ImmutableArray<string> after) =>

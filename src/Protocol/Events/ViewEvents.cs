@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Events;
 
-/// <summary>What happened between two views of one node: to the mesh's networks, and to the containers of this host. Others tell of theirs.</summary>
+/// <summary>The events between two views of one node, for the mesh's networks and this host's containers. Other hosts report their own.</summary>
 public static class ViewEvents
 {
     public static ImmutableArray<MeshEvent> Between(MeshView before, MeshView after) =>
@@ -10,7 +10,7 @@ public static class ViewEvents
         .. ProblemEvents.Between(EventKind.ConflictBegan, EventKind.ConflictEnded, before.Conflicts, after.Conflicts),
     ];
 
-    /// <summary>Until it is synced a node learns of networks that are not new.</summary>
+    /// <summary>No network events before the first sync: the networks learnt until then are not new.</summary>
     public static IEnumerable<MeshEvent> Networks(MeshView before, MeshView after)
     {
         IReadOnlyList<NetworkId> changed = before.IsSynced ? after.Networks.ChangedSince(before.Networks) : [];
@@ -36,7 +36,7 @@ public static class ViewEvents
         {
             NetworkView? former = before.Networks.GetValueOrDefault(id);
             NetworkView? current = after.Networks.GetValueOrDefault(id);
-            // This host's containers, as soon as Docker has told their names.
+            // This host's containers, once Docker has reported their names.
             ItemChange<EndpointId, EndpointView>[] own =
                 [.. NetworkView.EndpointChanges(former, current).Where(change => (change.New ?? change.Old)!.Owner == after.Self)];
             foreach ((_, EndpointView? old, EndpointView? now) in own.Where(change => Named(change.New) is not null))
@@ -70,7 +70,7 @@ public static class ViewEvents
     private static string Health(EndpointView endpoint) =>
         HealthOf(endpoint.Record) is var health and not EndpointHealth.None ? $", health {health.ToString().ToLowerInvariant()}" : "";
 
-    /// <summary>Every container is joining for a moment, which is no news.</summary>
+    /// <summary>Every container is briefly joining, which is not worth an event.</summary>
     private static EndpointHealth HealthOf(EndpointRecord record) => record.Health == EndpointHealth.Joining ? EndpointHealth.None : record.Health;
 
     private static string NameOf(MeshView view, NodeId node) => view.Nodes.GetValueOrDefault(node)?.Name ?? node.ToShortString();

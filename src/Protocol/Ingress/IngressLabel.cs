@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Ingress;
 
-/// <summary>Reads the label <c>meshnet.ingress</c>: ports with commas between them, in the notation of <c>-p</c>. "80:8080/tcp, 53/udp".</summary>
+/// <summary>Parses the label <c>meshnet.ingress</c>: comma-separated ports in the notation of <c>-p</c>. "80:8080/tcp, 53/udp".</summary>
 public static class IngressLabel
 {
     public const int PortsMax = 16;
@@ -14,11 +14,11 @@ public static class IngressLabel
         {
             if (Port(entry) is not { } port)
             {
-                problem ??= $"has '{entry}', which publishes nothing: write it like '80:8080/tcp', the hosts' port first";
+                problem ??= $"has the invalid entry '{entry}', which is ignored: write it like '80:8080/tcp', host port first";
             }
             else if (ports.Exists(other => other.Place == port.Place))
             {
-                problem ??= $"has port {port.Place} twice, of which the first holds: leave one out";
+                problem ??= $"has port {port.Place} twice, and only the first applies: leave one out";
             }
             else
             {
@@ -32,13 +32,13 @@ public static class IngressLabel
         }
         else if (ports.Count > PortsMax)
         {
-            problem ??= $"has {ports.Count} ports, of which the first {PortsMax} hold: use fewer";
+            problem ??= $"has {ports.Count} ports, and only the first {PortsMax} apply: use fewer";
         }
 
         return ([.. ports.Take(PortsMax)], problem);
     }
 
-    /// <summary>Null where it is no port.</summary>
+    /// <summary>Null if the entry is invalid.</summary>
     private static IngressPort? Port(string entry)
     {
         string[] halves = entry.Split('/');
@@ -49,7 +49,7 @@ public static class IngressLabel
             : new(protocol, numbers[0], numbers[^1]);
     }
 
-    /// <summary>0 where it is none.</summary>
+    /// <summary>0 if it is not a port number.</summary>
     private static ushort Number(string digits) =>
         ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out ushort number) ? number : (ushort)0;
 }

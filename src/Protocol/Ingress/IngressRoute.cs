@@ -1,15 +1,15 @@
 namespace MeshNet.Protocol.Ingress;
 
 /// <summary>Where a host sends new connections to a service's port.</summary>
-/// <param name="Targets">Empty: nobody can be reached now.</param>
+/// <param name="Targets">Empty if no backend is reachable.</param>
 public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<IngressTarget> Targets)
 {
     /// <summary>
-    /// Containers here come first: they see the client's address, and no packet takes a detour. Those that are not well, and those on hosts
-    /// that do not answer, are left out while there are others, a dead host's before any; a host whose daemon is away may still serve (I2, I3).
+    /// Prefers local containers: they see the client's address and save a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
+    /// there are no others; a host whose daemon is down may still serve (I2, I3).
     /// </summary>
-    /// <param name="silent">Hosts that do not answer.</param>
-    /// <param name="places">Where this host reaches its own containers, by their ids.</param>
+    /// <param name="silent">Unresponsive hosts.</param>
+    /// <param name="places">The addresses at which this host reaches its own containers, by id.</param>
     public static IngressRoute Of(
         IngressService service, MeshView view, IReadOnlySet<NodeId> silent, IReadOnlyDictionary<string, uint> places)
     {
@@ -43,6 +43,6 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
         && open.Any(port => port.Contains(service.Protocol, service.Port));
 }
 
-/// <summary>A container here, or another host that has some.</summary>
-/// <param name="Members">How many containers it stands for: it gets as many shares of the connections.</param>
+/// <summary>A local container, or another host that has backends.</summary>
+/// <param name="Members">The number of containers behind it, which is its load-balancing weight.</param>
 public readonly record struct IngressTarget(IPAddress Address, ushort Port, int Members, bool IsHere);

@@ -2,20 +2,20 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Ingress;
 
-/// <summary>A port of every host, and the containers that it leads to.</summary>
-/// <param name="Members">Well or not, in the order in which they asked for it.</param>
-/// <param name="Losers">Containers that asked for the same port later and share no name with these: they do not get it.</param>
+/// <summary>An ingress port, open on every host, and its backend containers.</summary>
+/// <param name="Members">Healthy or not, in the order in which they claimed the port.</param>
+/// <param name="Losers">Containers that claimed the port later and share no name with the members: they do not get it.</param>
 public sealed record IngressService(string Protocol, ushort Port, ImmutableArray<IngressMember> Members, ImmutableArray<IngressMember> Losers)
 {
     /// <summary>"80/tcp".</summary>
     public string Place => new IngressPort(Protocol, Port, Port).Place;
 
-    /// <summary>What its containers share a name by, as far as one can tell from the first.</summary>
+    /// <summary>The service name, taken from the first member.</summary>
     public string Name => Members[0].ServiceName;
 
     /// <summary>
-    /// All that the containers of a mesh ask for: a pure function of the replica (R10). Containers that share a name on a network are one
-    /// service, and whoever asked first for a port has it.
+    /// All ingress services of the mesh: a pure function of the replica (R10). Containers that share a name on a network are one service, and the first to claim a
+    /// port wins it.
     /// </summary>
     /// <param name="claimants">All endpoints that ask for ports; others may be among them.</param>
     internal static ImmutableArray<IngressService> AllOf(IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants) =>
@@ -27,7 +27,7 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
            select Of(asked.Key.Protocol, asked.Key.Port, [.. asked.OrderBy(member => member.Port.Since).ThenBy(member => member.Endpoint.Id)]),
     ];
 
-    /// <summary>The stamps for a container's ports: those of the others of its service, or new ones.</summary>
+    /// <summary>Stamps a container's ports, reusing the stamps of its service's other members if there are any.</summary>
     /// <param name="described">The container's record on that network, with its names.</param>
     public static ImmutableArray<IngressPort> Claim(
         NetworkView? network, EndpointId id, EndpointRecord described, ImmutableArray<IngressPort> wanted, Func<ulong> next)
@@ -60,7 +60,7 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     }
 }
 
-/// <summary>A container that asks for a port of every host.</summary>
+/// <summary>A container that claims an ingress port.</summary>
 /// <param name="Endpoint">One of its endpoints: a container may be on several networks.</param>
 public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, IngressPort Port)
 {
@@ -70,7 +70,7 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
 
     public bool IsHealthy => Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
 
-    /// <summary>What it is called, on its network.</summary>
+    /// <summary>Its names on its network.</summary>
     internal IEnumerable<(NetworkId Network, string Name)> Names => NameIndex.CalledBy(Endpoint).Select(name => (Network, NameComparer.Fold(name)));
 
     internal string ServiceName =>

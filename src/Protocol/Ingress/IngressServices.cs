@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Ingress;
 
-/// <summary>The services of a mesh. It follows the views, and of each looks only at what has changed: few containers ask for a port of every host.</summary>
+/// <summary>The mesh's ingress services, updated incrementally from each view, since few containers claim an ingress port.</summary>
 public sealed class IngressServices
 {
     private readonly SortedDictionary<(NetworkId Network, EndpointId), EndpointView> _claimants = [];
@@ -11,23 +11,23 @@ public sealed class IngressServices
 
     public void Follow(MeshView view)
     {
-        bool isNews = false;
+        bool hasChanged = false;
         foreach (NetworkId network in view.Networks.ChangedSince(_networks))
         {
             foreach ((EndpointId id, EndpointView? old, EndpointView? now) in
                 NetworkView.EndpointChanges(_networks.GetValueOrDefault(network), view.Networks.GetValueOrDefault(network)))
             {
-                isNews |= old?.Record.Ingress.IsEmpty == false && _claimants.Remove((network, id));
+                hasChanged |= old?.Record.Ingress.IsEmpty == false && _claimants.Remove((network, id));
                 if (now?.Record.Ingress.IsEmpty == false)
                 {
                     _claimants.Add((network, id), now);
-                    isNews = true;
+                    hasChanged = true;
                 }
             }
         }
 
         _networks = view.Networks;
-        if (isNews)
+        if (hasChanged)
         {
             All = IngressService.AllOf(_claimants.Select(claimant => (claimant.Key.Network, claimant.Value)));
         }

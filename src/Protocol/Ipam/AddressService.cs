@@ -15,25 +15,25 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     public void Request(long request, RequestAddress asked)
     {
         NetworkId id = PoolName.TryParse(asked.PoolId, out PoolName name) ? Resolve(name) : default;
-        if (id == default || OpenAllocator(id) is not { } book)
+        if (id == default || OpenAllocator(id) is not { } allocator)
         {
-            context.Outbox.Refuse(request, $"meshnet does not know the pool {asked.PoolId}: its network was removed, or this host has not heard of it yet; try again");
+            context.Outbox.Refuse(request, $"meshnet does not know the pool {asked.PoolId}: its network was removed, or this host has not received it yet; try again");
         }
         else if (asked.ForGateway)
         {
-            RequestGateway(request, id, book, name.Subnet ?? book.Subnet, asked.Address);
+            RequestGateway(request, id, allocator, name.Subnet ?? allocator.Subnet, asked.Address);
         }
         else if (asked.Address is { } auxiliary && IsMirroring(id, auxiliary))
         {
-            context.Outbox.Reply(request, new AddressGranted(auxiliary, SubnetOf(book, auxiliary)));
+            context.Outbox.Reply(request, new AddressGranted(auxiliary, SubnetOf(allocator, auxiliary)));
         }
         else
         {
-            Reserve(id, book, asked.Address, new(asked.Container, ByLabel: false), (address, reason) =>
+            Reserve(id, allocator, asked.Address, new(asked.Container, ByLabel: false), (address, reason) =>
             {
                 if (address is { } found)
                 {
-                    context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(book, found)) { IsIpamOnly = context.Table.Network(id)?.IsIpamOnly == true });
+                    context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(allocator, found)) { IsIpamOnly = context.Table.Network(id)?.IsIpamOnly == true });
                 }
                 else
                 {
@@ -46,14 +46,14 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     public void Former(long request, GetFormerContainers asked)
     {
         NetworkId id = PoolName.TryParse(asked.PoolId, out PoolName name) ? Resolve(name) : default;
-        if (context.Allocators.Find(id) is not { } book)
+        if (context.Allocators.Find(id) is not { } allocator)
         {
             context.Outbox.Reply(request, new FormerContainers([]));
             return;
         }
 
-        KeepFixed(id, book);
-        (string Container, uint Address, bool ByLabel, string Name)[] former = [.. book.Former().Where(one => !one.ByLabel)];
+        KeepFixed(id, allocator);
+        (string Container, uint Address, bool ByLabel, string Name)[] former = [.. allocator.Former().Where(one => !one.ByLabel)];
         context.Outbox.Reply(request, new FormerContainers([.. former.Select(one => one.Container)])
         {
             Named = former.Where(one => asked.Name.Length > 0 && one.Name == asked.Name).Select(one => one.Container).FirstOrDefault(""),
@@ -63,9 +63,9 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
 
     public void Forget(long request, ForgetContainer asked)
     {
-        foreach ((_, AddressAllocator book) in context.Allocators.All)
+        foreach ((_, AddressAllocator allocator) in context.Allocators.All)
         {
-            book.Forget(asked.Container);
+            allocator.Forget(asked.Container);
         }
 
         context.Outbox.Reply(request, Acknowledged.Instance);
@@ -75,19 +75,18 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     {
         if (PoolName.TryParse(asked.PoolId, out PoolName name)
             && new[] { name.Network, Resolve(name) }.Select(context.Allocators.Find)
-                .FirstOrDefault(given => given?.State(asked.Address) is { Phase: AddressPhase.Reserved or AddressPhase.Bound }) is { } book
-            && book.State(asked.Address) is { } state
+                .FirstOrDefault(given => given?.State(asked.Address) is { Phase: AddressPhase.Reserved or AddressPhase.Bound }) is { } allocator
+            && allocator.State(asked.Address) is { } state
             && (state.Phase == AddressPhase.Reserved || context.Settings.Sabotage == Sabotage.ReleaseBoundAddresses))
         {
-            book.Hold(asked.Address, context.Now);
+            allocator.Hold(asked.Address, context.Now);
         }
 
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
     /// <summary>
-    /// The network that a pool's addresses come from: the one that it was made for, or, where the engine's network has come to stand for
-    /// another, the one that has its subnet now.
+    /// The network that a pool's addresses come from: the one that it was created for or, if the engine's network was rebound, the one that has its subnet now.
     /// </summary>
     private NetworkId Resolve(PoolName name) =>
         context.Table.Network(name.Network) is not null || context.Allocators.Find(name.Network) is not null || name.Subnet is not { } subnet
@@ -96,48 +95,48 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
                 ?? name.Network;
 
     /// <summary>Reserves an address, of another host's block if need be, and calls <paramref name="done"/> with it or with a reason.</summary>
-    /// <param name="tenant">Whose former address it should be if nobody has taken that.</param>
-    public void Reserve(NetworkId id, AddressAllocator book, uint? wanted, Tenant tenant, Action<uint?, string> done)
+    /// <param name="tenant">The container, which gets its previous address back if that is still free.</param>
+    public void Reserve(NetworkId id, AddressAllocator allocator, uint? wanted, Tenant tenant, Action<uint?, string> done)
     {
-        if (_firsts.Wait(id, () => ReserveLater(id, book, wanted, tenant, done)))
+        if (_firsts.Wait(id, () => ReserveLater(id, allocator, wanted, tenant, done)))
         {
             return;
         }
 
-        KeepFixed(id, book);
+        KeepFixed(id, allocator);
         NetworkView? network = context.Table.Network(id);
         if (network is { IsIpamOnly: true })
         {
-            IpamOnlyNetworks.KeepHostsOut(context, book);
+            IpamOnlyNetworks.KeepHostsOut(context, allocator);
         }
 
-        string title = network is { IsIpamOnly: false } ? network.Title : $"subnet {book.Subnet}";
+        string title = network is { IsIpamOnly: false } ? network.Title : $"subnet {allocator.Subnet}";
         if (network is { Closing: true })
         {
             done(null, $"network {network.Record.Name} is being removed: use another");
         }
         else if (network is { NameLoses: true })
         {
-            done(null, $"{title} was made on two hosts at once, and the other one stays: remove this one and use the other");
+            done(null, $"{title} was created on two hosts at once, and the other one won: remove this one and use the other");
         }
         else if (context.Table.SubnetWinner(id) is { } winner)
         {
-            done(null, $"{title} overlaps {winner.Title}, made on "
-                + $"{context.Table.NameOf(winner.Creator)} at the same time, which stays: remove one of the two");
+            done(null, $"{title} overlaps {winner.Title}, which was created on "
+                + $"{context.Table.NameOf(winner.Creator)} at the same time and won: remove one of the two");
         }
         else if (wanted is { } address)
         {
-            ReserveWanted(id, book, title, address, tenant, done);
+            ReserveWanted(id, allocator, title, address, tenant, done);
         }
-        else if (book.FormerOf(tenant.Container) is { } former)
+        else if (allocator.FormerOf(tenant.Container) is { } former)
         {
-            book.Reserve(former, context.Now, tenant.Container, tenant.ByLabel);
+            allocator.Reserve(former, context.Now, tenant.Container, tenant.ByLabel);
             done(former, "");
         }
-        else if (book.FindFree() is { } free)
+        else if (allocator.FindFree() is { } free)
         {
-            book.GoOnBehind(free);
-            book.Reserve(free, context.Now, tenant.Container, tenant.ByLabel);
+            allocator.GoOnBehind(free);
+            allocator.Reserve(free, context.Now, tenant.Container, tenant.ByLabel);
             done(free, "");
         }
         else
@@ -147,13 +146,13 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
                 null,
                 32,
                 context.Now,
-                refusal => ReserveFound(id, book, title, tenant, refusal, done),
-                () => book.FindRecentlyReleased() is not null,
-                book.Subnets.Further.IsEmpty && !book.IsLimited ? [] : [.. book.Ranges]);
+                refusal => ReserveFound(id, allocator, title, tenant, refusal, done),
+                () => allocator.FindRecentlyReleased() is not null,
+                allocator.Subnets.Further.IsEmpty && !allocator.IsLimited ? [] : [.. allocator.Ranges]);
         }
     }
 
-    /// <summary>Says who has an address, as the donor's answer to a host that wants it.</summary>
+    /// <summary>Describes what uses an address, for the donor's refusal to a host that wants it.</summary>
     public string DescribeUse(NetworkId id, uint address)
     {
         string text = Text(id, address);
@@ -165,35 +164,35 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
 
         string self = context.Table.NameOf(context.Self);
-        return context.Allocators.Find(id) is not { } book ? $"{self} does not own address {text}"
+        return context.Allocators.Find(id) is not { } allocator ? $"{self} does not own address {text}"
             : AuxiliaryName(id, address) is { } auxiliary
-                ? $"address {text} is reserved for {auxiliary}, which is outside of Docker: the network was made with --aux-address {auxiliary}={text}"
-            : address == book.GatewayFor(address) ? $"address {text} is reserved: it is the gateway of {Subnet(id, book, address)}"
-            : book.IsSpecial(address) && HostAt(address) is { } host ? $"address {text} is that of host {host}: choose another --ip"
-            : book.IsSpecial(address) ? $"address {text} is reserved in every subnet: it is the first or the last of {Subnet(id, book, address)}"
-            : book.State(address)?.Phase switch
+                ? $"address {text} is reserved for {auxiliary}, which is outside of Docker: the network was created with --aux-address {auxiliary}={text}"
+            : address == allocator.GatewayFor(address) ? $"address {text} is reserved: it is the gateway of {Subnet(id, allocator, address)}"
+            : allocator.IsSpecial(address) && HostAt(address) is { } host ? $"address {text} belongs to host {host}: choose another --ip"
+            : allocator.IsSpecial(address) ? $"address {text} is reserved in every subnet: it is the first or the last of {Subnet(id, allocator, address)}"
+            : allocator.State(address)?.Phase switch
             {
                 null => $"address {text} no longer belongs to {self}: try again",
-                _ when pools.Find(id) is not null => $"address {text} is asked for twice: each --aux-address needs an address of its own",
+                _ when pools.Find(id) is not null => $"address {text} is requested twice: each --aux-address needs an address of its own",
                 _ when context.Table.Network(id) is { IsIpamOnly: true } => $"address {text} is in use on {self}, on a network of another driver",
                 _ => $"address {text} is reserved on {self} for a container that is starting",
             };
     }
 
-    private void KeepFixed(NetworkId id, AddressAllocator book)
+    private void KeepFixed(NetworkId id, AddressAllocator allocator)
     {
         if (context.Table.Network(id) is { } network)
         {
-            book.KeepFixed(network.Uses);
+            allocator.KeepFixed(network.Uses);
         }
     }
 
     private string Text(NetworkId id, uint address) => context.Table.Network(id)?.Record.TextOf(address) ?? Ipv4.ToText(address);
 
-    private string Subnet(NetworkId id, AddressAllocator book, uint address) =>
-        context.Table.Network(id)?.Record is { HasIpv4: false } record ? record.Subnets : SubnetOf(book, address).ToString();
+    private string Subnet(NetworkId id, AddressAllocator allocator, uint address) =>
+        context.Table.Network(id)?.Record is { HasIpv4: false } record ? record.Subnets : SubnetOf(allocator, address).ToString();
 
-    private static Block SubnetOf(AddressAllocator book, uint address) => book.Subnets.Holding(address) ?? book.Subnet;
+    private static Block SubnetOf(AddressAllocator allocator, uint address) => allocator.Subnets.Holding(address) ?? allocator.Subnet;
 
     private string? HostAt(uint address) => context.Table.Nodes.Values
         .FirstOrDefault(host => host.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork && Ipv4.ToUnit(host.Vtep) == address)?.Name;
@@ -201,7 +200,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     private string? AuxiliaryName(NetworkId id, uint address) =>
         context.Table.Network(id)?.Record.Excluded.Where(excluded => excluded.Address == address).Select(excluded => excluded.Name).FirstOrDefault();
 
-    /// <summary>Docker takes the auxiliary addresses of each network that it makes, and so of each mirror, before it makes it.</summary>
+    /// <summary>Docker requests a network's auxiliary addresses before it creates the network, and so for each mirror too.</summary>
     private bool IsMirroring(NetworkId id, uint address) => AuxiliaryName(id, address) is not null && !networks.IsBound(id);
 
     private AddressAllocator? OpenAllocator(NetworkId id) =>
@@ -210,9 +209,9 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
             ? context.Allocators.Open(id, network.Record, context.Now)
             : null);
 
-    private void RequestGateway(long request, NetworkId id, AddressAllocator book, Block subnet, uint? wanted)
+    private void RequestGateway(long request, NetworkId id, AddressAllocator allocator, Block subnet, uint? wanted)
     {
-        uint known = book.GatewayFor(subnet.Start);
+        uint known = allocator.GatewayFor(subnet.Start);
         if (wanted is { } gateway && gateway != known)
         {
             if (pools.Find(id) is not { } pool || !subnet.Contains(gateway))
@@ -227,32 +226,32 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         context.Outbox.Reply(request, new AddressGranted(wanted ?? known, subnet));
     }
 
-    private void ReserveLater(NetworkId id, AddressAllocator book, uint? wanted, Tenant tenant, Action<uint?, string> done)
+    private void ReserveLater(NetworkId id, AddressAllocator allocator, uint? wanted, Tenant tenant, Action<uint?, string> done)
     {
-        if (context.Allocators.Find(id) == book)
+        if (context.Allocators.Find(id) == allocator)
         {
-            Reserve(id, book, wanted, tenant, done);
+            Reserve(id, allocator, wanted, tenant, done);
         }
         else
         {
-            done(null, $"the network with the subnet {book.Subnet} was removed a moment ago");
+            done(null, $"the network with the subnet {allocator.Subnet} was removed a moment ago");
         }
     }
 
-    private void ReserveWanted(NetworkId id, AddressAllocator book, string title, uint address, Tenant tenant, Action<uint?, string> done)
+    private void ReserveWanted(NetworkId id, AddressAllocator allocator, string title, uint address, Tenant tenant, Action<uint?, string> done)
     {
-        if (book.Subnets.Holding(address) is null || book.IsSpecial(address))
+        if (allocator.Subnets.Holding(address) is null || allocator.IsSpecial(address))
         {
-            done(null, book.IsSpecial(address)
+            done(null, allocator.IsSpecial(address)
                 ? DescribeUse(id, address)
                 : $"address {Text(id, address)} is outside of {title}: choose one in it");
             return;
         }
 
         bool ours = context.Ledger.Space(SpaceId.Of(id)).Covering(Block.Single(address)) is not null;
-        if (book.IsVacant(address))
+        if (allocator.IsVacant(address))
         {
-            book.Reserve(address, context.Now, tenant.Container, tenant.ByLabel);
+            allocator.Reserve(address, context.Now, tenant.Container, tenant.ByLabel);
             done(address, "");
         }
         else if (ours || IsTakenOutOfReach(id, address))
@@ -265,7 +264,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
             {
                 if (refusal is null)
                 {
-                    book.Reserve(address, context.Now, tenant.Container, tenant.ByLabel);
+                    allocator.Reserve(address, context.Now, tenant.Container, tenant.ByLabel);
                     done(address, "");
                 }
                 else
@@ -278,27 +277,27 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
     }
 
-    /// <summary>What rests here comes before what rests elsewhere; both only when nobody that can be asked has a free one.</summary>
-    private void ReserveFound(NetworkId id, AddressAllocator book, string title, Tenant tenant, string? refusal, Action<uint?, string> done)
+    /// <summary>Falls back on recently released addresses, local ones first, only if no reachable host has a free one.</summary>
+    private void ReserveFound(NetworkId id, AddressAllocator allocator, string title, Tenant tenant, string? refusal, Action<uint?, string> done)
     {
-        if ((book.FindFree() ?? book.FindRecentlyReleased()) is { } found)
+        if ((allocator.FindFree() ?? allocator.FindRecentlyReleased()) is { } found)
         {
-            book.GoOnBehind(found);
-            book.Reserve(found, context.Now, tenant.Container, tenant.ByLabel);
+            allocator.GoOnBehind(found);
+            allocator.Reserve(found, context.Now, tenant.Container, tenant.ByLabel);
             done(found, "");
         }
         else
         {
-            string where = book.IsLimited ? $" in its range {string.Join(", ", book.Ranges)}" : "";
-            done(null, $"{title} has no free address{where}: {refusal ?? "another container took the last one"} ({_exhaustion.Describe(id, book)})");
+            string where = allocator.IsLimited ? $" in its range {string.Join(", ", allocator.Ranges)}" : "";
+            done(null, $"{title} has no free address{where}: {refusal ?? "another container took the last one"} ({_exhaustion.Describe(id, allocator)})");
         }
     }
 
-    /// <summary>Whoever has it would be asked in vain. One that can be reached knows better than this host whether it still has it.</summary>
+    /// <summary>An unreachable host uses the address, so asking is pointless. A reachable one is asked, as the replica may be stale.</summary>
     private bool IsTakenOutOfReach(NetworkId id, uint address) =>
         context.Table.Endpoints(id).At(address).Any(endpoint => endpoint.Owner != context.Self && !context.Requester.Peers.Contains(endpoint.Owner));
 }
 
 /// <summary>The container that an address is for.</summary>
-/// <param name="Container">The engine's id of it; empty when that is not known.</param>
+/// <param name="Container">Its id in the engine; empty if unknown.</param>
 public readonly record struct Tenant(string Container, bool ByLabel);

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Ipam;
 
-/// <summary>Addresses that a user keeps for what is outside of Docker (<c>--aux-address</c>).</summary>
+/// <summary>Addresses that a user reserves for use outside Docker (<c>--aux-address</c>).</summary>
 internal static class AuxiliaryAddresses
 {
     /// <summary>Why these auxiliary addresses cannot be kept, as a sentence; null when they can.</summary>

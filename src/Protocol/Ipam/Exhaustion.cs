@@ -2,25 +2,25 @@ using MeshNet.Protocol.Ownership;
 
 namespace MeshNet.Protocol.Ipam;
 
-/// <summary>Says where the addresses of a network are when none can be had.</summary>
+/// <summary>Explains where a network's addresses are when it is exhausted.</summary>
 internal sealed class Exhaustion(MeshContext context)
 {
-    public string Describe(NetworkId id, AddressAllocator book)
+    public string Describe(NetworkId id, AddressAllocator allocator)
     {
         EndpointView[] endpoints = [.. context.Table.Network(id)?.Endpoints.Values ?? []];
         SortedSet<uint> known = [.. endpoints.Select(endpoint => endpoint.Address)];
-        int starting = book.States.Count(pair =>
+        int starting = allocator.States.Count(pair =>
             pair.Value.Phase == AddressPhase.Reserved || (pair.Value.Phase == AddressPhase.Bound && !known.Contains(pair.Key)));
-        known.UnionWith(book.Special);
+        known.UnionWith(allocator.Special);
         List<string> parts = [$"{endpoints.Length} {(endpoints.Length == 1 ? "is" : "are")} in use{PerHost(endpoints)}"];
         if (starting > 0)
         {
-            parts.Add($"{starting} reserved on {context.Table.NameOf(context.Self)}, which asks");
+            parts.Add($"{starting} reserved on this host ({context.Table.NameOf(context.Self)})");
         }
 
-        if (book.FixedVacant > 0)
+        if (allocator.FixedVacant > 0)
         {
-            parts.Add($"{book.FixedVacant} kept as the --ip of containers that do not run");
+            parts.Add($"{allocator.FixedVacant} kept as the --ip of stopped containers");
         }
 
         int auxiliary = context.Table.Network(id)?.Record.Excluded.Count() ?? 0;
@@ -30,7 +30,7 @@ internal sealed class Exhaustion(MeshContext context)
         }
 
         parts.AddRange(Elsewhere(id, known));
-        ulong addresses = book.Ranges.Aggregate((ulong)auxiliary, (sum, range) => sum + range.Size - (ulong)book.Special.Count(range.Contains));
+        ulong addresses = allocator.Ranges.Aggregate((ulong)auxiliary, (sum, range) => sum + range.Size - (ulong)allocator.Special.Count(range.Contains));
         return $"of its {addresses} addresses, {string.Join(", ", parts)}";
     }
 
@@ -44,8 +44,8 @@ internal sealed class Exhaustion(MeshContext context)
         return hosts.Length == 0 ? "" : $" ({string.Join(", ", hosts)})";
     }
 
-    /// <summary>What others own without a container that this host knows of.</summary>
-    /// <param name="known">Those of containers, and those that no container gets.</param>
+    /// <summary>Addresses that other hosts own and that no known container uses.</summary>
+    /// <param name="known">Addresses that are in use or reserved.</param>
     private IEnumerable<string> Elsewhere(NetworkId id, SortedSet<uint> known)
     {
         SortedDictionary<NodeId, ulong> held = [];

@@ -1,9 +1,8 @@
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
-/// The first address that this host gives in a network it has just heard of waits until all live members hold the network's record
-/// (R16): of two networks of one name that two connected hosts make at once, one has lost before either has an address, and
-/// simply goes.
+/// Delays this host's first allocation in a new network until all live members hold the network's record (R16). If two connected hosts create the same name at once,
+/// one network thus loses before either has allocated, and is simply dropped.
 /// </summary>
 internal sealed class FirstAddresses(MeshContext context)
 {
@@ -12,7 +11,7 @@ internal sealed class FirstAddresses(MeshContext context)
 
     private readonly SortedDictionary<NetworkId, List<Action>> _waiting = [];
 
-    /// <summary>At start: what the disk holds is old.</summary>
+    /// <summary>Networks loaded from disk at start need no wait.</summary>
     public void Load()
     {
         foreach (NetworkView network in context.Table.Networks)
@@ -21,7 +20,7 @@ internal sealed class FirstAddresses(MeshContext context)
         }
     }
 
-    /// <summary>True when it has to wait; <paramref name="goOn"/> is called when that is over.</summary>
+    /// <summary>True if the caller must wait; <paramref name="goOn"/> is called afterwards.</summary>
     public bool Wait(NetworkId id, Action goOn)
     {
         if (_waiting.TryGetValue(id, out List<Action>? others))

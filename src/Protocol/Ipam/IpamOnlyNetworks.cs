@@ -4,9 +4,8 @@ using MeshNet.Protocol.Ownership;
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
-/// Networks of other drivers whose addresses come from us, such as macvlan networks on one link of several hosts: those of one subnet share
-/// one space in the whole mesh, which is a network without a name and an overlay. Every host that has such a network holds its record, and
-/// with the last of these the space ends.
+/// Networks of other drivers that use our IPAM, such as macvlan networks on a shared link. Those with the same subnet share one mesh-wide address space, stored as a
+/// network without a name or an overlay. Every host that has such a network holds its record, and the space is deleted with the last record.
 /// </summary>
 public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, NetworkService networks, Subnets subnets)
 {
@@ -26,7 +25,7 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
         }
         else
         {
-            // It is older than what this host remembers: its pool has lapsed, or the store was lost.
+            // This host has no record of the network's pool: it expired, or the store was lost.
             pools.Make(asked.Subnet.ToString(), (made, reason) =>
             {
                 if (made is null)
@@ -41,10 +40,10 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
         }
     }
 
-    /// <summary>Keeps what this host holds in line with what its engine has, and ends what nobody holds.</summary>
+    /// <summary>Reconciles this host's records with its engine's networks, and deletes spaces that no host holds.</summary>
     public void Advance()
     {
-        // This runs after every input, so it looks at no network of our own driver.
+        // This runs after every input, so it skips the networks of our own driver.
         ImmutableArray<NetworkView> ipamOnly = context.Table.IpamOnlyNetworks;
         foreach (NetworkBinding binding in ipamOnly.Where(IsLost).SelectMany(lost => networks.Bound.Where(bound => bound.Network == lost.Id)).ToArray())
         {
@@ -65,11 +64,11 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
             {
                 context.Journal.Delete(RecordKey.Network(id));
             }
-            else if (context.Allocators.Find(id) is { } book)
+            else if (context.Allocators.Find(id) is { } allocator)
             {
-                // Each host's network has a range of its own, and what others hold of the space has theirs.
+                // The range is per host, so take it from our own record, not from another host's.
                 NetworkRecord record = NetworkRecord.Decode(held);
-                book.Range = record.Range ?? record.Subnet;
+                allocator.Range = record.Range ?? record.Subnet;
             }
         }
 
@@ -83,15 +82,15 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
         }
     }
 
-    /// <summary>The hosts' own underlay addresses are nobody else's: a macvlan network has the subnet of the link that it is on.</summary>
-    public static void KeepHostsOut(MeshContext context, AddressAllocator book) => book.KeepOut(
+    /// <summary>Excludes the hosts' underlay addresses: a macvlan network has the subnet of the link that it is on.</summary>
+    public static void KeepHostsOut(MeshContext context, AddressAllocator allocator) => allocator.KeepOut(
     [
         .. from host in context.Table.Nodes.Values
            where host.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork
            select Ipv4.ToUnit(host.Vtep),
     ]);
 
-    /// <summary>Two hosts made the space at once, and this one's has given out nothing: it goes over to the other.</summary>
+    /// <summary>Two hosts created the space at once and ours has allocated nothing, so it merges into the winner.</summary>
     private bool IsLost(NetworkView own) =>
         context.Table.SubnetWinner(own.Id) is { IsIpamOnly: true } winner
         && winner.Record.Subnet == own.Record.Subnet

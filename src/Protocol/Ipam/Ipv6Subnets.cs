@@ -1,20 +1,17 @@
 namespace MeshNet.Protocol.Ipam;
 
-/// <summary>
-/// IPv6 subnets for networks, and why one cannot be had. Nobody has to own one: each address in it goes with an IPv4 address, and that one
-/// has an owner.
-/// </summary>
+/// <summary>Chooses and validates networks' IPv6 subnets. They need no ownership: each address is paired with an IPv4 address, which has an owner.</summary>
 public sealed class Ipv6Subnets(MeshContext context)
 {
     private const byte AutomaticPrefix = 64;
 
-    /// <summary>The smallest subnet with a place for a container, beside the first, the last and the gateway's.</summary>
+    /// <summary>The smallest subnet with room for a container besides the first, last and gateway addresses.</summary>
     private const byte PrefixMax = 126;
 
-    /// <summary>Some host may have a route to a good part of all unique local addresses. It has none to all of them.</summary>
+    /// <summary>Bounds the random draws: a host may have a route to much of the ULA space, but not to all of it.</summary>
     private const int DrawsMax = 16;
 
-    /// <summary>The smallest packet that every IPv6 link carries (RFC 8200, 5). A kernel switches IPv6 off on a link that carries less.</summary>
+    /// <summary>The minimum IPv6 MTU (RFC 8200, 5). The kernel disables IPv6 on a link with a smaller one.</summary>
     public const int MtuMin = 1280;
 
     /// <summary>Unique local addresses (RFC 4193): 56 random bits are as good as unique, so no host has to be asked.</summary>
@@ -23,7 +20,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     /// <summary>What containers can have: global unicast and unique local addresses.</summary>
     private static readonly ImmutableArray<Ipv6Subnet> s_usable = [new((UInt128)1 << 125, 3), new((UInt128)0xfc << 120, 7)];
 
-    /// <summary>IpamDriver.RequestPool for IPv6. Which network it is for is told when that is bound, so nothing is kept.</summary>
+    /// <summary>IpamDriver.RequestPool for IPv6. Stateless: the subnet is passed again when the network is bound.</summary>
     public void Request(long request, RequestPool asked)
     {
         if (Choose(asked.Pool, out Ipv6Subnet subnet) is { } reason)
@@ -40,7 +37,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     /// <param name="wanted">CIDR notation, or empty for a new one; null: the network carries only IPv4.</param>
     /// <param name="pool">Its IPv4 subnet and gateway.</param>
     /// <param name="gateway">The IPv6 gateway that Docker shows; null where there is none.</param>
-    /// <param name="mtu">What the network asks for, in bytes; 0: what the underlay carries.</param>
+    /// <param name="mtu">The requested MTU in bytes; 0 derives it from the underlay.</param>
     /// <returns>Null, or why there is none, as a sentence.</returns>
     public string? Find(string? wanted, ProvisionalPool pool, IPAddress? gateway, int mtu, out Ipv6Subnet? subnet)
     {
@@ -59,24 +56,24 @@ public sealed class Ipv6Subnets(MeshContext context)
         IPAddress counterpart = chosen.Counterpart(pool.Gateway, pool.Subnet);
         return gateway?.Equals(counterpart) != false
             ? null
-            : $"the gateways {Ipv4.ToText(pool.Gateway)} and {gateway} are not at the same place in their subnets: leave out --gateway, or give "
+            : $"the gateways {Ipv4.ToText(pool.Gateway)} and {gateway} are not at the same offset in their subnets: leave out --gateway, or give "
                 + $"--subnet {chosen} --gateway {counterpart}";
     }
 
-    /// <summary>Finds the subnet of a network that is to carry only IPv6, and the places of its addresses.</summary>
+    /// <summary>Finds the subnet of an IPv6-only network, and its gateway's offset.</summary>
     /// <param name="wanted">CIDR notation, or empty for a new one.</param>
     /// <param name="gateway">The gateway that Docker shows; null where there is none.</param>
     /// <returns>Null, or why there is none, as a sentence.</returns>
-    public string? FindAlone(string wanted, IPAddress? gateway, out Ipv6Subnet subnet, out uint gatewayPlace)
+    public string? FindAlone(string wanted, IPAddress? gateway, out Ipv6Subnet subnet, out uint gatewayOffset)
     {
-        gatewayPlace = 1;
+        gatewayOffset = 1;
         if (Choose(wanted, out subnet) is { } reason)
         {
             return reason;
         }
 
         return subnet.PrefixLength > PrefixMax ? $"subnet {subnet} has no room for containers: choose a larger one, such as a /64"
-            : gateway is not null && !subnet.TryFind(gateway, subnet.ConcurrencyLimit, out gatewayPlace)
+            : gateway is not null && !subnet.TryFind(gateway, subnet.ConcurrencyLimit, out gatewayOffset)
                 ? $"the gateway {gateway} is not among the first {subnet.ConcurrencyLimit.Size} addresses of {subnet}: leave out --gateway, or choose a lower one"
             : null;
     }
@@ -91,13 +88,13 @@ public sealed class Ipv6Subnets(MeshContext context)
 
         if (!Ipv6Subnet.TryParse(wanted, out subnet))
         {
-            return $"'{wanted}' is not an IPv6 subnet: write it like fd12:3456:789a:1::/64, with only zeros behind the prefix";
+            return $"'{wanted}' is not an IPv6 subnet: write it like fd12:3456:789a:1::/64, with all host bits zero";
         }
 
         Ipv6Subnet found = subnet;
         return s_usable.Any(usable => usable.Contains(found.Start) && found.PrefixLength >= usable.PrefixLength)
             ? null
-            : $"subnet {subnet} is not for containers: choose one in fd00::/8, or leave it out";
+            : $"subnet {subnet} cannot be used for containers: choose one in fd00::/8, or leave it out";
     }
 
     /// <summary>A subnet at random that overlaps nothing; the last one drawn, if all did.</summary>
@@ -133,7 +130,7 @@ public sealed class Ipv6Subnets(MeshContext context)
         return Overlap(subnet);
     }
 
-    /// <summary>Which network of the mesh, or what else on a host, has a part of the subnet already.</summary>
+    /// <summary>Describes the mesh network or host subnet that overlaps this one, if any.</summary>
     private string? Overlap(Ipv6Subnet subnet)
     {
         foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)

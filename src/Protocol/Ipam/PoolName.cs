@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
-/// What Docker names a pool by in its later calls: the network's id and the subnet. The subnet finds the network again where the engine's
-/// network has come to stand for another than it was made for (R16). Earlier versions named the id alone.
+/// The pool id that Docker passes in later calls: the network's id and the subnet. The subnet finds the network again if the engine's network was rebound to another
+/// (R16). Earlier versions used the id alone.
 /// </summary>
 public readonly record struct PoolName(NetworkId Network, Block? Subnet)
 {

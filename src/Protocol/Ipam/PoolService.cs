@@ -12,9 +12,9 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     {
         _pools[pool.Id] = (pool, context.Now);
         subnets.Load(pool.Subnets);
-        AddressAllocator book = context.Allocators.Open(pool.Id, pool.Subnet, pool.Gateway, context.Now);
-        book.Range = pool.Range ?? pool.Subnet;
-        book.Extend(pool.Further);
+        AddressAllocator allocator = context.Allocators.Open(pool.Id, pool.Subnet, pool.Gateway, context.Now);
+        allocator.Range = pool.Range ?? pool.Subnet;
+        allocator.Extend(pool.Further);
     }
 
     public void Request(long request, RequestPool asked)
@@ -28,7 +28,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         if (asked.V6 && asked.SubPool.Length > 0)
         {
             context.Outbox.Refuse(
-                request, $"--ip-range {asked.SubPool} is not possible: IPv6 addresses go with IPv4 addresses, so give a range of those, or leave it out");
+                request, $"--ip-range {asked.SubPool} is not possible: IPv6 addresses are derived from IPv4 addresses, so give an IPv4 range, or leave it out");
             return;
         }
 
@@ -70,7 +70,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         });
     }
 
-    /// <summary>Reads the part of a subnet that containers get addresses from unless they ask for one.</summary>
+    /// <summary>Parses <c>--ip-range</c>: the part of a subnet that dynamic addresses come from.</summary>
     /// <param name="text">CIDR notation, or empty for all of it.</param>
     /// <returns>Null, or what is wrong, as a sentence.</returns>
     public static string? FindRange(string subnetText, string text, out Block? range)
@@ -88,7 +88,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
 
         if (!Block.TryParse(subnetText, out Block subnet) || !subnet.Contains(part))
         {
-            return $"--ip-range {part} is not in {(subnetText.Length == 0 ? "a subnet of yours: add --subnet" : subnetText)}";
+            return $"--ip-range {part} is not in {(subnetText.Length == 0 ? "an explicit subnet: add --subnet" : subnetText)}";
         }
 
         range = part == subnet ? null : part;
@@ -109,7 +109,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         return limited;
     }
 
-    /// <summary>Makes a pool with a random id, which becomes its network's, and owns all of its addresses at birth.</summary>
+    /// <summary>Creates a pool with a random id, which becomes its network's. This host initially owns all its addresses.</summary>
     public void Make(string subnetText, Action<ProvisionalPool?, string> done)
     {
         if (Block.TryParse(subnetText, out Block wanted) && _pools.Values.SelectMany(made => made.Pool.Subnets.All).Where(wanted.Overlaps).ToArray() is [var other, ..])
@@ -130,7 +130,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         });
     }
 
-    /// <summary>Makes one of several subnets, which have the order of their addresses however they were typed.</summary>
+    /// <summary>Creates one pool from several subnets, sorted by address.</summary>
     /// <param name="range">Limits the subnet that it is in.</param>
     public void MakeAll(ImmutableArray<string> subnetTexts, Block? range, Action<ProvisionalPool?, string> done) => MakeNext(
         [.. subnetTexts.OrderBy(text => Block.TryParse(text, out Block subnet) ? subnet : default)], [], range, done);
@@ -162,7 +162,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             done(whole, "");
         });
 
-    /// <summary>Makes one of what nobody else can have: the block of <see cref="Make"/>, or the places of an IPv6 subnet.</summary>
+    /// <summary>Creates a pool on a block that no other host can have: one from <see cref="Make"/>, or an IPv6 subnet's offsets.</summary>
     public ProvisionalPool Found(Block block, uint gateway)
     {
         ProvisionalPool pool = new(new NetworkId(context.Random.NextUInt128()), block, gateway, context.Settings.AutomaticPool.Contains(block));
@@ -187,7 +187,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
-    /// <summary>Nothing is known yet about who has asked for the pool.</summary>
+    /// <summary>Whether no network has bound the pool yet.</summary>
     public bool IsProvisional(string poolId) => PoolName.TryParse(poolId, out PoolName name) && Find(name.Network) is not null;
 
     public ProvisionalPool? Find(NetworkId id) =>
@@ -195,13 +195,13 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
 
     public ProvisionalPool? FindBySubnet(Block subnet) => _pools.Values.FirstOrDefault(made => made.Pool.Subnet == subnet).Pool;
 
-    /// <summary>The pool as it will be when the others are part of it that Docker has asked for, one for each further subnet of the network.</summary>
-    /// <param name="further">With the gateways that Docker settled on; each has the range that its pool was asked for with.</param>
+    /// <summary>The pool as it will be after merging the pools that Docker requested for the network's additional subnets.</summary>
+    /// <param name="further">With the gateways that Docker chose; each gets the range requested for its pool.</param>
     public ProvisionalPool WithAll(ProvisionalPool pool, ImmutableArray<NetworkSubnet> further) => pool.Further.Length == further.Length
         ? pool
         : pool with { Further = [.. further.Select(part => part with { Range = FindBySubnet(part.Subnet)?.Range })] };
 
-    /// <summary>Makes that so: a network's addresses are one space.</summary>
+    /// <summary>Merges the additional subnets' pools into this one: a network has one address space.</summary>
     public void Join(ProvisionalPool whole)
     {
         if (whole.Further.IsEmpty)
@@ -240,7 +240,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         subnets.GiveBack(pool.Subnets);
     }
 
-    /// <summary>Docker forgets pools it was granted; those that nothing has bound in time go back (R15).</summary>
+    /// <summary>Docker can leak pools, so those not bound in time are released (R15).</summary>
     public void DropStale()
     {
         foreach ((ProvisionalPool pool, TimeSpan madeAt) in _pools.Values.ToArray())

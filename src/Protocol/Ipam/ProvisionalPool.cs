@@ -7,7 +7,7 @@ public sealed record ProvisionalPool(NetworkId Id, Block Subnet, uint Gateway, b
     /// <summary>Docker's <c>--ip-range</c>; null: the whole subnet.</summary>
     public Block? Range { get; init; }
 
-    /// <summary>The other subnets of the network that is being made, each of which was a pool of its own.</summary>
+    /// <summary>The new network's additional subnets, each of which began as a separate pool.</summary>
     public ImmutableArray<NetworkSubnet> Further { get; init; } = [];
 
     public NetworkSubnets Subnets => new(Subnet, Further);

@@ -2,10 +2,7 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Ipam;
 
-/// <summary>
-/// The ends of endpoints, on any host, that this node has heard of lately: from them a report can say which addresses rest there.
-/// They decide nothing.
-/// </summary>
+/// <summary>Addresses recently released on any host, as seen in endpoint deletions. Used only for reports, never for allocation.</summary>
 public sealed class RecentReleases
 {
     private const int ReleasesMax = 65_536;
@@ -13,7 +10,7 @@ public sealed class RecentReleases
     private readonly SortedDictionary<(NetworkId Network, uint Address), TimeSpan> _at = [];
     private readonly Queue<((NetworkId Network, uint Address) Released, TimeSpan At)> _order = new();
 
-    /// <param name="memory">For how long anybody asks.</param>
+    /// <param name="memory">How long releases are retained.</param>
     public void Apply(RecordChange change, TimeSpan now, TimeSpan memory)
     {
         if (change.Key.Kind != RecordKind.Endpoint || change.Old is not { } old || change.New is not null)

@@ -1,11 +1,11 @@
 namespace MeshNet.Protocol.Ipam;
 
-/// <summary>Finds the networks whose subnets overlap one, without a look at the others. IPv4 subnets stand in the top 32 bits.</summary>
+/// <summary>Finds the networks that overlap a subnet, without a full scan. IPv4 subnets occupy the top 32 bits.</summary>
 internal sealed class SubnetIndex
 {
     private readonly SortedSet<(UInt128 Start, byte PrefixLength, UInt128 Network)> _subnets = [];
 
-    /// <summary>All that a subnet ever had: there are few.</summary>
+    /// <summary>Every prefix length ever added; there are few.</summary>
     private readonly SortedSet<byte> _prefixLengths = [];
 
     public static Ipv6Subnet Widen(Block subnet) => new((UInt128)subnet.Start << 96, subnet.PrefixLength);
@@ -18,7 +18,7 @@ internal sealed class SubnetIndex
 
     public void Remove(Ipv6Subnet subnet, NetworkId network) => _subnets.Remove((subnet.Start, subnet.PrefixLength, network.Value));
 
-    /// <summary>Two subnets overlap only if one holds the other: first those that hold this one, then those that it holds.</summary>
+    /// <summary>Two subnets overlap only if one contains the other: returns the supernets, then the subnets.</summary>
     public IEnumerable<NetworkId> Overlapping(Ipv6Subnet subnet) => _prefixLengths
         .Where(length => length < subnet.PrefixLength)
         .Select(length => (Start: subnet.Start & ~HostBits(length), Length: length))

@@ -2,7 +2,7 @@ using MeshNet.Protocol.Ownership;
 
 namespace MeshNet.Protocol.Ipam;
 
-/// <summary>Subnets for networks: out of the automatic pool, or the one that the user names, and why one cannot be had.</summary>
+/// <summary>Allocates networks' subnets from the automatic pool, or validates the one that the user gave.</summary>
 public sealed class Subnets(MeshContext context)
 {
     /// <summary>The smallest subnet that holds a network, a broadcast, a gateway address and one container.</summary>
@@ -10,7 +10,7 @@ public sealed class Subnets(MeshContext context)
 
     private const int PrefixMin = 8;
 
-    /// <summary>What the Internet's standards keep for something else: no container can use an address out of these.</summary>
+    /// <summary>Special-purpose ranges, which containers cannot use.</summary>
     private static readonly ImmutableArray<(Block Block, string Use)> s_special =
     [
         (new(0x00000000, 8), "kept for \"this network\""),
@@ -20,10 +20,7 @@ public sealed class Subnets(MeshContext context)
         (new(0xF0000000, 4), "reserved"),
     ];
 
-    /// <summary>
-    /// The first sixteenth of the pool is used last: Swarm has the same default pool, begins at its first address, and does not look at what others
-    /// have.
-    /// </summary>
+    /// <summary>The first sixteenth of the pool is used last: Swarm has the same default pool, starts at its first address, and ignores other users of it.</summary>
     private uint _cursor = context.Settings.AutomaticPool.Start + (uint)(context.Settings.AutomaticPool.Size / 16);
 
     /// <summary>Finds a subnet, owned where it must be (R17), and calls <paramref name="done"/> with it or with a reason.</summary>
@@ -62,8 +59,8 @@ public sealed class Subnets(MeshContext context)
     }
 
     /// <summary>
-    /// Why no network of ours can have a subnet that is otherwise free: a host has something else there. Other drivers may still have it:
-    /// a macvlan network has the subnet of the link that it is on.
+    /// The error if a subnet overlaps a host's underlay address or local subnets. Other drivers may still use it: a macvlan network has the subnet of the link that
+    /// it is on.
     /// </summary>
     public string? Error(Block subnet)
     {
@@ -92,7 +89,7 @@ public sealed class Subnets(MeshContext context)
     /// <summary>The same for all subnets of a network.</summary>
     public string? Error(NetworkSubnets subnets) => subnets.All.Select(Error).FirstOrDefault(error => error is not null);
 
-    /// <summary>Takes what this host has routes to, and what its engine's other networks have.</summary>
+    /// <summary>Publishes the subnets of this host's routes and of its engine's other networks.</summary>
     public void Describe(long request, DescribeHostSubnets asked)
     {
         context.Journal.Put(RecordKey.HostSubnets, asked.Taken.Encode());
@@ -107,7 +104,7 @@ public sealed class Subnets(MeshContext context)
         }
     }
 
-    /// <summary>Marks those of the pool that the disk says we use.</summary>
+    /// <summary>Marks stored subnets as used in the automatic pool.</summary>
     public void Load(NetworkSubnets subnets)
     {
         foreach (Block subnet in subnets.All.Where(context.Settings.AutomaticPool.Contains))
@@ -134,7 +131,7 @@ public sealed class Subnets(MeshContext context)
 
             if (NextAutomatic(prefix) is not { } subnet)
             {
-                done(null, $"every free /{prefix} in this host's share of {context.Settings.AutomaticPool} overlaps something that a host of the mesh has "
+                done(null, $"every free /{prefix} in this host's share of {context.Settings.AutomaticPool} overlaps a subnet that a host of the mesh uses "
                     + "already: choose a subnet with --subnet");
                 return;
             }
@@ -148,9 +145,9 @@ public sealed class Subnets(MeshContext context)
     /// <summary>The next free subnet that overlaps nothing. Each attempt continues after the last, and their number is bounded.</summary>
     private Block? NextAutomatic(byte prefix)
     {
-        const int LooksMax = 4096;
+        const int AttemptsMax = 4096;
         uint from = _cursor;
-        for (int look = 0; look < LooksMax; look++)
+        for (int attempt = 0; attempt < AttemptsMax; attempt++)
         {
             if (Pool.FindFree(prefix, from) is not { } subnet)
             {
@@ -197,6 +194,6 @@ public sealed class Subnets(MeshContext context)
     }
 
     private string? Overlap(Block subnet) => context.Table.OpenOverlapping(subnet) is { } network
-        ? $"subnet {subnet} overlaps {network.Title}, made on {context.Table.NameOf(network.Creator)}: choose another --subnet, or remove that one"
+        ? $"subnet {subnet} overlaps {network.Title}, created on {context.Table.NameOf(network.Creator)}: choose another --subnet, or remove that one"
         : null;
 }

@@ -3,12 +3,12 @@ using MeshNet.Protocol.Ownership;
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
-/// The VNIs that this node gives its networks. Each search continues after the last one and starts over at the end, so that a number
-/// that was given back is used last: a host that missed the end of its network must not take another's packets for it.
+/// Allocates this node's VNIs round-robin, so that a released VNI is reused last: a host that missed a network's deletion must not accept another network's packets
+/// for it.
 /// </summary>
 internal sealed class Vnis
 {
-    /// <summary>Linux treats a VXLAN with this number as one without a number.</summary>
+    /// <summary>Linux treats VNI 0 as unset.</summary>
     private const uint Reserved = 0;
 
     private readonly MeshContext _context;

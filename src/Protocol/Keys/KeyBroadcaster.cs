@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Keys;
 
-/// <summary>Passes the newest letters on to those who have not said that they have the key. Everybody does, so the maker may die.</summary>
+/// <summary>Sends the newest wrapped keys to members that have not confirmed the key. Every host does, so the key's creator may die.</summary>
 internal sealed class KeyBroadcaster(MeshContext context, KeyMembers members)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -23,7 +23,7 @@ internal sealed class KeyBroadcaster(MeshContext context, KeyMembers members)
         context.Random.Shuffle(lacking);
         lacking.Take(context.Settings.PushFanOut).ToList().ForEach(Send);
 
-        // After a partition both sides may have retired the last key that they had in common: then neither hears the other, and this is all that gets through.
+        // After a partition both sides may have retired their last common key. Then this is the only message that gets through.
         NodeId[] away = [.. news.WrappedKeys.Select(wrappedKey => wrappedKey.To).Where(member => member != context.Self && !near.Contains(member) && Lacks(member))];
         if (away.Length > 0 && context.Random.Next(near.Count + 1) == 0)
         {

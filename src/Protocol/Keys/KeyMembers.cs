@@ -2,17 +2,17 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Keys;
 
-/// <summary>Who gets a new key, and how far each is with it, as the logs say.</summary>
+/// <summary>The recipients of a new key and their rotation progress, from the logs.</summary>
 internal sealed class KeyMembers(MeshContext context)
 {
     private readonly SortedDictionary<NodeId, KeyRecord> _records = [];
 
     public KnownKeys Known { get; } = new(context);
 
-    /// <summary>The highest stamp that anybody has shown.</summary>
+    /// <summary>The highest key stamp in any log.</summary>
     public ulong Stamp { get; private set; }
 
-    /// <summary>All that have not left and were not removed: a host that somebody shut out must not get in again by a new key.</summary>
+    /// <summary>Members that have neither left nor been removed: a new key must not readmit a removed host.</summary>
     public IEnumerable<NodeId> All =>
         context.Replicas.Logs.Where(log => log.Value(RecordKey.Node) is not null && !context.Epochs.IsRemoved(log.Owner)).Select(log => log.Owner);
 
@@ -40,13 +40,13 @@ internal sealed class KeyMembers(MeshContext context)
     {
         if (context.Epochs.Current is null)
         {
-            return "this host is still joining the mesh, and with another key nobody would let it in: wait until 'meshnet status' shows it as ready";
+            return "this host is still joining the mesh, and no host would admit it with a different key: wait until 'meshnet status' shows it as ready";
         }
 
         foreach (NodeId member in All.Where(member => Known.Of(member) is null))
         {
             NodeRecord node = NodeRecord.Decode(context.Replicas.Log(member)!.Value(RecordKey.Node)!);
-            return $"{node.Name} runs meshnet {node.Version}, which cannot change keys and would be shut out: "
+            return $"{node.Name} runs meshnet {node.Version}, which cannot rotate keys and would be locked out: "
                 + "upgrade it, or remove it with 'meshnet node rm', then try again";
         }
 
@@ -66,7 +66,7 @@ internal sealed class KeyMembers(MeshContext context)
     {
         { } record when record.Newest.Fingerprint == key.Fingerprint => record.Spoken == record.Newest ? KeyProgress.Switched : KeyProgress.Installed,
         _ when news?.For(member) is not null => KeyProgress.Lacking,
-        // An earlier version says nothing of keys: what is heard of it is sealed with one that is in use.
+        // An earlier version publishes no key record; its messages arrive under a key that is in use.
         null => KeyProgress.Switched,
         _ => KeyProgress.LeftOut,
     };

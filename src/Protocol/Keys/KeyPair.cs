@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace MeshNet.Protocol.Keys;
 
-/// <summary>A key pair on the curve P-256, made from the randomness that is handed in, so that a simulation can repeat it.</summary>
+/// <summary>A P-256 key pair, generated from the injected random source so that simulations are repeatable.</summary>
 public sealed class KeyPair
 {
     public const int PrivateBytes = 32;
@@ -27,7 +27,7 @@ public sealed class KeyPair
 
     public PublicKey Public { get; }
 
-    /// <summary>For the store of this host and nobody else.</summary>
+    /// <summary>Only for this host's store.</summary>
     public ReadOnlySpan<byte> Private => _private;
 
     public static KeyPair Make(IRandomSource random)
@@ -39,7 +39,7 @@ public sealed class KeyPair
         return new KeyPair(number);
     }
 
-    /// <summary>For agreements with others. The caller disposes of it.</summary>
+    /// <summary>This pair, for ECDH. The caller disposes of it.</summary>
     public ECDiffieHellman Agreement()
     {
         ECParameters parameters = Parameters(Public);
@@ -47,7 +47,7 @@ public sealed class KeyPair
         return ECDiffieHellman.Create(parameters);
     }
 
-    /// <summary>Another's half, to agree with. The caller disposes of it.</summary>
+    /// <summary>A peer's public key, for ECDH. The caller disposes of it.</summary>
     /// <exception cref="CryptographicException">It is not on the curve.</exception>
     public static ECDiffieHellman Import(PublicKey other) => ECDiffieHellman.Create(Parameters(other));
 

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Keys;
 
-/// <summary>What this host keeps of keys beside the <see cref="Keyring"/>: its own pair, and the newest letters, for those who ask for them later.</summary>
+/// <summary>Key state stored besides the <see cref="Keyring"/>: this host's key pair, and the newest wrapped keys, for hosts that need them later.</summary>
 internal static class KeyRows
 {
     private static readonly byte[] PrivateKey = "private"u8.ToArray();

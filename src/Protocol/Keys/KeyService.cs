@@ -3,30 +3,28 @@ using MeshNet.Protocol.Replication;
 namespace MeshNet.Protocol.Keys;
 
 /// <summary>
-/// The mesh's key on this host: makes a new one, or takes one from a letter, and then goes the three steps, install, switch and retire, each when the
-/// replica shows that all members that can be reached are ready for it (R25).
+/// Key rotation on this host: generates or unwraps a new key, then installs it, switches to it and retires the old one. Each step waits until the replica shows that
+/// all reachable members are ready for it (R25).
 /// </summary>
 public sealed class KeyService
 {
-    /// <summary>What was sealed with the old key before the last host switched may still be on its way.</summary>
+    /// <summary>Packets encrypted with the old key before the last host switched may still be in flight.</summary>
     private static readonly TimeSpan RetireDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>A host that has just started has not heard the others yet, and must not believe that it is alone.</summary>
-    private static readonly TimeSpan AloneTime = TimeSpan.FromSeconds(3);
+    /// <summary>A host that has just started has not contacted its peers yet, and must not assume that it is alone.</summary>
+    private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// Who switched saw that all others have the key. So this host will see that too, unless its replica is old and nobody hears what it says with the old key.
-    /// </summary>
+    /// <summary>Delay before following a peer that has switched, which proves that all have the key. Needed if our replica is stale and peers reject our old key.</summary>
     private static readonly TimeSpan FollowDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>Two parts of a mesh that changed the key apart refuse each other, until one has sent the other its letters.</summary>
-    private static readonly TimeSpan RefusedTime = TimeSpan.FromSeconds(10);
+    /// <summary>Two partitions that rotated independently reject each other until one has sent the other its wrapped keys.</summary>
+    private static readonly TimeSpan RejectTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan AgeInterval = TimeSpan.FromHours(1);
 
     private readonly MeshContext _context;
     private readonly KeyMembers _members;
-    private readonly KeyBroadcaster _spreader;
+    private readonly KeyBroadcaster _broadcaster;
     private readonly KeyError _error;
     private readonly KeyPair _own;
     private readonly TimeSpan _started;
@@ -34,18 +32,18 @@ public sealed class KeyService
     private KeyNews? _news;
     private KeyRecord? _published;
     private TimeSpan _installedAt;
-    private TimeSpan? _heardAt;
+    private TimeSpan? _peerSwitchedAt;
     private TimeSpan? _allSwitchedAt;
     private TimeSpan? _refusedSince;
     private TimeSpan _nextAge;
 
-    /// <param name="first">The secret that this host came into the mesh with.</param>
+    /// <param name="first">The secret that this host joined with.</param>
     public KeyService(MeshContext context, ReadBucket read, ClusterSecret first)
     {
         _context = context;
         _members = new KeyMembers(context);
         _members.Known.Load(read);
-        _spreader = new KeyBroadcaster(context, _members);
+        _broadcaster = new KeyBroadcaster(context, _members);
         _error = new KeyError(context);
         _started = _installedAt = context.Now;
         _nextAge = context.Now + AgeInterval;
@@ -64,14 +62,14 @@ public sealed class KeyService
         Use();
     }
 
-    /// <summary>The key was changed without this host, so no other host hears it any more.</summary>
+    /// <summary>The key was rotated without this host, so no peer accepts its messages.</summary>
     public bool IsLeftOut => _error.IsLeftOut;
 
     public void Request(long request, RotateKey _)
     {
         string? reason = _ring.IsSettled
             ? _members.ReasonNotToRotate()
-            : "the mesh's key is being changed already: try again some seconds after 'meshnet key status' shows that all hosts use the new one";
+            : "the mesh's key is already being rotated: try again a few seconds after 'meshnet key status' shows that all hosts use the new one";
         if (reason is not null)
         {
             _context.Outbox.Refuse(request, reason);
@@ -94,11 +92,11 @@ public sealed class KeyService
         {
             _context.Outbox.Refuse(
                 request,
-                "the mesh's key is being changed, and a host that joins now might be shut out: 'meshnet key status' shows what it waits for; then try again");
+                "the mesh's key is being rotated, and a host that joins now might be locked out: 'meshnet key status' shows what it waits for; then try again");
         }
     }
 
-    /// <summary>What this host seals with.</summary>
+    /// <summary>The secret that this host encrypts with.</summary>
     public ClusterSecret Secret => _ring.Find(_ring.Spoken)!.Secret;
 
     public KeyReport Report() => new(
@@ -108,14 +106,14 @@ public sealed class KeyService
         _error.Current,
         _members.Progress(_ring.Newest.Id, _news));
 
-    /// <param name="isRetired">The message was sealed with a retired key, which proves nothing about who sent it.</param>
+    /// <param name="isRetired">The message was encrypted with a retired key, which does not authenticate its sender.</param>
     public void Receive(KeyNews news, bool isRetired)
     {
         if (news.Key.Fingerprint == _ring.Newest.Id.Fingerprint)
         {
             if (_news is null && !isRetired)
             {
-                // A host that joined after the change has the secret from its token. Now it knows the rest, and can help others as well.
+                // A host that joined after the rotation has only the secret from its token. Now it has the stamp and can relay the wrapped keys.
                 _ring = _ring.Stamp(news.Key.Stamp);
                 Keep(news);
             }
@@ -127,19 +125,16 @@ public sealed class KeyService
         }
     }
 
-    /// <summary>Somebody seals with this key, and this host does not yet.</summary>
+    /// <summary>A peer encrypts with this key, and this host does not yet.</summary>
     public void Hear(KeyId key)
     {
         if (key == _ring.Newest.Id && key != _ring.Spoken)
         {
-            _heardAt ??= _context.Now;
+            _peerSwitchedAt ??= _context.Now;
         }
     }
 
-    /// <summary>
-    /// Somebody cannot open what this host sends. Anybody can say that, so it counts only where no member is heard, and changes nothing but what
-    /// status says.
-    /// </summary>
+    /// <summary>A peer cannot decrypt this host's messages. The reject is unauthenticated, so it counts only while no member is reachable, and affects only the status.</summary>
     public void Refused()
     {
         if (_members.Reachable.Count > 0 || !_members.All.Any(member => member != _context.Self))
@@ -148,7 +143,7 @@ public sealed class KeyService
         }
 
         _refusedSince ??= _context.Now;
-        if (_context.Now >= _refusedSince + RefusedTime)
+        if (_context.Now >= _refusedSince + RejectTimeout)
         {
             _error.LeftOut();
         }
@@ -164,7 +159,7 @@ public sealed class KeyService
 
     public void Tick()
     {
-        _spreader.Tick(_ring, _news);
+        _broadcaster.Tick(_ring, _news);
         _refusedSince = _members.Reachable.Count > 0 ? null : _refusedSince;
         if (_context.Now >= _nextAge)
         {
@@ -178,7 +173,7 @@ public sealed class KeyService
         }
     }
 
-    /// <summary>Takes the next step, if this host may, and says so in its log.</summary>
+    /// <summary>Takes the next rotation step if allowed, and publishes it in this host's log.</summary>
     public void Advance()
     {
         if (_ring.Spoken != _ring.Newest.Id && MaySwitch())
@@ -190,7 +185,7 @@ public sealed class KeyService
         if (!_ring.IsSettled && MayRetire())
         {
             Change(_ring.Retire());
-            _context.Outbox.Tell("the mesh's old key is retired: it only lets hosts catch up that were away");
+            _context.Outbox.Tell("the mesh's old key is retired: it is kept only so that hosts that were offline can catch up");
         }
 
         KeyRecord record = new(_own.Public, _ring.Newest.Id, _ring.Spoken);
@@ -234,8 +229,8 @@ public sealed class KeyService
         _ring = _context.Settings.Sabotage == Sabotage.ForgetOldKey ? new Keyring(key) : _ring.Install(key);
         _installedAt = _context.Now;
         Keep(news);
-        _spreader.Tell(_ring, news);
-        _context.Outbox.Tell($"the mesh gets a new key, {key.Id}, made on {_context.Table.NameOf(news.By)}");
+        _broadcaster.Tell(_ring, news);
+        _context.Outbox.Tell($"the mesh has a new key, {key.Id}, created on {_context.Table.NameOf(news.By)}");
     }
 
     private void Keep(KeyNews news)
@@ -248,7 +243,7 @@ public sealed class KeyService
     private void Change(Keyring ring)
     {
         _ring = ring;
-        (_heardAt, _allSwitchedAt) = (null, null);
+        (_peerSwitchedAt, _allSwitchedAt) = (null, null);
         Write(ring.ToRow());
         Use();
     }
@@ -258,9 +253,9 @@ public sealed class KeyService
     private void Write(StoreWrite row) => _context.Outbox.Write(row.Bucket, row.Key, row.Value);
 
     private bool MaySwitch() =>
-        _context.Now >= _heardAt + FollowDelay
+        _context.Now >= _peerSwitchedAt + FollowDelay
         || (_members.Reachable.Count == 0
-            ? _context.Now >= _started + AloneTime
+            ? _context.Now >= _started + StartGrace
             : Awaited().All(member => _members.Record(member)?.Newest == _ring.Newest.Id));
 
     private bool MayRetire()
@@ -275,6 +270,6 @@ public sealed class KeyService
         return _context.Now >= _allSwitchedAt + RetireDelay;
     }
 
-    /// <summary>Who joined with the old key meanwhile has no letter, and can never be ready.</summary>
+    /// <summary>A host that joined with the old key meanwhile has no wrapped key, so it is not waited for.</summary>
     private IEnumerable<NodeId> Awaited() => _members.Reachable.Where(member => _news?.For(member) is not null);
 }

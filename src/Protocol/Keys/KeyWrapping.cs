@@ -3,17 +3,17 @@ using System.Security.Cryptography;
 namespace MeshNet.Protocol.Keys;
 
 /// <summary>
-/// Writes and opens the letters in which a new secret travels. A letter's seal comes from two agreements: one with a key pair that was made for
-/// these letters and is forgotten, which keeps the seal of each letter unique, and one with the maker's own, which proves who wrote it.
+/// Wraps and unwraps a new secret for each member. The AEAD key comes from two ECDH agreements: one with an ephemeral key pair, which makes each wrapping key
+/// unique, and one with the creator's static pair, which authenticates it.
 /// </summary>
 internal static class KeyWrapping
 {
     private static readonly byte[] Label = "meshnet key letter 1"u8.ToArray();
 
-    /// <summary>Each seal has a key of its own, which seals this once.</summary>
+    /// <summary>A zero nonce is safe: each AEAD key encrypts only one message.</summary>
     private static readonly byte[] Nonce = new byte[12];
 
-    /// <param name="members">On the curve, all of them.</param>
+    /// <param name="members">Public keys, all validated as on the curve.</param>
     public static KeyNews Write(
         HeldKey key, NodeId by, KeyPair own, IRandomSource random, ImmutableSortedDictionary<NodeId, PublicKey> members)
     {
@@ -25,16 +25,16 @@ internal static class KeyWrapping
         foreach ((NodeId member, PublicKey its) in members)
         {
             using ECDiffieHellman other = KeyPair.Import(its);
-            using AesGcm seal = Seal(news, member, its, ephemeral.DeriveRawSecretAgreement(other.PublicKey), maker.DeriveRawSecretAgreement(other.PublicKey));
+            using AesGcm aead = CreateAead(news, member, its, ephemeral.DeriveRawSecretAgreement(other.PublicKey), maker.DeriveRawSecretAgreement(other.PublicKey));
             byte[] wrappedKey = new byte[WrappedKey.SealedBytes];
-            seal.Encrypt(Nonce, key.Secret.Bytes, wrappedKey.AsSpan(0, ClusterSecret.Length), wrappedKey.AsSpan(ClusterSecret.Length));
+            aead.Encrypt(Nonce, key.Secret.Bytes, wrappedKey.AsSpan(0, ClusterSecret.Length), wrappedKey.AsSpan(ClusterSecret.Length));
             wrappedKeys.Add(new WrappedKey(member, [.. wrappedKey]));
         }
 
         return news with { WrappedKeys = [.. wrappedKeys] };
     }
 
-    /// <summary>The secret; null where the letter is not for this pair, not from that maker, or damaged.</summary>
+    /// <summary>The secret; null if the wrapped key is not for this pair, not from that creator, or corrupt.</summary>
     public static ClusterSecret? Open(KeyNews news, WrappedKey wrappedKey, KeyPair own, PublicKey maker)
     {
         try
@@ -42,11 +42,11 @@ internal static class KeyWrapping
             using ECDiffieHellman mine = own.Agreement();
             using ECDiffieHellman ephemeral = KeyPair.Import(news.Ephemeral);
             using ECDiffieHellman other = KeyPair.Import(maker);
-            using AesGcm seal = Seal(
+            using AesGcm aead = CreateAead(
                 news, wrappedKey.To, own.Public, mine.DeriveRawSecretAgreement(ephemeral.PublicKey), mine.DeriveRawSecretAgreement(other.PublicKey));
             Span<byte> secret = stackalloc byte[ClusterSecret.Length];
             ReadOnlySpan<byte> bytes = wrappedKey.Sealed.AsSpan();
-            seal.Decrypt(Nonce, bytes[..ClusterSecret.Length], bytes[ClusterSecret.Length..], secret);
+            aead.Decrypt(Nonce, bytes[..ClusterSecret.Length], bytes[ClusterSecret.Length..], secret);
             ClusterSecret opened = new(secret);
             return opened.Fingerprint == news.Key.Fingerprint ? opened : null;
         }
@@ -56,7 +56,7 @@ internal static class KeyWrapping
         }
     }
 
-    private static AesGcm Seal(KeyNews news, NodeId to, PublicKey its, byte[] once, byte[] proof)
+    private static AesGcm CreateAead(KeyNews news, NodeId to, PublicKey its, byte[] once, byte[] proof)
     {
         WireWriter info = new();
         info.Raw(Label);

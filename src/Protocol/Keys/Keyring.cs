@@ -1,20 +1,20 @@
 namespace MeshNet.Protocol.Keys;
 
 /// <summary>One of the mesh's secrets on this host.</summary>
-/// <param name="HoursLeft">Of a retired key: how long the daemon still runs before it forgets it. Null while it is in use.</param>
+/// <param name="HoursLeft">For a retired key, the hours of daemon uptime until it is deleted. Null while in use.</param>
 public sealed record HeldKey(KeyId Id, ClusterSecret Secret, int? HoursLeft = null)
 {
-    /// <summary>It opens nothing but <see cref="KeyNews"/>.</summary>
+    /// <summary>A retired key is accepted only for <see cref="KeyNews"/>.</summary>
     public bool IsRetired => HoursLeft is not null;
 }
 
-/// <summary>The mesh's secrets that this host has, and the one that it seals with. Changed by copying; the brain decides when.</summary>
+/// <summary>The mesh secrets that this host holds, and the one that it encrypts with. Immutable; the state machine decides when it changes.</summary>
 public sealed record Keyring
 {
-    /// <summary>The key in use and four before it: a host that missed more changes than that has to join anew.</summary>
+    /// <summary>The key in use and four before it: a host that missed more rotations must rejoin.</summary>
     public const int KeysMax = 5;
 
-    /// <summary>Seven days in which the daemon ran: the brain has no other clock across its starts.</summary>
+    /// <summary>Seven days of daemon uptime: the state machine has no other clock across restarts.</summary>
     public const int HoursRetired = 7 * 24;
 
     private static readonly byte[] Row = "ring"u8.ToArray();
@@ -37,7 +37,7 @@ public sealed record Keyring
 
     public HeldKey Newest => Keys[0];
 
-    /// <summary>What this host seals with.</summary>
+    /// <summary>The key that this host encrypts with.</summary>
     public KeyId Spoken { get; }
 
     /// <summary>One key is in use, and no other.</summary>
@@ -45,7 +45,7 @@ public sealed record Keyring
 
     public HeldKey? Find(KeyId id) => Keys.FirstOrDefault(key => key.Id == id);
 
-    /// <summary>Whether a message is taken that was sealed with one of these keys. Nobody joins with an old token once there is a new one.</summary>
+    /// <summary>Whether a message type is accepted under one of these keys. Joins need the newest, so old tokens stop working.</summary>
     public bool Accepts(HeldKey key, WireType type) =>
         type == WireType.KeyNews || (!key.IsRetired && (type != WireType.JoinRequest || key == Newest));
 
@@ -60,25 +60,25 @@ public sealed record Keyring
         return new([.. keys], Spoken);
     }
 
-    /// <summary>Seals with the newest key from now on.</summary>
+    /// <summary>Encrypts with the newest key from now on.</summary>
     public Keyring Switch() => new(Keys, Newest.Id);
 
-    /// <summary>Of all but the newest key only <see cref="KeyNews"/> are taken from now on.</summary>
+    /// <summary>From now on, older keys are accepted only for <see cref="KeyNews"/>.</summary>
     public Keyring Retire() => new([Newest, .. Keys.Skip(1).Select(key => key with { HoursLeft = key.HoursLeft ?? HoursRetired })], Spoken);
 
     /// <summary>An hour has passed.</summary>
     public Keyring Age() => new(
         [.. Keys.Select(key => key with { HoursLeft = key.HoursLeft - 1 }).Where(key => key.HoursLeft is null or > 0)], Spoken);
 
-    /// <summary>The others have told the stamp of the secret that came with the token.</summary>
+    /// <summary>Sets the stamp of the token's secret, once peers have reported it.</summary>
     public Keyring Stamp(ulong stamp)
     {
         KeyId id = Newest.Id with { Stamp = stamp };
         return new(Keys.SetItem(0, Newest with { Id = id }), Spoken == Newest.Id ? id : Spoken);
     }
 
-    /// <summary>What the last commit left.</summary>
-    /// <param name="first">The secret of the host's identity, which counts until there is more.</param>
+    /// <summary>Loads the last committed keyring.</summary>
+    /// <param name="first">The secret from the host's identity, used until a keyring is stored.</param>
     public static Keyring Load(ReadBucket read, ClusterSecret first)
     {
         foreach ((byte[] key, byte[] value) in read(Buckets.Keyring))

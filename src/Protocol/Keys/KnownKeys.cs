@@ -1,8 +1,7 @@
 namespace MeshNet.Protocol.Keys;
 
 /// <summary>
-/// The public key of each node as this host first heard of it. What a log says later is not believed: whoever has the token can write into the log of
-/// a host that is off, and would get its letters.
+/// Each node's public key, pinned on first use. Later changes are ignored: anyone with the token could write to an offline host's log and receive its wrapped keys.
 /// </summary>
 internal sealed class KnownKeys(MeshContext context)
 {
@@ -26,7 +25,7 @@ internal sealed class KnownKeys(MeshContext context)
             if (!known.Equals(key))
             {
                 context.Outbox.Warn(
-                    $"the log of {context.Table.NameOf(node)} shows another public key than before, which is not believed: if that host was not restored "
+                    $"the log of {context.Table.NameOf(node)} shows a changed public key, which is ignored: if that host was not restored "
                     + "from a backup, somebody who has the token forged it: see /usr/share/doc/meshnet/docs/operations/rotate-keys.md");
             }
         }
@@ -38,7 +37,7 @@ internal sealed class KnownKeys(MeshContext context)
         }
         else
         {
-            context.Outbox.Warn($"the log of {context.Table.NameOf(node)} shows a public key that is none: that host gets no new key of the mesh");
+            context.Outbox.Warn($"the log of {context.Table.NameOf(node)} shows an invalid public key: that host will not get new mesh keys");
         }
     }
 

@@ -1,80 +1,78 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>
-/// News to be passed on, the newest of each member. What was sent least goes first, and of that the youngest; after enough sendings it is spent.
-/// </summary>
+/// <summary>Updates waiting to be gossiped, the newest per member. Least transmitted goes first, then newest; an update is dropped at its retransmit limit.</summary>
 internal sealed class BroadcastQueue(SwimOptions options)
 {
-    private readonly SortedDictionary<NodeId, Piece> _pieces = [];
-    private readonly SortedSet<Piece> _order = new(Comparer<Piece>.Create(Compare));
+    private readonly SortedDictionary<NodeId, Update> _updates = [];
+    private readonly SortedSet<Update> _order = new(Comparer<Update>.Create(Compare));
     private ulong _sequence;
 
-    public int Count => _pieces.Count;
+    public int Count => _updates.Count;
 
-    /// <summary>Pieces thrown away unspent because too many waited.</summary>
+    /// <summary>Updates dropped early because the queue was full.</summary>
     public long Overflowed { get; private set; }
 
     public void Add(MemberClaim claim)
     {
         Remove(claim.Member.Id);
-        if (_pieces.Count >= options.NewsQueueMax)
+        if (_updates.Count >= options.NewsQueueMax)
         {
             Remove(_order.Max!.Claim.Member.Id);
             Overflowed++;
         }
 
-        Insert(new Piece(claim, claim.WireLength, 0, ++_sequence));
+        Insert(new Update(claim, claim.WireLength, 0, ++_sequence));
     }
 
     public void Remove(NodeId id)
     {
-        if (_pieces.Remove(id, out Piece? piece))
+        if (_updates.Remove(id, out Update? update))
         {
-            _order.Remove(piece);
+            _order.Remove(update);
         }
     }
 
-    /// <summary>Takes what fits into this many bytes, for this many receivers, in a cluster of this many members.</summary>
+    /// <summary>Takes the updates that fit into this many bytes, for this many receivers, in a mesh of this size.</summary>
     public List<MemberClaim> Take(int bytes, int receivers, int members)
     {
-        List<Piece> taken = [];
-        foreach (Piece piece in _order)
+        List<Update> taken = [];
+        foreach (Update update in _order)
         {
             if (bytes < MemberClaim.WireBytesMin)
             {
                 break;
             }
 
-            if (piece.Bytes <= bytes)
+            if (update.Bytes <= bytes)
             {
-                taken.Add(piece);
-                bytes -= piece.Bytes;
+                taken.Add(update);
+                bytes -= update.Bytes;
             }
         }
 
         int limit = TransmitLimit(members);
-        foreach (Piece piece in taken)
+        foreach (Update update in taken)
         {
-            Remove(piece.Claim.Member.Id);
-            if (piece.Sent + receivers < limit)
+            Remove(update.Claim.Member.Id);
+            if (update.Sent + receivers < limit)
             {
-                Insert(piece with { Sent = piece.Sent + receivers });
+                Insert(update with { Sent = update.Sent + receivers });
             }
         }
 
-        return taken.ConvertAll(piece => piece.Claim);
+        return taken.ConvertAll(update => update.Claim);
     }
 
     private int TransmitLimit(int members) => options.RetransmitMultiplier * (int)Math.Ceiling(Math.Log10(members + 1));
 
-    private void Insert(Piece piece)
+    private void Insert(Update update)
     {
-        _pieces[piece.Claim.Member.Id] = piece;
-        _order.Add(piece);
+        _updates[update.Claim.Member.Id] = update;
+        _order.Add(update);
     }
 
-    private static int Compare(Piece left, Piece right) =>
+    private static int Compare(Update left, Update right) =>
         left.Sent != right.Sent ? left.Sent.CompareTo(right.Sent) : right.Sequence.CompareTo(left.Sequence);
 
-    private sealed record Piece(MemberClaim Claim, int Bytes, int Sent, ulong Sequence);
+    private sealed record Update(MemberClaim Claim, int Bytes, int Sent, ulong Sequence);
 }

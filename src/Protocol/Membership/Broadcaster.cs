@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Decides when news goes out, and to whom. News is pushed at once, rides on every probe and answer, and above
-/// <see cref="SwimOptions.PushToAllUpTo"/> members is passed on in rounds by everyone who hears it.
+/// Disseminates membership updates. They are pushed at once, piggybacked on every probe and ack and, above <see cref="SwimOptions.PushToAllUpTo"/> members, gossiped
+/// in rounds by every receiver.
 /// </summary>
 internal sealed class Broadcaster(SwimContext context)
 {
@@ -17,7 +17,7 @@ internal sealed class Broadcaster(SwimContext context)
 
     public long Overflowed => _queue.Overflowed;
 
-    /// <param name="made">This node is the source of the news and has not heard it from another.</param>
+    /// <param name="made">The update originates on this node.</param>
     public void Add(MemberClaim claim, bool made)
     {
         _queue.Add(claim);
@@ -30,7 +30,7 @@ internal sealed class Broadcaster(SwimContext context)
 
     public void Forget(NodeId id) => _queue.Remove(id);
 
-    /// <summary>What rides on a message to one member: the claims that it must hear first, then as much waiting news as fits.</summary>
+    /// <summary>The claims to piggyback on a message: the given ones first, then as many queued updates as fit.</summary>
     public List<MemberClaim> Piggyback(IEnumerable<MemberClaim> first)
     {
         List<MemberClaim> claims = [.. first];
@@ -44,7 +44,7 @@ internal sealed class Broadcaster(SwimContext context)
         return claims;
     }
 
-    /// <summary>What this node knows about another and must tell it: that it is suspected or dead, or that its id is doubled.</summary>
+    /// <summary>Lifeguard's buddy system: the claim that tells a peer that it is suspect or dead, or that its id is duplicated.</summary>
     public IEnumerable<MemberClaim> BuddyClaim(NodeId peer, ulong? startNonce = null)
     {
         if (!context.Table.TryGet(peer, out MemberEntry entry) || entry.Remembered)
@@ -62,14 +62,14 @@ internal sealed class Broadcaster(SwimContext context)
         }
     }
 
-    /// <summary>Asks a member for its own word about itself, and gives this node's.</summary>
+    /// <summary>Sends a member this node's claim, and requests its own.</summary>
     public void Introduce(Member to)
     {
         List<MemberClaim> claims = Piggyback([new MemberClaim(context.Table.Self), .. BuddyClaim(to.Id)]);
         context.Send(to.Address, new Probe(context.NextSequence(), to.Id, context.Table.Hash, Introduces: true, claims));
     }
 
-    /// <summary>Runs after every input and sends the news that it made or brought.</summary>
+    /// <summary>Runs after every input and sends the updates that it produced.</summary>
     public void Flush()
     {
         int members = context.Table.ReachableCount;
@@ -126,7 +126,7 @@ internal sealed class Broadcaster(SwimContext context)
         NextDue = _queue.Count == 0 ? null : context.Now + options.GossipInterval;
     }
 
-    /// <summary>A token bucket: one round an interval, and a few saved up.</summary>
+    /// <summary>A token bucket: one round per interval, with a small burst.</summary>
     private readonly record struct RoundAllowance(int Saved, TimeSpan Since)
     {
         public bool TryTake(TimeSpan now, SwimOptions options, out RoundAllowance rest)

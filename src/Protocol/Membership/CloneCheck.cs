@@ -1,9 +1,9 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Duplicate detection for node ids (R9). A start at a new address is a host that moved, or a clone of one that still runs. A clone's first claim or
-/// record would replace the original's everywhere, so such a start sends only probes without claims until it knows: to its former address, and to
-/// members, whose answers say where they know this id. A clone goes on probing, so that the original and those members can report it.
+/// Duplicate detection for node ids (R9). A start at a new address is either a host that moved or a clone of a running one. A clone's first claim or record would
+/// replace the original's everywhere, so until it knows, the node sends only probes without claims: to its former address, and to members, whose acks give the
+/// address that they have for this id. A clone keeps probing, so that the original and those members can report it.
 /// </summary>
 internal sealed class CloneCheck(SwimContext context, Refutation self)
 {
@@ -16,7 +16,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
     private static readonly TimeSpan IsolatedInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CloneInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Where this id was, or is said to be.</summary>
+    /// <summary>Former and reported addresses of this id.</summary>
     private readonly List<IPEndPoint> _addresses = [];
     private uint _sequence;
     private bool _isAnswered;
@@ -31,7 +31,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
 
     public TimeSpan NextDue => State == IdentityState.Checking && _until < _nextAt ? _until : _nextAt;
 
-    /// <param name="former">Where the last start of this node was; null where that is not known.</param>
+    /// <param name="former">This node's address at its last start; null if unknown.</param>
     public void Start(IPEndPoint? former)
     {
         if (former is not null)
@@ -56,7 +56,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         (_sequence, _nextAt) = (context.NextSequence(), context.Now);
     }
 
-    /// <summary>Takes every message until this start is announced.</summary>
+    /// <summary>Handles every message until this start is announced.</summary>
     public void Receive(NodeId from, IPEndPoint source, IWireMessage message)
     {
         NodeId id = context.Identity.Id;
@@ -68,7 +68,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
 
         switch (message)
         {
-            // A probe without claims under this id is another start that checks, which must not take this one for the original.
+            // Ignore a probe without claims under our id: it is another start's clone check, which must not mistake us for the original.
             case Probe probe when probe.Target == id && (from != id || probe.Claims.Count > 0):
                 context.Send(source, new ProbeAck(probe.Sequence, []));
                 break;
@@ -105,7 +105,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         _nextAt = context.Now + (State == IdentityState.Checking ? CheckingInterval : State == IdentityState.Isolated ? IsolatedInterval : CloneInterval);
         _addresses.ForEach(address => Ask(context.Identity.Id, address));
 
-        // A clone keeps to the same members, so that their reports of it do not come and go.
+        // A clone always probes the same members, so that their reports do not flap.
         foreach (Member member in State == IdentityState.Clone ? context.Table.Lost.Take(MembersAskedMax) : context.Sample(context.Table.Lost, MembersAskedMax))
         {
             Ask(member.Id, member.Address);
@@ -126,7 +126,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
     {
         Consider(original);
         GiveUp(
-            $"this host is in quarantine: it is a clone of {context.Identity.Name}, which runs at {original} under the same node id. It gives out no "
+            $"this host is in quarantine: it is a clone of {context.Identity.Name}, which runs at {original} under the same node id. It allocates no "
             + "addresses and takes no part in the mesh: run 'meshnet reset --force' here, start the daemon, then run 'meshnet join' without "
             + "--replace, and recreate this host's containers");
     }

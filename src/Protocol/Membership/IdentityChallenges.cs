@@ -1,10 +1,10 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Asks at an address who answers there, when two claims cannot both be true: one id at two addresses (a cloned machine, R9), or two ids at one
-/// address (a reinstalled host, R22). Only a fresh answer counts, because an old datagram can be delayed or replayed.
+/// Probes an address to see which node is there when two claims conflict: one id at two addresses (a cloned machine, R9), or two ids at one address (a reinstalled
+/// host, R22). Only a fresh ack counts, because an old datagram can be delayed or replayed.
 /// </summary>
-internal sealed class IdentityChallenges(SwimContext context, MembershipRules book, Refutation self)
+internal sealed class IdentityChallenges(SwimContext context, MembershipRules rules, Refutation self)
 {
     private const int PendingMax = 64;
 
@@ -13,7 +13,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules bo
 
     public TimeSpan? NextDue => _pending.Count == 0 ? null : _pending.Values.Min(challenge => challenge.ExpiresAt);
 
-    /// <summary>Looks at who sent something from where, before it is read.</summary>
+    /// <summary>Checks a message's sender and source address before it is handled.</summary>
     public void Notice(NodeId from, ulong startNonce, IPEndPoint source)
     {
         if (!context.Table.TryGet(from, out MemberEntry entry) || entry.Remembered)
@@ -32,7 +32,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules bo
         }
     }
 
-    /// <summary>Looks at newly adopted addresses: another member may have the same.</summary>
+    /// <summary>Checks newly learnt addresses for conflicts with other members.</summary>
     public void NoticeAddresses()
     {
         foreach (NodeId id in context.FreshAddresses)
@@ -48,7 +48,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules bo
         context.FreshAddresses.Clear();
     }
 
-    /// <summary>This node has heard of a later start of itself at another address.</summary>
+    /// <summary>Challenges a reported later start of this node at another address.</summary>
     public void NoticeDouble()
     {
         if (self.Double is { } address)
@@ -140,7 +140,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules bo
         }
     }
 
-    /// <summary>One question about an id at a time, so that a pair of clones cannot make this node talk about nothing else.</summary>
+    /// <summary>Rate limit: one challenge per id at a time, so that a pair of clones cannot keep this node busy.</summary>
     private bool BeginQuiet(NodeId id)
     {
         if (_quietUntil.ContainsKey(id) || _quietUntil.Count >= PendingMax)
@@ -164,7 +164,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules bo
             if (former.Status != MemberStatus.Left)
             {
                 context.Raise(new MembershipEvent.AddressTakenOver(holder.Member.Address, holder.Member, former));
-                book.DeclareDead(former.Id);
+                rules.DeclareDead(former.Id);
             }
         }
     }
@@ -185,8 +185,8 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules bo
     }
 
     /// <summary>
-    /// It stops nobody, or the original would stop too. A clone stops itself in its <see cref="CloneCheck"/>; of two starts that are both
-    /// announced the earlier stops, in <see cref="Refutation"/>.
+    /// Only reports: stopping a node here would stop the original too. A clone stops itself in its <see cref="CloneCheck"/>; of two announced starts the earlier
+    /// stops, in <see cref="Refutation"/>.
     /// </summary>
     private void RaiseConflict(NodeId id, IPEndPoint first, IPEndPoint second) =>
         context.Problems.Report(id, new MembershipEvent.TwoMachinesOneId(id, first, second));

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>Asks one address to be let in, until an answer comes or the time is up.</summary>
+/// <summary>Sends join requests to one address until it answers or the attempt times out.</summary>
 internal sealed class JoinAttempt(SwimContext context)
 {
     private IPEndPoint? _contact;
@@ -11,7 +11,7 @@ internal sealed class JoinAttempt(SwimContext context)
 
     public bool IsWaiting => _contact is not null;
 
-    /// <summary>Whom the last attempt asked. That one may list this node even if its answer never came.</summary>
+    /// <summary>The last attempt's contact, which may list this node even if its answer was lost.</summary>
     public IPEndPoint? Asked { get; private set; }
 
     public TimeSpan? NextDue => _contact is null ? null : _nextAt < _deadline ? _nextAt : _deadline;
@@ -24,13 +24,13 @@ internal sealed class JoinAttempt(SwimContext context)
         _deadline = context.Now + context.Options.JoinTimeout;
     }
 
-    /// <summary>Somebody cannot open what this node sends. Anybody can send that, so it only affects how a failure is reported.</summary>
+    /// <summary>The contact cannot decrypt our request. The reject is unauthenticated, so it only affects the error message.</summary>
     public void Rejected(IPEndPoint source) => _rejected |= _contact is not null && _contact.Equals(source);
 
-    /// <summary>The attempt goes on: the contact's own join may be about to end.</summary>
+    /// <summary>Keeps retrying after a refusal: the contact's own join may be about to finish.</summary>
     public void Refused(JoinRefusal refusal) => _refusal = refusal.Reason;
 
-    /// <summary>The contact has said who the members are, and they are in the table.</summary>
+    /// <summary>The contact's member list has arrived and is in the table.</summary>
     public void Answered()
     {
         if (_contact is null)
@@ -48,11 +48,11 @@ internal sealed class JoinAttempt(SwimContext context)
         _contact = null;
     }
 
-    public void Removed(NodeId teller)
+    public void Removed(NodeId sender)
     {
         if (_contact is not null)
         {
-            Fail($"node {teller.ToShortString()} refused this host, because its node id was removed from the mesh: run 'meshnet reset', start the daemon, then join again");
+            Fail($"host {sender.ToShortString()} refused this host, because its node id was removed from the mesh: run 'meshnet reset', start the daemon, then join again");
         }
     }
 

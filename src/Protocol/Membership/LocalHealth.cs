@@ -1,9 +1,6 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>
-/// How far this node should mistrust itself (Lifeguard's local health multiplier): a node that is slow or deaf sees everybody
-/// else as dead. The score rises when the node seems to receive badly, and falls with each answered probe.
-/// </summary>
+/// <summary>Lifeguard's local health multiplier: to a slow or lossy node all others look dead. The score rises on signs of local loss, and falls with each acked probe.</summary>
 public sealed class LocalHealth(int max)
 {
     /// <summary>0 is healthy.</summary>

@@ -30,10 +30,10 @@ internal sealed class MemberTable
 
     public IEnumerable<MemberEntry> Entries => _entries.Values;
 
-    /// <summary>Alive or suspect, without this node, in the order of ids.</summary>
+    /// <summary>Alive or suspect members other than this node, sorted by id.</summary>
     public IReadOnlyList<Member> Reachable => _reachable ??= Select(entry => entry.IsReachable);
 
-    /// <summary>Dead or not yet heard of, in the order of ids.</summary>
+    /// <summary>Members that are dead or not yet contacted, sorted by id.</summary>
     public IReadOnlyList<Member> Lost => _lost ??= Select(entry => entry.IsLost);
 
     /// <summary>The size that timeouts and retransmissions are computed from.</summary>
@@ -77,10 +77,10 @@ internal sealed class MemberTable
         Touch(now);
     }
 
-    /// <summary>Changes what the view says besides its members.</summary>
+    /// <summary>Updates the view's fields other than its members.</summary>
     public void Annotate(Func<MembershipView, MembershipView> change) => View = change(View);
 
-    /// <summary>Takes a member out for ever.</summary>
+    /// <summary>Removes a member permanently.</summary>
     public void Remove(NodeId id, TimeSpan now)
     {
         _removed.Add(id);
@@ -141,14 +141,14 @@ internal sealed class MemberTable
     }
 }
 
-/// <summary>One row of the member table. <paramref name="Remembered"/>: known from a disk only, not heard of since this node's start.</summary>
+/// <summary>One row of the member table. <paramref name="Remembered"/>: known only from a disk, with no update since this node started.</summary>
 internal sealed record MemberEntry(Member Member, bool Remembered)
 {
     public NodeId Id => Member.Id;
 
     public bool IsReachable => Member.Status is MemberStatus.Alive or MemberStatus.Suspect;
 
-    /// <summary>Worth asking whether it is back: it never said goodbye.</summary>
+    /// <summary>Dead without having left, so worth retrying.</summary>
     public bool IsLost => Member.Status == MemberStatus.Dead;
 
     public MemberClaim ToClaim(NodeId accuser = default) => new(Member, accuser, Remembered);

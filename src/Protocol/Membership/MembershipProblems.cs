@@ -5,7 +5,7 @@ internal sealed class MembershipProblems(SwimContext context)
 {
     private const int ProblemsMax = 16;
 
-    /// <summary>A clone is proved anew about every ten seconds.</summary>
+    /// <summary>A clone is detected again about every ten seconds.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
     private readonly SortedDictionary<NodeId, (string Text, TimeSpan Until)> _open = [];

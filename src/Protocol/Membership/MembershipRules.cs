@@ -1,10 +1,10 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>The rules of SWIM: newer claims replace older ones, suspicions become deaths, and what is said of this node is refuted.</summary>
-internal sealed class MembershipRules(SwimContext context, Broadcaster news, Refutation self)
+/// <summary>The rules of SWIM: newer claims replace older ones, suspicions become deaths, and false claims about this node are refuted.</summary>
+internal sealed class MembershipRules(SwimContext context, Broadcaster broadcaster, Refutation self)
 {
-    /// <summary>Hearsay suspicions wait up to a tenth longer than one's own; see <see cref="Suspicion"/>.</summary>
-    private const double HearsayStretch = 0.1;
+    /// <summary>Suspicions raised by other nodes last up to a tenth longer than our own; see <see cref="Suspicion"/>.</summary>
+    private const double RemoteSuspicionJitter = 0.1;
 
     private readonly SortedDictionary<NodeId, Suspicion> _suspicions = [];
 
@@ -38,23 +38,23 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
 
     public void Apply(MemberClaim claim, ClaimChannel channel, NodeId sender)
     {
-        Member said = claim.Member;
-        if (context.Table.IsRemoved(said.Id))
+        Member claimed = claim.Member;
+        if (context.Table.IsRemoved(claimed.Id))
         {
             return;
         }
 
-        if (said.Id == context.Identity.Id)
+        if (claimed.Id == context.Identity.Id)
         {
             self.Hear(claim);
         }
-        else if (!context.Table.TryGet(said.Id, out MemberEntry held))
+        else if (!context.Table.TryGet(claimed.Id, out MemberEntry held))
         {
             Admit(claim, channel);
         }
         else if (!claim.Remembered)
         {
-            Weigh(channel is ClaimChannel.Table or ClaimChannel.Welcome ? Soften(claim, held, sender) : claim, held, channel);
+            Merge(channel is ClaimChannel.Table or ClaimChannel.Welcome ? Soften(claim, held, sender) : claim, held, channel);
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
         }
     }
 
-    /// <summary>Somebody else answers at a member's address, so the member is not there.</summary>
+    /// <summary>Marks a member dead: its suspicion expired, or another node answers at its address.</summary>
     public void DeclareDead(NodeId id)
     {
         if (context.Table.TryGet(id, out MemberEntry entry) && entry.IsReachable)
@@ -87,7 +87,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
         }
     }
 
-    /// <summary>Declares suspects dead when their time is up, and asks the other suspects again when that is due.</summary>
+    /// <summary>Declares suspects dead on timeout, and probes the others again when due.</summary>
     public void Advance()
     {
         if (_suspicions.Count == 0)
@@ -112,7 +112,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
         expired.ForEach(DeclareDead);
     }
 
-    /// <summary>This node was stalled: refutations may lie unread in its sockets, so every suspicion is extended by as much.</summary>
+    /// <summary>Extends every suspicion after a local stall: refutations may still be unread in the sockets.</summary>
     public void Postpone(TimeSpan by)
     {
         foreach (Suspicion suspicion in _suspicions.Values)
@@ -124,14 +124,14 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
     public void Forget(NodeId id)
     {
         _suspicions.Remove(id);
-        news.Forget(id);
+        broadcaster.Forget(id);
     }
 
     private void Inquire(NodeId suspect)
     {
         if (!context.IsLeaving && context.Table.TryGet(suspect, out MemberEntry entry))
         {
-            news.Introduce(entry.Member);
+            broadcaster.Introduce(entry.Member);
         }
     }
 
@@ -161,28 +161,28 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
         PassOn(claim, channel);
     }
 
-    private void Weigh(MemberClaim claim, MemberEntry held, ClaimChannel channel)
+    private void Merge(MemberClaim claim, MemberEntry held, ClaimChannel channel)
     {
-        Member said = claim.Member;
-        bool newer = held.Remembered ? said.Incarnation >= held.Member.Incarnation : ClaimOrder.IsNewer(said, held.Member);
+        Member claimed = claim.Member;
+        bool newer = held.Remembered ? claimed.Incarnation >= held.Member.Incarnation : ClaimOrder.IsNewer(claimed, held.Member);
         if (newer)
         {
             Adopt(claim, held, channel);
         }
-        else if (said.Status == MemberStatus.Suspect
+        else if (claimed.Status == MemberStatus.Suspect
             && held.Member.Status == MemberStatus.Suspect
-            && said.Incarnation == held.Member.Incarnation
-            && _suspicions.TryGetValue(said.Id, out Suspicion? suspicion)
+            && claimed.Incarnation == held.Member.Incarnation
+            && _suspicions.TryGetValue(claimed.Id, out Suspicion? suspicion)
             && suspicion.Confirm(claim.Accuser))
         {
-            news.Add(claim, channel == ClaimChannel.Made);
+            broadcaster.Add(claim, channel == ClaimChannel.Made);
         }
     }
 
     private void Adopt(MemberClaim claim, MemberEntry held, ClaimChannel channel)
     {
         Member former = held.Member;
-        // At equal incarnations the accuser knows more than we do only about the status.
+        // At equal incarnations, take only the status from the claim.
         Member member = claim.Member.Incarnation == former.Incarnation && !held.Remembered
             ? former with { Status = claim.Member.Status }
             : claim.Member;
@@ -209,11 +209,11 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
     {
         if (channel != ClaimChannel.Welcome)
         {
-            news.Add(claim, channel == ClaimChannel.Made);
+            broadcaster.Add(claim, channel == ClaimChannel.Made);
         }
     }
 
-    /// <summary>Starts or ends the member's suspicion as its new status asks.</summary>
+    /// <summary>Starts or ends the member's suspicion to match its new status.</summary>
     private void Follow(MemberClaim claim)
     {
         NodeId id = claim.Member.Id;
@@ -224,7 +224,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
         }
 
         bool own = claim.Accuser == context.Identity.Id;
-        double stretch = own ? 1 : 1 + (HearsayStretch * context.Random.NextFraction());
+        double stretch = own ? 1 : 1 + (RemoteSuspicionJitter * context.Random.NextFraction());
         _suspicions[id] = new Suspicion(context.Options, context.Table.ReachableCount, context.Now, claim.Accuser, stretch);
         if (!own)
         {
@@ -270,22 +270,22 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster news, Ref
 /// <summary>How a claim came to this node.</summary>
 internal enum ClaimChannel
 {
-    /// <summary>This node makes it, from what it has seen itself: others must hear it from here.</summary>
+    /// <summary>Originated here, from a local observation: this node must disseminate it.</summary>
     Made,
 
-    /// <summary>Told as it happened.</summary>
+    /// <summary>Gossiped as it happened.</summary>
     News,
 
-    /// <summary>From another's whole table: may be old, so a death in it is only a suspicion.</summary>
+    /// <summary>From a full table sync: it may be stale, so a death counts only as a suspicion.</summary>
     Table,
 
-    /// <summary>From the table that greets this node when it joins: everybody but this node knows it.</summary>
+    /// <summary>From the table in a join reply: all other members know it already.</summary>
     Welcome,
 }
 
-/// <summary>Which of two claims about one member is the newer (SWIM, section 4.2): the incarnation first, then the graver status.</summary>
+/// <summary>Orders two claims about one member (SWIM, section 4.2): by incarnation, then by the more severe status.</summary>
 public static class ClaimOrder
 {
-    public static bool IsNewer(Member said, Member held) =>
-        said.Incarnation != held.Incarnation ? said.Incarnation > held.Incarnation : said.Status > held.Status;
+    public static bool IsNewer(Member claimed, Member held) =>
+        claimed.Incarnation != held.Incarnation ? claimed.Incarnation > held.Incarnation : claimed.Status > held.Status;
 }

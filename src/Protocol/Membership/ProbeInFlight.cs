@@ -18,7 +18,7 @@ internal sealed class ProbeInFlight(NodeId target, TimeSpan sentAt, TimeSpan tim
     /// <summary>When to act next: to repeat the probe, or to give up. The repeats are spread over the second timeout.</summary>
     public TimeSpan NextDue => _repeated < repeats ? sentAt + timeout + (timeout * _repeated / repeats) : AskedHelpers ? FinalDeadline : sentAt + timeout;
 
-    /// <summary>Helpers that said nothing at all: a sign that this node receives badly.</summary>
+    /// <summary>Helpers that sent neither ack nor nack: a sign of local packet loss.</summary>
     public int SilentHelpers => Helpers.Count - _nacked.Count;
 
     /// <summary>True when the direct probe should be sent once more.</summary>

@@ -1,11 +1,11 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>Probes for others: passes the answer back, and says in time when there is none yet (Lifeguard's nack).</summary>
-internal sealed class ProbeRelay(SwimContext context, Broadcaster news)
+/// <summary>Indirect probes for other nodes: relays the ack, or sends a timely nack if there is none yet (Lifeguard).</summary>
+internal sealed class ProbeRelay(SwimContext context, Broadcaster broadcaster)
 {
     private const int RelaysMax = 256;
 
-    /// <summary>A nack must be back before the asker gives up, after one timeout of its own.</summary>
+    /// <summary>The nack must reach the requester within one probe timeout.</summary>
     private const double NackAfter = 0.8;
 
     private readonly SortedDictionary<uint, Relay> _relays = [];
@@ -36,7 +36,7 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster news)
         uint sequence = context.NextSequence();
         _relays[sequence] = new Relay(
             asker, request.Sequence, request.Target, context.Now + (timeout * NackAfter), context.Now + (timeout * 4), Nacked: false);
-        List<MemberClaim> claims = news.Piggyback(news.BuddyClaim(request.Target));
+        List<MemberClaim> claims = broadcaster.Piggyback(broadcaster.BuddyClaim(request.Target));
         context.Send(request.Address, new Probe(sequence, request.Target, context.Table.Hash, Introduces: false, claims));
     }
 
@@ -45,7 +45,7 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster news)
         if (_relays.TryGetValue(sequence, out Relay? relay) && relay.Target == from)
         {
             _relays.Remove(sequence);
-            context.Send(relay.Asker, new ProbeAck(relay.AskerSequence, news.Piggyback([])));
+            context.Send(relay.Asker, new ProbeAck(relay.AskerSequence, broadcaster.Piggyback([])));
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster news)
             }
             else
             {
-                // An answer may still come, late, and is passed on then.
+                // A late ack is still relayed.
                 _relays[sequence] = relay with { Nacked = true };
                 context.Send(relay.Asker, new ProbeNack(relay.AskerSequence));
             }

@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Whom to probe next: in turn one from a shuffled round through all members (SWIM's bound on the longest time between two probes of
-/// a member by this node) and one of this node's successors in the ring of ids (a short bound on the time between two probes by anyone).
+/// Picks the next probe target, alternating between a shuffled round-robin of all members (SWIM's bound on the time between this node's probes of a member) and this
+/// node's successors in the id ring (a tighter bound on the time between probes by any node).
 /// </summary>
 internal sealed class ProbeSchedule(SwimContext context)
 {
@@ -25,11 +25,11 @@ internal sealed class ProbeSchedule(SwimContext context)
     private Member NextInRing(IReadOnlyList<Member> reachable)
     {
         _ringStep = (_ringStep + 1) % Math.Min(context.Options.RingSuccessors, reachable.Count);
-        return reachable[(IndexBehindSelf(reachable) + _ringStep) % reachable.Count];
+        return reachable[(IndexAfterSelf(reachable) + _ringStep) % reachable.Count];
     }
 
     /// <summary>The first member whose id is above this node's; the list is in the order of ids and without this node.</summary>
-    private int IndexBehindSelf(IReadOnlyList<Member> reachable)
+    private int IndexAfterSelf(IReadOnlyList<Member> reachable)
     {
         int low = 0;
         int high = reachable.Count;

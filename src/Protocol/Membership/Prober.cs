@@ -1,9 +1,9 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>Probes one member each interval, suspects first, directly and through helpers; accuses those that do not answer.</summary>
-internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRules book)
+/// <summary>Probes one member per interval, and new suspects at once, directly and indirectly; suspects those that do not ack.</summary>
+internal sealed class Prober(SwimContext context, Broadcaster broadcaster, MembershipRules rules)
 {
-    /// <summary>Probes out of turn that may wait for answers at the same time.</summary>
+    /// <summary>The limit on concurrent unscheduled probes.</summary>
     private const int InFlightMax = 64;
 
     private readonly ProbeSchedule _schedule = new(context);
@@ -28,7 +28,7 @@ internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRu
         }
     }
 
-    /// <summary>Nodes that start together must not probe together.</summary>
+    /// <summary>Adds jitter, so that nodes that start together do not probe together.</summary>
     public void Start() => _nextProbeAt = context.Now + (context.Options.ProbeInterval * context.Random.NextFraction());
 
     public void Advance()
@@ -96,7 +96,7 @@ internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRu
         }
     }
 
-    /// <summary>This node was not running: answers may lie unread, so nothing follows from their absence.</summary>
+    /// <summary>Drops pending probes after a local stall: their acks may still be unread.</summary>
     public void Abandon() => _inFlight.Clear();
 
     private void Probe(Member target)
@@ -110,11 +110,11 @@ internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRu
 
     private void Send(uint sequence, Member target)
     {
-        List<MemberClaim> claims = news.Piggyback(news.BuddyClaim(target.Id));
+        List<MemberClaim> claims = broadcaster.Piggyback(broadcaster.BuddyClaim(target.Id));
         context.Send(target.Address, new Probe(sequence, target.Id, context.Table.Hash, Introduces: false, claims));
     }
 
-    /// <summary>There was no direct answer: repeats the probe, asks helpers, and finally accuses.</summary>
+    /// <summary>No direct ack: repeats the probe, probes indirectly, and finally suspects the target.</summary>
     private void Escalate(uint sequence, ProbeInFlight probe)
     {
         if (!context.Table.TryGet(probe.Target, out MemberEntry entry) || !entry.IsReachable)
@@ -147,7 +147,7 @@ internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRu
         probe.Ask(context.Sample(candidates, context.Options.IndirectProbes));
         foreach (Member helper in probe.Helpers)
         {
-            List<MemberClaim> claims = news.Piggyback(news.BuddyClaim(helper.Id));
+            List<MemberClaim> claims = broadcaster.Piggyback(broadcaster.BuddyClaim(helper.Id));
             context.Send(helper.Address, new ProbeRequest(sequence, target.Id, target.Address, claims));
         }
     }
@@ -159,7 +159,7 @@ internal sealed class Prober(SwimContext context, Broadcaster news, MembershipRu
         context.Health.Worsen(probe.Helpers.Count == 0 ? 1 : probe.SilentHelpers);
         if (!context.IsLeaving)
         {
-            book.Accuse(probe.Target);
+            rules.Accuse(probe.Target);
         }
     }
 }

@@ -1,27 +1,27 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>Refutes that this node is suspect or dead, and stops it when others know a later start of it (R9).</summary>
-internal sealed class Refutation(SwimContext context, Broadcaster news)
+/// <summary>Refutes claims that this node is suspect or dead, and quarantines it if others know a later start of it (R9).</summary>
+internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
 {
-    /// <summary>Where another machine under this id is said to be, until <see cref="IdentityChallenges"/> has asked there.</summary>
+    /// <summary>The reported address of another machine with this id, until <see cref="IdentityChallenges"/> has probed it.</summary>
     public IPEndPoint? Double { get; set; }
 
     public void Hear(MemberClaim claim)
     {
         Member self = context.Table.Self;
-        Member said = claim.Member;
+        Member claimed = claim.Member;
         if (claim.Remembered || context.IsLeaving)
         {
             return;
         }
 
-        if (said.StartNonce != self.StartNonce)
+        if (claimed.StartNonce != self.StartNonce)
         {
-            HearOfAnotherStart(said);
+            OnAnotherStart(claimed);
         }
-        else if (said.Incarnation > self.Incarnation || (said.Incarnation == self.Incarnation && said.Status != MemberStatus.Alive))
+        else if (claimed.Incarnation > self.Incarnation || (claimed.Incarnation == self.Incarnation && claimed.Status != MemberStatus.Alive))
         {
-            Announce(self with { Incarnation = said.Incarnation.Refute() });
+            Announce(self with { Incarnation = claimed.Incarnation.Refute() });
             context.Health.Worsen(1);
         }
     }
@@ -30,7 +30,7 @@ internal sealed class Refutation(SwimContext context, Broadcaster news)
     public void Announce(Member self)
     {
         context.Table.Put(self, remembered: false, context.Now);
-        news.Add(new MemberClaim(self), made: true);
+        broadcaster.Add(new MemberClaim(self), made: true);
     }
 
     public void Quarantine(string reason)
@@ -42,19 +42,19 @@ internal sealed class Refutation(SwimContext context, Broadcaster news)
         }
     }
 
-    private void HearOfAnotherStart(Member said)
+    private void OnAnotherStart(Member claimed)
     {
-        // An earlier epoch is a former start of this node, and news of it may still be on its way.
+        // An earlier epoch is a former start of this node, whose gossip may still be in flight.
         uint epoch = context.Identity.StartEpoch;
-        if (said.Incarnation.Epoch < epoch)
+        if (claimed.Incarnation.Epoch < epoch)
         {
             return;
         }
 
-        Double = said.Address.Equals(context.Table.Self.Address) ? null : said.Address;
+        Double = claimed.Address.Equals(context.Table.Self.Address) ? null : claimed.Address;
         Quarantine(
-            $"other members know of start {said.Incarnation.Epoch} of this node at {said.Address}, but this is start {epoch} at "
-            + $"{context.Table.Self.Address}: its state was restored from an older copy, or another machine runs a copy of it. It gives out no addresses "
+            $"other hosts know of start {claimed.Incarnation.Epoch} of this host at {claimed.Address}, but this is start {epoch} at "
+            + $"{context.Table.Self.Address}: its state was restored from an older copy, or another machine runs a copy of it. It allocates no addresses "
             + $"until it has an id of its own. {RejoinAdvice.For(context.Identity.Name)}");
     }
 }

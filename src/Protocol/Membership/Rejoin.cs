@@ -1,10 +1,10 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Keeps asking members that are gone, for ever: all of them soon after this node's start, then one at random each interval. So the
-/// halves of a partition find each other again, and after a power cut the nodes may come back in any order.
+/// Retries dead members forever: all of them soon after start, then a random one each interval. This heals partitions, and lets nodes return in any order after a
+/// power cut.
 /// </summary>
-internal sealed class Rejoin(SwimContext context, Broadcaster news)
+internal sealed class Rejoin(SwimContext context, Broadcaster broadcaster)
 {
     private readonly Queue<NodeId> _toContact = new();
     private TimeSpan _nextAt;
@@ -48,7 +48,7 @@ internal sealed class Rejoin(SwimContext context, Broadcaster news)
     {
         if (!context.IsLeaving)
         {
-            news.Introduce(lost);
+            broadcaster.Introduce(lost);
         }
     }
 }

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>What the disk keeps of a member, to find it after a power cut. A removed id is kept for ever (R12).</summary>
+/// <summary>A member's persisted record, to find it again after a power cut. A removed id is kept forever (R12).</summary>
 public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, uint Epoch, ulong StartNonce, RememberedPeer.Standing State)
 {
     public const string Bucket = "peers";
@@ -59,6 +59,6 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
             reader.SocketAddress(),
             reader.UInt32Varint(),
             reader.UInt64(),
-            state <= Standing.Removed ? state : throw new WireFormatException($"standing {(byte)state} of a remembered peer is not known"));
+            state <= Standing.Removed ? state : throw new WireFormatException($"a remembered peer has the unknown state {(byte)state}"));
     }
 }

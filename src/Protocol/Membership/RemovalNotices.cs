@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>Tells those who were removed that they were, at most one a second in all: they keep asking.</summary>
+/// <summary>Notifies removed nodes of their removal, at most one notice per second in total, since they keep retrying.</summary>
 internal sealed class RemovalNotices(SwimContext context)
 {
     private static readonly TimeSpan Gap = TimeSpan.FromSeconds(1);

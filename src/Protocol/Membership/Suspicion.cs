@@ -13,8 +13,8 @@ internal sealed class Suspicion
     private int _inquiriesLeft;
 
     /// <param name="stretch">
-    /// At least 1. Those who only heard of the suspicion wait a little longer than the one who raised it, so that a death is
-    /// declared once and not by everyone in the same millisecond.
+    /// At least 1. Nodes that learnt of the suspicion by gossip wait slightly longer than its originator, so that a death is declared once, not by all nodes at the
+    /// same instant.
     /// </param>
     public Suspicion(SwimOptions options, int members, TimeSpan now, NodeId accuser, double stretch)
     {
@@ -22,7 +22,7 @@ internal sealed class Suspicion
         _stretch = stretch;
         _shortest = SuspicionTimeout.Shortest(options, members);
         _longest = _shortest * options.SuspicionMaxMultiplier;
-        // The suspect and the first accuser cannot confirm; if nobody is left who could, there is nothing to wait for.
+        // The suspect and the first accuser cannot confirm; with no other members there is nothing to wait for.
         _needed = Math.Min(options.SuspicionConfirmations, Math.Max(0, members - 2));
         _accusers.Add(accuser);
         Deadline = ComputeDeadline();
@@ -34,14 +34,14 @@ internal sealed class Suspicion
     /// <summary>When the suspect counts as dead.</summary>
     public TimeSpan Deadline { get; private set; }
 
-    /// <summary>When this node asks the suspect itself; null when it has asked often enough.</summary>
+    /// <summary>When this node next probes the suspect itself; null after the last attempt.</summary>
     public TimeSpan? NextInquiry { get; private set; }
 
     public TimeSpan NextDue => NextInquiry < Deadline ? NextInquiry.Value : Deadline;
 
     public void Inquired(TimeSpan now) => NextInquiry = --_inquiriesLeft > 0 ? now + _inquiryInterval : null;
 
-    /// <summary>False when this accuser is known, or enough others are: the news need not be passed on.</summary>
+    /// <summary>False if this accuser is known or enough have confirmed: the claim need not be gossiped.</summary>
     public bool Confirm(NodeId accuser)
     {
         if (_accusers.Count > _needed || !_accusers.Add(accuser))
@@ -66,7 +66,7 @@ internal sealed class Suspicion
 /// <summary>The arithmetic of suspicion (Lifeguard, Dadgar et al. 2018, section IV-B).</summary>
 public static class SuspicionTimeout
 {
-    /// <summary>The least time a suspect has to refute: it grows with the cluster's logarithm, as gossip takes that long.</summary>
+    /// <summary>The minimum time to refute. Like gossip latency, it grows with the logarithm of the mesh's size.</summary>
     public static TimeSpan Shortest(SwimOptions options, int members) =>
         options.ProbeInterval * (options.SuspicionMultiplier * Math.Max(1, Math.Log10(Math.Max(1, members)) / 2));
 

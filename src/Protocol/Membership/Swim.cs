@@ -2,15 +2,15 @@ namespace MeshNet.Protocol.Membership;
 
 /// <summary>
 /// Membership as a state machine: SWIM (Das, Gupta, Motivala 2002) with Lifeguard (Dadgar, Phillips, Currey 2018). Every input takes the
-/// monotonic time and gives the effects to carry out, in order. After each input the owner calls <see cref="Advance"/> at
+/// monotonic time and returns the effects to carry out, in order. After each input the owner calls <see cref="Advance"/> at
 /// <see cref="NextWakeUp"/>, or later, which does no harm.
 /// </summary>
 public sealed class Swim
 {
     private readonly SwimContext _context;
-    private readonly Broadcaster _news;
+    private readonly Broadcaster _broadcaster;
     private readonly Refutation _self;
-    private readonly MembershipRules _book;
+    private readonly MembershipRules _rules;
     private readonly Prober _prober;
     private readonly ProbeRelay _relay;
     private readonly Rejoin _rejoin;
@@ -31,18 +31,18 @@ public sealed class Swim
     public Swim(SwimOptions options, SwimIdentity identity, IEnumerable<RememberedPeer> remembered, IRandomSource random)
     {
         _context = new SwimContext(options, identity, random);
-        _news = new Broadcaster(_context);
-        _self = new Refutation(_context, _news);
-        _book = new MembershipRules(_context, _news, _self);
-        _prober = new Prober(_context, _news, _book);
-        _relay = new ProbeRelay(_context, _news);
-        _rejoin = new Rejoin(_context, _news);
-        _sync = new TableSync(_context, _book);
+        _broadcaster = new Broadcaster(_context);
+        _self = new Refutation(_context, _broadcaster);
+        _rules = new MembershipRules(_context, _broadcaster, _self);
+        _prober = new Prober(_context, _broadcaster, _rules);
+        _relay = new ProbeRelay(_context, _broadcaster);
+        _rejoin = new Rejoin(_context, _broadcaster);
+        _sync = new TableSync(_context, _rules);
         _join = new JoinAttempt(_context);
-        _challenges = new IdentityChallenges(_context, _book, _self);
+        _challenges = new IdentityChallenges(_context, _rules, _self);
         _removals = new RemovalNotices(_context);
         _cloneCheck = new CloneCheck(_context, _self);
-        Recall(remembered);
+        LoadRemembered(remembered);
         _published = View;
     }
 
@@ -54,14 +54,14 @@ public sealed class Swim
         _context.Health.Score,
         _context.Table.Reachable.Count,
         _context.Table.Lost.Count,
-        _news.Waiting,
-        _news.Overflowed,
+        _broadcaster.Waiting,
+        _broadcaster.Overflowed,
         _prober.Sent,
         _prober.Failed,
-        _book.Suspicions,
-        _book.Refutations);
+        _rules.Suspicions,
+        _rules.Refutations);
 
-    /// <summary>The first input: begins to probe and looks for the members it knew before, at a new address only after its <see cref="CloneCheck"/>.</summary>
+    /// <summary>The first input: starts probing and contacts remembered members; at a new address, only after a <see cref="CloneCheck"/>.</summary>
     public IReadOnlyList<SwimEffect> Start(TimeSpan now) => Run(now, () =>
     {
         _cloneCheck.Start(_formerAddress);
@@ -72,25 +72,25 @@ public sealed class Swim
     /// <summary>No message: does what is due.</summary>
     public IReadOnlyList<SwimEffect> Advance(TimeSpan now) => Run(now, () => { });
 
-    /// <summary>Asks a member at this address to be let in. Reported by a JoinSucceeded or a JoinFailed event.</summary>
+    /// <summary>Joins through the member at this address. A JoinSucceeded or JoinFailed event follows.</summary>
     public IReadOnlyList<SwimEffect> Join(TimeSpan now, IPEndPoint contact) => Run(now, () => _join.Begin(contact));
 
-    /// <summary>A packet that nobody could open was answered by a reject from there.</summary>
+    /// <summary>The source rejected a packet that it could not decrypt.</summary>
     public IReadOnlyList<SwimEffect> Rejected(TimeSpan now, IPEndPoint source) => Run(now, () => _join.Rejected(source));
 
-    /// <summary>Says goodbye. A LeaveAnnounced event follows when that has been repeated often enough.</summary>
+    /// <summary>Announces that this node is leaving. A LeaveAnnounced event follows after enough repeats.</summary>
     public IReadOnlyList<SwimEffect> Leave(TimeSpan now) => Run(now, () =>
     {
         if (!_context.IsLeaving)
         {
             Member self = _context.Table.Self;
-            SayGoodbye(self with { Incarnation = self.Incarnation.Refute(), Status = MemberStatus.Left });
+            AnnounceLeave(self with { Incarnation = self.Incarnation.Refute(), Status = MemberStatus.Left });
             _leaveUntil = now + _context.Options.LeaveTime;
             _leaveAgainAt = now + (_context.Options.LeaveTime / 3);
         }
     });
 
-    /// <summary>Removes a member for ever, after an epoch has decided so: nothing under its id is accepted again.</summary>
+    /// <summary>Removes a member permanently, as an epoch decided: nothing under its id is accepted again.</summary>
     public IReadOnlyList<SwimEffect> Forget(TimeSpan now, NodeId id) => Run(now, () =>
     {
         if (id == _context.Identity.Id || _context.Table.IsRemoved(id))
@@ -100,7 +100,7 @@ public sealed class Swim
 
         Member? member = _context.Table.TryGet(id, out MemberEntry entry) ? entry.Member : null;
         _context.Table.Remove(id, now);
-        _book.Forget(id);
+        _rules.Forget(id);
         _context.Remember(new RememberedPeer(
             id,
             member?.Name ?? "",
@@ -112,7 +112,7 @@ public sealed class Swim
     });
 
     /// <inheritdoc cref="DismissJoiner"/>
-    public IReadOnlyList<SwimEffect> Dismiss(TimeSpan now, NodeId id) => Run(now, () => _book.DeclareLeft(id));
+    public IReadOnlyList<SwimEffect> Dismiss(TimeSpan now, NodeId id) => Run(now, () => _rules.DeclareLeft(id));
 
     /// <summary>This node's own underlay address has changed.</summary>
     public IReadOnlyList<SwimEffect> Readdress(TimeSpan now, IPEndPoint address) => Run(now, () =>
@@ -125,7 +125,7 @@ public sealed class Swim
         }
     });
 
-    /// <summary>This node's admin system is in another place now.</summary>
+    /// <summary>Announces that this node's admin system restarted or changed partition.</summary>
     public IReadOnlyList<SwimEffect> MoveAdmin(TimeSpan now, AdminPlace place) => Run(now, () =>
     {
         Member self = _context.Table.Self;
@@ -135,7 +135,7 @@ public sealed class Swim
         }
     });
 
-    /// <param name="startNonce">From the seal's header, as <paramref name="from"/> is.</param>
+    /// <param name="startNonce">From the packet's authenticated header, like <paramref name="from"/>.</param>
     public IReadOnlyList<SwimEffect> Receive(TimeSpan now, NodeId from, ulong startNonce, IPEndPoint source, IWireMessage message) => Run(now, () =>
     {
         if (_cloneCheck.State != IdentityState.Announced)
@@ -148,7 +148,7 @@ public sealed class Swim
         {
             if (message is JoinAccept accept && _join.IsWaiting)
             {
-                // Its records arrived before its answer: it does not know yet that it was removed, but it knows the members.
+                // The contact's removal reached us before its answer. It does not know of it yet, but its member list is valid.
                 Enter(accept, from);
             }
 
@@ -168,7 +168,7 @@ public sealed class Swim
                 Answer(probe, from, startNonce, source);
                 break;
             case ProbeAck ack:
-                Hear(ack.Claims, from);
+                ApplyClaims(ack.Claims, from);
                 _prober.Answered(from, ack.Sequence);
                 _relay.Answered(from, ack.Sequence);
                 _challenges.Answered(from, startNonce, source, ack.Sequence);
@@ -177,11 +177,11 @@ public sealed class Swim
                 _prober.Nacked(from, nack.Sequence);
                 break;
             case ProbeRequest request:
-                Hear(request.Claims, from);
+                ApplyClaims(request.Claims, from);
                 _relay.Ask(source, request);
                 break;
-            case MemberNews told:
-                Hear(told.Claims, from);
+            case MemberNews news:
+                ApplyClaims(news.Claims, from);
                 break;
             case MemberSync sync:
                 _sync.Receive(from, source, sync);
@@ -209,17 +209,17 @@ public sealed class Swim
 
     private void Answer(Probe probe, NodeId from, ulong startNonce, IPEndPoint source)
     {
-        Hear(probe.Claims, from);
+        ApplyClaims(probe.Claims, from);
         MemberClaim[] own = [new MemberClaim(_context.Table.Self)];
         if (probe.Target != _context.Identity.Id)
         {
-            // The prober has a former holder's address: tell it who is here now, which does not answer for the one it meant.
+            // The probe is for this address's former holder: announce who is here now, but do not ack.
             _context.Send(source, new MemberNews(own));
             return;
         }
 
-        IEnumerable<MemberClaim> first = _news.BuddyClaim(from, startNonce);
-        List<MemberClaim> claims = _news.Piggyback(probe.Introduces ? own.Concat(first) : first);
+        IEnumerable<MemberClaim> first = _broadcaster.BuddyClaim(from, startNonce);
+        List<MemberClaim> claims = _broadcaster.Piggyback(probe.Introduces ? own.Concat(first) : first);
         _context.Send(source, new ProbeAck(probe.Sequence, claims));
         _sync.Compare(source, probe.TableHash);
     }
@@ -231,13 +231,13 @@ public sealed class Swim
             return new JoinRefusal("is not in the mesh, but trying to join it too: join through a host whose 'meshnet status' says ready");
         }
 
-        _book.Apply(joiner, ClaimChannel.Made, joiner.Member.Id);
+        _rules.Apply(joiner, ClaimChannel.Made, joiner.Member.Id);
         return _context.Table.TryGet(joiner.Member.Id, out _)
             ? new JoinAccept(_sync.AllClaims())
             : new JoinRefusal($"knows {_context.Options.MembersMax} hosts, which is the limit: remove those that are gone with 'meshnet node rm', then join again");
     }
 
-    private void SayGoodbye(Member self)
+    private void AnnounceLeave(Member self)
     {
         _self.Announce(self);
         if (_join.Asked is { } contact && !_context.Table.KnowsOthers)
@@ -246,7 +246,7 @@ public sealed class Swim
         }
     }
 
-    /// <summary>By this row the next start knows whether it is at a new address. An earlier version skips it.</summary>
+    /// <summary>Stores our address, so that the next start can detect a move. Earlier versions skip this row.</summary>
     private void RememberSelf()
     {
         if (_isAnnounced && !_context.Table.Self.Address.Equals(_formerAddress))
@@ -256,21 +256,21 @@ public sealed class Swim
         }
     }
 
-    private void Hear(IReadOnlyList<MemberClaim> claims, NodeId from) => _book.Apply(claims, ClaimChannel.News, from);
+    private void ApplyClaims(IReadOnlyList<MemberClaim> claims, NodeId from) => _rules.Apply(claims, ClaimChannel.News, from);
 
     private void Enter(JoinAccept accept, NodeId from)
     {
-        _book.Apply(accept.Members, ClaimChannel.Welcome, from);
+        _rules.Apply(accept.Members, ClaimChannel.Welcome, from);
         _join.Answered();
     }
 
-    /// <summary>Every input goes through here. What it brings is taken in before anything that is due is judged.</summary>
+    /// <summary>Runs every input, and applies it before checking any timeout.</summary>
     private IReadOnlyList<SwimEffect> Run(TimeSpan now, Action input)
     {
         _context.Now = now;
         if (_started && _context.Options.ForgivesOwnStalls && now - NextWakeUp >= _context.Options.ProbeInterval)
         {
-            Oversleep(now - NextWakeUp);
+            RecoverFromStall(now - NextWakeUp);
         }
 
         _started = true;
@@ -293,7 +293,7 @@ public sealed class Swim
         }
 
         _context.Problems.Advance();
-        _book.Advance();
+        _rules.Advance();
         _prober.Advance();
         _relay.Advance();
         _rejoin.Advance();
@@ -304,7 +304,7 @@ public sealed class Swim
         AdvanceLeave();
         _prober.ProbeFreshSuspects();
         PublishView();
-        _news.Flush();
+        _broadcaster.Flush();
         NextWakeUp = Earliest();
         return _context.TakeEffects();
     }
@@ -322,7 +322,7 @@ public sealed class Swim
     {
         if (_leaveAgainAt <= _context.Now)
         {
-            SayGoodbye(_context.Table.Self);
+            AnnounceLeave(_context.Table.Self);
             _leaveAgainAt = null;
         }
 
@@ -333,11 +333,11 @@ public sealed class Swim
         }
     }
 
-    /// <summary>The process was stopped or the machine paused: nobody may be judged by what was missed meanwhile.</summary>
-    private void Oversleep(TimeSpan late)
+    /// <summary>The process or machine was paused: missed acks must not count against any member.</summary>
+    private void RecoverFromStall(TimeSpan late)
     {
         _prober.Abandon();
-        _book.Postpone(late);
+        _rules.Postpone(late);
         _context.Health.Worsen(1);
     }
 
@@ -345,7 +345,7 @@ public sealed class Swim
     {
         TimeSpan due = _prober.NextDue < _rejoin.NextDue ? _prober.NextDue : _rejoin.NextDue;
         ReadOnlySpan<TimeSpan?> others =
-            [_book.NextDue, _relay.NextDue, _news.NextDue, _join.NextDue, _challenges.NextDue, _leaveAgainAt, _leaveUntil];
+            [_rules.NextDue, _relay.NextDue, _broadcaster.NextDue, _join.NextDue, _challenges.NextDue, _leaveAgainAt, _leaveUntil];
         foreach (TimeSpan? other in others)
         {
             due = other < due ? other.Value : due;
@@ -354,7 +354,7 @@ public sealed class Swim
         return due;
     }
 
-    private void Recall(IEnumerable<RememberedPeer> remembered)
+    private void LoadRemembered(IEnumerable<RememberedPeer> remembered)
     {
         foreach (RememberedPeer peer in remembered)
         {
@@ -376,7 +376,7 @@ public sealed class Swim
 
 /// <summary>Figures for <c>meshnet status</c> and the metrics. Counters only rise.</summary>
 /// <param name="LocalHealth">0 is healthy; timeouts are stretched by 1 + this.</param>
-/// <param name="Suspicions">How often a member came under suspicion, whoever raised it.</param>
+/// <param name="Suspicions">How often a member came under suspicion, by any node.</param>
 /// <param name="Refutations">How often a suspect turned out to be alive.</param>
 public sealed record SwimStatus(
     int LocalHealth, int Reachable, int Lost, int NewsWaiting, long NewsOverflowed, long ProbesSent, long ProbesFailed, long Suspicions, long Refutations);

@@ -21,13 +21,13 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     /// <summary>Monotonic, of the current input.</summary>
     public TimeSpan Now { get; set; }
 
-    /// <summary>Members that have just come under suspicion by another's word, to be probed at once.</summary>
+    /// <summary>Members that another node has just begun to suspect, to be probed at once.</summary>
     public List<NodeId> FreshSuspects { get; } = [];
 
     /// <summary>Members whose address has just been learned: another member may have the same.</summary>
     public List<NodeId> FreshAddresses { get; } = [];
 
-    /// <summary>True after a goodbye: the node still answers, but no longer asks or accuses anyone.</summary>
+    /// <summary>True once the leave is announced: the node still acks, but no longer probes or suspects.</summary>
     public bool IsLeaving => Table.Self.Status == MemberStatus.Left;
 
     public void Send(IPEndPoint to, IWireMessage message) => _effects.Add(new SwimEffect.Send(to, message));
@@ -62,19 +62,19 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     }
 }
 
-/// <summary>Who this node is in this start.</summary>
+/// <summary>This node's identity for the current start.</summary>
 /// <param name="StartEpoch">Raised and synced before the first datagram of each start (R7).</param>
 /// <param name="StartNonce">Random for each start (R9).</param>
 public sealed record SwimIdentity(NodeId Id, string Name, IPEndPoint Address, uint StartEpoch, ulong StartNonce)
 {
-    /// <summary>This start was made for a join: until a member has let it in, it is no member, and lets nobody in.</summary>
+    /// <summary>This start is for a join: until admitted, the node is not a member and admits no others.</summary>
     public bool IsJoining { get; init; }
 
     /// <summary>Why an earlier start found this machine to be a clone; null where none did.</summary>
     public string? CloneReason { get; init; }
 }
 
-/// <summary>What membership asks of the world, in the order in which it must be done.</summary>
+/// <summary>Membership's side effects, to be executed in order.</summary>
 public abstract record SwimEffect
 {
     private SwimEffect()

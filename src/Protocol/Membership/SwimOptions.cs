@@ -11,7 +11,7 @@ public sealed record SwimOptions
     /// <summary>How long a direct answer may take, and then again how long an indirect one may. Above the 99th percentile of a round trip.</summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>How often the direct probe is repeated beside the indirect ones: a lost datagram must not become a suspicion that everybody hears of.</summary>
+    /// <summary>Direct retries alongside the indirect probes, so that one lost datagram does not cause a mesh-wide suspicion.</summary>
     public int DirectRepeats { get; init; } = 2;
 
     /// <summary>How many helpers are asked to probe a silent member.</summary>
@@ -35,10 +35,10 @@ public sealed record SwimOptions
     /// <summary>About how many members probe a new suspect at once, to confirm or to let it refute.</summary>
     public int ConfirmersExpected { get; init; } = 10;
 
-    /// <summary>How often each holder of a suspicion asks the suspect itself, in case only its refutation was lost.</summary>
+    /// <summary>How often each node probes a suspect itself, in case only its refutation was lost.</summary>
     public int SuspicionInquiries { get; init; } = 4;
 
-    /// <summary>Extends every suspicion by the time this node was stalled, instead of judging members by what it missed.</summary>
+    /// <summary>Extends every suspicion by the time this node was stalled, so that a local stall is not blamed on members.</summary>
     public bool ForgivesOwnStalls { get; init; } = true;
 
     /// <summary>Upper bound of the local health score: timeouts and intervals stretch by 1 + score. 0 switches it off.</summary>
@@ -47,27 +47,27 @@ public sealed record SwimOptions
     /// <summary>Tells a suspect in the probe itself that it is suspected.</summary>
     public bool BuddyNotification { get; init; } = true;
 
-    /// <summary>A piece of news is sent multiplier × ceil(log10(members + 1)) times by each node that hears it.</summary>
+    /// <summary>Each node retransmits an update multiplier × ceil(log10(members + 1)) times.</summary>
     public int RetransmitMultiplier { get; init; } = 4;
 
-    /// <summary>Up to this many members, whoever has news sends it to all of them at once.</summary>
+    /// <summary>Up to this many members, an update's originator sends it to all of them at once.</summary>
     public int PushToAllUpTo { get; init; } = 64;
 
-    /// <summary>Above that, news goes to this many random members at once, and again every GossipInterval until spent.</summary>
+    /// <summary>In larger meshes an update goes to this many random members at once, then every GossipInterval up to its limit.</summary>
     public int PushFanOut { get; init; } = 4;
 
     public TimeSpan GossipInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Rounds that may follow fresh news at once: a single piece travels at link speed, a flood is collected.</summary>
+    /// <summary>Rounds that may run back to back: a single update spreads at link speed, while a flood is batched.</summary>
     public int GossipBurst { get; init; } = 4;
 
-    /// <summary>Claims in one datagram, in bytes; what is sealed around them must fit a 1,400 byte packet.</summary>
+    /// <summary>Bytes of claims per datagram; with headers and AEAD overhead it must fit a 1,400 byte packet.</summary>
     public int NewsBytesMax { get; init; } = 1100;
 
-    /// <summary>Pieces of news that wait to be passed on. Beyond it the one sent most often goes; comparing tables repairs it.</summary>
+    /// <summary>The broadcast queue's limit. On overflow the most transmitted update is dropped; table sync repairs the loss.</summary>
     public int NewsQueueMax { get; init; } = 2048;
 
-    /// <summary>How often one random unreachable member is asked whether it is back, for ever.</summary>
+    /// <summary>How often one random dead member is retried, forever.</summary>
     public TimeSpan RejoinInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>After a start all remembered members are asked, this many every <see cref="ContactInterval"/>.</summary>
@@ -80,15 +80,15 @@ public sealed record SwimOptions
     /// <summary>A join without an answer is reported as failed after this.</summary>
     public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a leaving node keeps saying goodbye.</summary>
+    /// <summary>How long a leaving node keeps announcing its leave.</summary>
     public TimeSpan LeaveTime { get; init; } = TimeSpan.FromMilliseconds(600);
 
-    /// <summary>The least time between two comparisons, doubled while they do not help, to <see cref="SyncIntervalMax"/>.</summary>
+    /// <summary>The minimum time between table syncs; doubles up to <see cref="SyncIntervalMax"/> while tables still differ.</summary>
     public TimeSpan SyncInterval { get; init; } = TimeSpan.FromSeconds(2);
 
     public TimeSpan SyncIntervalMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Tables that are just changing differ because news is under way: they are compared only after this long without a change.</summary>
+    /// <summary>Tables are synced only after this long without a change, since updates in flight make them differ.</summary>
     public TimeSpan SyncQuiet { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long the two addresses of one id have to answer before they are taken for one machine that moved.</summary>

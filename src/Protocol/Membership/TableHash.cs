@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>A row's hash, summed to the table's whatever the order. Suspicion is left out: it comes and goes.</summary>
+/// <summary>A row's hash; the table's is their order-independent sum. Suspicion is left out because it is transient.</summary>
 internal static class TableHash
 {
     public static ulong Of(Member member)

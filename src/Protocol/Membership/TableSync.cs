@@ -1,10 +1,10 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Compares whole tables when a probe shows that two nodes hold different ones: the net under the news, so that what was lost or overflowed is
-/// repaired. Each node sends its table at most once an interval, which doubles while it does not help.
+/// Anti-entropy for membership: exchanges full tables when a probe shows different hashes, which repairs lost or dropped updates. Each node sends its table at most
+/// once per interval, which doubles while the tables still differ.
 /// </summary>
-internal sealed class TableSync(SwimContext context, MembershipRules book)
+internal sealed class TableSync(SwimContext context, MembershipRules rules)
 {
     private TimeSpan _interval = context.Options.SyncInterval;
     private TimeSpan? _lastAt;
@@ -31,11 +31,11 @@ internal sealed class TableSync(SwimContext context, MembershipRules book)
     {
         if (sync.WantsReply)
         {
-            // The reply is what this node held before: the sender's own claims tell it nothing.
+            // Reply before merging: the sender does not need its own claims back.
             context.Send(source, new MemberSync(WantsReply: false, AllClaims()));
         }
 
-        book.Apply(sync.Members, ClaimChannel.Table, from);
+        rules.Apply(sync.Members, ClaimChannel.Table, from);
     }
 
     public List<MemberClaim> AllClaims() => [.. context.Table.Entries.Select(entry => entry.ToClaim())];

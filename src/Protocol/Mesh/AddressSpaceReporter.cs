@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>Describes the ownership of a space in words.</summary>
+/// <summary>Builds the ownership report of an address space.</summary>
 internal static class AddressSpaceReporter
 {
     public static object Report(MeshContext context, GetAddressSpace asked)
@@ -18,7 +18,7 @@ internal static class AddressSpaceReporter
             return new Refused($"network {asked.NetworkName} not found: see 'meshnet network ls'", IsAbsent: true);
         }
 
-        // Containers on networks of other drivers have no endpoint of ours: only the host that gave out their addresses knows of them.
+        // Containers on IPAM-only networks have no endpoint record: only the allocating host knows their addresses.
         SortedSet<uint> addresses = ipamOnlyNetwork is null
             ? [.. network.Endpoints.Values.Select(endpoint => endpoint.Address)]
             : [.. context.Allocators.Find(ipamOnlyNetwork.Id)?.Taken ?? []];

@@ -33,9 +33,9 @@ internal static class AddressUseReporter
 }
 
 /// <summary>How full one network is, as far as this node's replica knows.</summary>
-/// <param name="Network">Its name; of another driver's networks the subnet that they share.</param>
+/// <param name="Network">Its name, or the subnet for an IPAM-only network.</param>
 /// <param name="Here">Containers of this host that are on it.</param>
 /// <param name="Used">Addresses that containers have, on any host.</param>
-/// <param name="RecentlyReleased">Those that were released a moment ago and are given out last.</param>
+/// <param name="RecentlyReleased">Recently released addresses, which are reused last.</param>
 /// <param name="Free">All others that a container can get, whichever host owns them.</param>
 public sealed record AddressUse(string Network, long Here, long Used, long RecentlyReleased, long Free);

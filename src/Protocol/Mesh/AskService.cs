@@ -22,12 +22,12 @@ internal sealed class AskService(MeshContext context, AddressService addresses)
         }
         else if (context.Table.Network(ask.Space.Network) is { } network)
         {
-            AddressAllocator book = context.Allocators.Open(network.Id, network.Record, context.Now);
-            book.KeepFixed(network.Uses);
+            AddressAllocator allocator = context.Allocators.Open(network.Id, network.Record, context.Now);
+            allocator.KeepFixed(network.Uses);
 
             // A host with an earlier version knows only the first subnet.
             BlockAsk understood = ask.Wanted is null && ask.Within.IsEmpty && !network.Record.Further.IsEmpty ? ask with { Within = [network.Record.Subnet] } : ask;
-            _donor.Receive(from, understood, network.Record.Subnet.Size, block => addresses.DescribeUse(network.Id, block.Start), book);
+            _donor.Receive(from, understood, network.Record.Subnet.Size, block => addresses.DescribeUse(network.Id, block.Start), allocator);
         }
     }
 }

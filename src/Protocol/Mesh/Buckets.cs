@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>The store's buckets that the brain reads and writes.</summary>
+/// <summary>The store's buckets that the mesh state machine reads and writes.</summary>
 public static class Buckets
 {
     /// <summary>This node's own log: record key → version, value.</summary>
@@ -12,31 +12,31 @@ public static class Buckets
     /// <summary>Owner → watermark, for this node's own log too.</summary>
     public const string Watermark = "watermark";
 
-    /// <summary>This engine's network id → what it stands for.</summary>
+    /// <summary>This engine's network id → the mesh network bound to it.</summary>
     public const string Binding = "binding";
 
     /// <summary>Pools that Docker has asked for and no network has bound yet (R15).</summary>
     public const string Pool = "pool";
 
-    /// <summary>Networks of the mesh that this host is making in its engine (R15).</summary>
+    /// <summary>Mesh networks that this host is creating in its engine (R15).</summary>
     public const string Mirror = "mirror";
 
     /// <summary>Space, unit → its state (R4).</summary>
     public const string Address = "address";
 
-    /// <summary>Endpoints between CreateEndpoint and Join, which the others do not know yet.</summary>
+    /// <summary>Endpoints between CreateEndpoint and Join, which are not replicated yet.</summary>
     public const string Endpoint = "endpoint";
 
     /// <summary>What this node has promised and accepted of the epoch that is being decided (R19).</summary>
     public const string Ballot = "ballot";
 
-    /// <summary>Why this node has retired, for all of its starts (R9).</summary>
+    /// <summary>Why this node is in quarantine, across restarts (R9).</summary>
     public const string Quarantine = "quarantine";
 
-    /// <summary>The mesh's secrets, this host's private key, and the newest letters.</summary>
+    /// <summary>The mesh's secrets, this host's private key, and the newest wrapped keys.</summary>
     public const string Keyring = "keyring";
 
-    /// <summary>Node → the first public key that was heard of it.</summary>
+    /// <summary>Node → its pinned public key.</summary>
     public const string PublicKey = "public-key";
 }
 

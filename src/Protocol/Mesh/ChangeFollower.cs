@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// Measures how long this node's changes take to reach all live members. It follows one change at a time, and so seldom that it asks ten
-/// members a second on average, at most. Where changes go down trees, a question may overtake the change; the member then pulls it.
+/// Measures how long this node's changes take to reach all live members. It samples one change at a time, querying at most ten members a second on average. With
+/// push trees a query may overtake the change; the member then pulls it.
 /// </summary>
 internal sealed class ChangeFollower(MeshContext context)
 {
@@ -12,7 +12,7 @@ internal sealed class ChangeFollower(MeshContext context)
     private TimeSpan _next;
     private bool _isFollowing;
 
-    /// <summary>All that this node's log holds has just been pushed.</summary>
+    /// <summary>Call after this node's log has been pushed.</summary>
     public void Follow()
     {
         int peers = context.Acknowledgements.Peers.Count;

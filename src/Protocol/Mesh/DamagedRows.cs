@@ -9,15 +9,14 @@ using MeshNet.Protocol.Replication;
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// Reads the store without the rows that cannot be decoded, and deletes those, so that one of them does not stop the host. What they held is learnt
-/// again from the other hosts and from Docker.
+/// Skips and deletes store rows that cannot be decoded, so that one bad row does not stop the host. Their content is relearnt from the other hosts and from Docker.
 /// </summary>
 internal sealed class DamagedRows(ReadBucket read, Outbox outbox)
 {
     private readonly SortedSet<(string Bucket, string Key)> _found = new(Comparer<(string Bucket, string Key)>.Create(
         (left, right) => left.Bucket != right.Bucket ? string.CompareOrdinal(left.Bucket, right.Bucket) : string.CompareOrdinal(left.Key, right.Key)));
 
-    /// <summary>A row of this node's own log is damaged that <see cref="UnreadableRecords.ReasonToRetire"/> needs. It stays, for every start to find.</summary>
+    /// <summary>A row that <see cref="UnreadableRecords.ReasonToRetire"/> depends on is corrupt in our own log. It is kept, so every start finds it.</summary>
     public bool HasLostGrants { get; private set; }
 
     public bool AreIn(string bucket) => _found.Any(row => row.Bucket == bucket);

@@ -3,24 +3,24 @@ using MeshNet.Protocol.Membership;
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// Listens for what the others hold of this node's own log (R9). More than it has itself means that its disk was set back, or that another
-/// machine runs a copy of it. Then this node no longer allocates or donates, in this start and all later ones.
+/// Detects rollbacks and clones from peers' replicas of this node's log (R9). If a peer has more than this node, the disk was rolled back or a copy is running. The
+/// node then stops allocating and donating, in this start and all later ones.
 /// </summary>
 internal sealed class EchoGuard(MeshContext context)
 {
-    private TimeSpan _heardBy = context.Now + context.Settings.EchoTimeout;
+    private TimeSpan _echoDeadline = context.Now + context.Settings.EchoTimeout;
 
-    /// <summary>What membership says of this start.</summary>
+    /// <summary>Membership's clone check result for this start.</summary>
     public IdentityState Identity { get; private set; }
 
-    /// <summary>Why this node has retired, or null.</summary>
+    /// <summary>Why this node is in quarantine, or null.</summary>
     public string? Quarantine { get; private set; }
 
     /// <summary>
-    /// Before it gives anything out, a node that starts hears what the others hold of its log, and one that has just joined and owns nothing
-    /// hears whom it can ask. One that reaches nobody goes on after a moment.
+    /// Whether allocation must wait: a starting node first learns how much of its log peers hold, and a new node that owns nothing learns whom to ask. If no peer is
+    /// reachable, the wait times out.
     /// </summary>
-    public bool IsUnheard(bool isSynced) => Identity == IdentityState.Checking || (!isSynced && context.Now < _heardBy && (KnowsOthers || OwnsNothing));
+    public bool IsUnheard(bool isSynced) => Identity == IdentityState.Checking || (!isSynced && context.Now < _echoDeadline && (KnowsOthers || OwnsNothing));
 
     private bool KnowsOthers => context.Replicas.Logs.Skip(1).Any();
 
@@ -28,13 +28,13 @@ internal sealed class EchoGuard(MeshContext context)
 
     public void Load(ReadBucket read) => Quarantine = QuarantineRows.Reason(read);
 
-    /// <param name="quarantine">Membership's reason why this node must retire, or null.</param>
+    /// <param name="quarantine">Membership's reason to quarantine this node, or null.</param>
     public void Follow(IdentityState identity, string? quarantine)
     {
         if (identity == IdentityState.Announced && Identity != identity)
         {
-            // Only from now on can the others say what they hold.
-            _heardBy = context.Now + context.Settings.EchoTimeout;
+            // Peers can report what they hold only from now on.
+            _echoDeadline = context.Now + context.Settings.EchoTimeout;
         }
 
         bool isNewClone = identity == IdentityState.Clone && Identity != identity;
@@ -61,6 +61,6 @@ internal sealed class EchoGuard(MeshContext context)
         context.Outbox.Warn(Quarantine);
     }
 
-    /// <summary>For a reason that each start finds out again, such as a removal.</summary>
+    /// <summary>Quarantines without persisting it, for a reason that each start detects again, such as a removal.</summary>
     public void Retire(string reason) => Quarantine ??= reason;
 }

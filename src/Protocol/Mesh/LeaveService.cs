@@ -6,8 +6,8 @@ using MeshNet.Protocol.Replication;
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// Leaving (R21): an heir is named, every block is granted to it, and it copies this node's networks into its own log. Its log shows
-/// all of that once it is on its disk; only then are this node's records ended and whoever asked is told.
+/// Leaving (R21): the node names a successor and grants it every block, and the successor copies this node's networks into its own log. Only when that log shows all
+/// of this as durable are this node's records deleted and the request answered.
 /// </summary>
 public sealed class LeaveService(MeshContext context, NetworkService networks, EpochService epochs, KeyService keys)
 {
@@ -23,7 +23,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         {
             context.Outbox.Refuse(
                 request,
-                "this host has left the mesh, but no other host can confirm it, because the mesh's key was changed since: "
+                "this host has left the mesh, but no other host can confirm it, because the mesh's key has since been rotated: "
                 + $"run 'meshnet node rm {context.Self} --assert-off' on another host, and 'meshnet reset --force' here");
             return;
         }
@@ -31,7 +31,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         if (context.Replicas.HasLeft(context.Self))
         {
             _waiting.Add(request);
-            AnswerWhenHeard();
+            AnswerWhenAcknowledged();
             return;
         }
 
@@ -79,7 +79,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
 
         if (context.Journal.Value(RecordKey.Leaving) is { } leaving)
         {
-            // What has come since, by a grant that was on its way or as somebody's heir, goes the same way.
+            // Blocks gained since, from an in-flight grant or as another node's successor, are handed over too.
             NodeId successor = LeavingRecord.Decode(leaving).Successor;
             if (context.Replicas.HasLeft(successor) || context.Epochs.IsRemoved(successor))
             {
@@ -93,7 +93,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
                 return;
             }
 
-            // Written first, so that no part of a delta ends the other records without it.
+            // Written first, so that no partial delta deletes the other records without it.
             context.Journal.Put(RecordKey.Leaving, new LeavingRecord(successor, context.Replicas.Watermark(successor)).Encode());
         }
 
@@ -102,13 +102,13 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             context.Journal.Delete(entry.Key);
         }
 
-        AnswerWhenHeard();
+        AnswerWhenAcknowledged();
     }
 
-    /// <summary>A node that has left may be stopped once those who can be reached, and one that stays, know of it.</summary>
-    private void AnswerWhenHeard()
+    /// <summary>Replies once the reachable members, and at least one that stays, know that this node has left.</summary>
+    private void AnswerWhenAcknowledged()
     {
-        // Every answer leads here again. Asking all of them again each time would double the messages with every round.
+        // Every acknowledgement calls this again. Querying all peers each time would double the messages every round.
         if (_isAsking || _waiting.Count == 0)
         {
             return;
@@ -135,7 +135,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         _waiting.Clear();
     }
 
-    /// <summary>A node has left: what we had granted to it, and it never took, is ours again.</summary>
+    /// <summary>Reclaims our grants that a departed node never accepted.</summary>
     public void TakeBack(NodeId leaver)
     {
         if (!context.Epochs.IsRemoved(context.Self))
@@ -144,7 +144,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         }
     }
 
-    /// <summary>Another node leaves and names us: its networks become ours to keep, and later to end.</summary>
+    /// <summary>Takes over the networks of a leaving node that named us as its successor.</summary>
     public void Inherit(NodeId leaver)
     {
         if (context.Replicas.HasLeft(context.Self)
@@ -171,7 +171,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         }
     }
 
-    /// <summary>What outlives it: the floor (R8), the heir, and the numbers of grants taken, for donors with more on their way.</summary>
+    /// <summary>Records kept after leaving: the floor (R8), the successor, and accepted grant numbers, for donors with grants in flight.</summary>
     private static bool Outlives(RecordKind kind) => kind is RecordKind.Head or RecordKind.GrantTaken or RecordKind.Leaving;
 
     /// <summary>Names the reachable node with the smallest id that stays; if none stays, the smallest of all.</summary>

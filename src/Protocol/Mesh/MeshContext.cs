@@ -7,7 +7,7 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>What the parts of one node's brain share.</summary>
+/// <summary>State shared by the parts of one node's mesh state machine.</summary>
 public sealed class MeshContext
 {
     /// <summary>Leaves room below the first stamp: each takeover of a name needs a smaller one (<see cref="EndpointNames"/>).</summary>

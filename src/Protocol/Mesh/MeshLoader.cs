@@ -7,7 +7,7 @@ using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>Brings back from disk what a node knew and had promised.</summary>
+/// <summary>Restores a node's state and promises from disk.</summary>
 public static class MeshLoader
 {
     /// <summary>This node's own log.</summary>
@@ -25,7 +25,7 @@ public static class MeshLoader
         return log;
     }
 
-    /// <summary>This node has had the mesh's state and written its node record, so the others may count on it: see <see cref="PendingJoin"/>.</summary>
+    /// <summary>This node has synced and written its node record, so peers may depend on it: see <see cref="PendingJoin"/>.</summary>
     public static bool HasJoined(ReadBucket read)
     {
         DamagedRows rows = new(read, new Outbox());
@@ -33,7 +33,7 @@ public static class MeshLoader
             && rows.Read(Buckets.Log).Select(row => LogRows.Entry(row.Key, row.Value)).Any(entry => entry.Key == RecordKey.Node && entry.Value is not null);
     }
 
-    /// <summary>The others' logs, as far as they had come.</summary>
+    /// <summary>The stored replicas of other nodes' logs.</summary>
     public static IEnumerable<NodeLog> LoadReplicas(NodeId self, ReadBucket read)
     {
         SortedDictionary<NodeId, List<LogEntry>> entries = [];
@@ -66,10 +66,10 @@ public static class MeshLoader
         foreach (LogEntry entry in context.Journal.Log.OfKind(RecordKind.Endpoint))
         {
             uint address = EndpointRecord.AddressOf(entry.Value!);
-            if (context.Allocators.Find(entry.Key.NetworkId) is { } book && book.State(address) is null)
+            if (context.Allocators.Find(entry.Key.NetworkId) is { } allocator && allocator.State(address) is null)
             {
                 AddressState bound = new(AddressPhase.Bound, entry.Key.EndpointId, TimeSpan.Zero);
-                book.Load(address, bound, context.Now);
+                allocator.Load(address, bound, context.Now);
                 context.Outbox.Write(Buckets.Address, AddressRows.Key(SpaceId.Of(entry.Key.NetworkId), address), AddressRows.Value(bound));
             }
         }

@@ -7,11 +7,11 @@ using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>The parts of one node's brain that answer requests.</summary>
+/// <summary>The parts of the mesh state machine that handle requests.</summary>
 internal sealed class MeshServices
 {
     /// <param name="epoch">The start epoch.</param>
-    /// <param name="secret">The one that this node came into the mesh with.</param>
+    /// <param name="secret">The secret that this node joined with.</param>
     public MeshServices(MeshContext context, uint epoch, ReadBucket read, ClusterSecret secret)
     {
         Subnets = new Subnets(context);

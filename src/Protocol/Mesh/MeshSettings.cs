@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>The brain's constants; <c>hocon/reference.conf</c> says why each is as it is.</summary>
+/// <summary>The mesh state machine's constants; <c>hocon/reference.conf</c> explains each value.</summary>
 public sealed record MeshSettings
 {
     /// <summary>How often one random peer is asked whether its content is the same.</summary>
@@ -23,13 +23,13 @@ public sealed record MeshSettings
     /// <summary>The prefix length of an automatic subnet.</summary>
     public byte AutomaticPrefix { get; init; } = 24;
 
-    /// <summary>Where this cluster begins to number its networks: derived from the cluster's id, so that two clusters on one underlay rarely meet (R18).</summary>
+    /// <summary>The mesh's first VNI: derived from its id, so that two meshes on one underlay rarely collide (R18).</summary>
     public uint VniStart { get; init; } = 4096;
 
     /// <summary>Networks made on this host are encrypted, whatever their options say.</summary>
     public bool EncryptsAll { get; init; }
 
-    /// <summary>How long a released address rests before it is used again (R4).</summary>
+    /// <summary>How long a released address is held back from reuse (R4).</summary>
     public TimeSpan HoldTime { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long an address or a pool that Docker asked for waits to be bound.</summary>
@@ -41,7 +41,7 @@ public sealed record MeshSettings
     /// <summary>How long the first address of a network that has just been made waits for all live members to know it (R16).</summary>
     public TimeSpan AcknowledgeTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a node that starts waits to hear what others hold of its log before it gives out anything (R9).</summary>
+    /// <summary>How long a starting node waits to learn how much of its log peers hold before it allocates (R9).</summary>
     public TimeSpan EchoTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>For simulations only.</summary>
@@ -50,9 +50,9 @@ public sealed record MeshSettings
     /// <summary>How long a request that waits for a block may wait in all.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often the voter with the smallest id looks whether an epoch should admit or release somebody.</summary>
+    /// <summary>How often the voter with the lowest id checks whether voters must be added or released.</summary>
     public TimeSpan EpochInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a removed node that has ended its endpoints waits before it says so: its kernel has to follow first.</summary>
+    /// <summary>How long a removed node waits between deleting its endpoints and logging its withdrawal, for the kernel to follow.</summary>
     public TimeSpan WithdrawalTime { get; init; } = TimeSpan.FromSeconds(2);
 }

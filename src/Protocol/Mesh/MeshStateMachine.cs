@@ -14,7 +14,7 @@ namespace MeshNet.Protocol.Mesh;
 /// </summary>
 public sealed class MeshStateMachine
 {
-    /// <summary>Membership starts with every remembered host as dead. Before the first sync, or this long after the start, that means nothing.</summary>
+    /// <summary>Membership starts with every remembered host marked dead, so deaths are ignored until the first sync or this timeout.</summary>
     private static readonly TimeSpan s_contactTimeout = TimeSpan.FromSeconds(3);
 
     private readonly MeshContext _context;
@@ -37,7 +37,7 @@ public sealed class MeshStateMachine
 
     /// <param name="epoch">The start epoch, raised and synced before this start (R7).</param>
     /// <param name="read">The store as the last commit left it.</param>
-    /// <param name="secret">The one that this node came into the mesh with.</param>
+    /// <param name="secret">The secret that this node joined with.</param>
     public MeshStateMachine(NodeId self, uint epoch, MeshSettings settings, IRandomSource random, ReadBucket read, ClusterSecret secret, TimeSpan now)
     {
         DamagedRows rows = new(read, Outbox);
@@ -83,13 +83,13 @@ public sealed class MeshStateMachine
 
     public NodeId Self => _context.Self;
 
-    /// <summary>This node has once had all that a peer had.</summary>
+    /// <summary>This node has completed a full sync with a peer.</summary>
     public bool IsSynced => _replicator.IsSynced;
 
     /// <summary>Why this node no longer allocates or donates, if so (R9).</summary>
     public string? Quarantine => _echo.Quarantine;
 
-    /// <summary>This node has not had the mesh's state yet, and the others do not count on it.</summary>
+    /// <summary>This node has not synced yet, and peers do not depend on it.</summary>
     public bool IsJoining => _join.IsPending;
 
     public ReplicaSet Replicas => _context.Replicas;
@@ -111,7 +111,7 @@ public sealed class MeshStateMachine
     /// <summary>Sentences about records that cannot be read.</summary>
     public ImmutableArray<string> Unreadable => UnreadableRecords.Describe(_context);
 
-    /// <summary>Founds the cluster's spaces; once, by the first node.</summary>
+    /// <summary>Creates the mesh's subnet and VNI spaces; called once, on the first node.</summary>
     public void Found(TimeSpan now)
     {
         _context.Now = now;
@@ -121,7 +121,7 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    /// <summary>Tells the others who and where this node is.</summary>
+    /// <summary>Publishes this node's record.</summary>
     /// <param name="joins">This start was made for a join: see <see cref="PendingJoin"/>.</param>
     public void Describe(NodeRecord record, TimeSpan now, bool joins = false)
     {
@@ -138,7 +138,7 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    /// <summary>The same, for later calls: nothing is written where nothing has changed.</summary>
+    /// <summary>Publishes this node's record again if it has changed.</summary>
     public void Redescribe(NodeRecord record, TimeSpan now)
     {
         if (record != _context.Table.Nodes.GetValueOrDefault(Self))
@@ -147,7 +147,7 @@ public sealed class MeshStateMachine
         }
     }
 
-    /// <summary>Who can be reached, and so is asked, pushed to and compared with. It ends nobody's records (I2).</summary>
+    /// <summary>Sets the reachable peers, for requests, pushes and anti-entropy. It never deletes records (I2).</summary>
     /// <param name="displaced">Nodes whose underlay address now belongs to another: nothing may point there for them (R22).</param>
     /// <param name="dead">Nodes that membership has declared dead: shared names prefer the containers of the others.</param>
     public void SetPeers(ImmutableArray<NodeId> peers, TimeSpan now, ImmutableSortedSet<NodeId>? displaced = null, ImmutableSortedSet<NodeId>? dead = null)
@@ -161,21 +161,21 @@ public sealed class MeshStateMachine
         _context.Requester.Peers = [.. peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
         if (fresh.Length > 0)
         {
-            // This node compares with one that appears or returns at once: waiting for a round would leave the two different for seconds.
+            // Sync with a new or returning peer at once: waiting for a round would leave the two different for seconds.
             _replicator.SyncWith(fresh[_context.Random.Next(fresh.Length)]);
         }
 
         Finish();
     }
 
-    /// <summary>Takes what membership knows of this start's right to its id (R9). The next input acts on it.</summary>
+    /// <summary>Takes the result of membership's clone check (R9). The next input acts on it.</summary>
     public void SetIdentity(IdentityState identity, string? quarantine, TimeSpan now)
     {
         _context.Now = now;
         _echo.Follow(identity, quarantine);
     }
 
-    /// <summary>Whether membership knows a node only from a join that never ended. A node without the mesh's state cannot tell.</summary>
+    /// <summary>Whether membership knows a node only from an unfinished join. False until this node has synced.</summary>
     public bool NeverJoined(NodeId node) =>
         !IsJoining && View.IsSynced && _context.Epochs.Current is not null && Replicas.Log(node)?.Entry(RecordKey.Node) is null && !_context.Epochs.IsVoter(node);
 
@@ -213,8 +213,8 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    /// <summary>Takes news of the mesh's key, which come even from those who still have an old one.</summary>
-    /// <param name="isRetired">They were sealed with a retired key.</param>
+    /// <summary>Handles a key announcement, which is accepted even under a retired key.</summary>
+    /// <param name="isRetired">It was encrypted with a retired key.</param>
     public void Receive(KeyNews news, bool isRetired, TimeSpan now)
     {
         _context.Now = now;
@@ -222,7 +222,7 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    /// <summary>Another member seals with this key, which is newer than the one that this node seals with.</summary>
+    /// <summary>Another member encrypts with this key, which is newer than this node's current one.</summary>
     public void HearKey(KeyId key, TimeSpan now)
     {
         _context.Now = now;
@@ -230,7 +230,7 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    /// <summary>Somebody cannot open what this node sends.</summary>
+    /// <summary>A peer cannot decrypt this node's messages.</summary>
     public void Refused(TimeSpan now)
     {
         _context.Now = now;
@@ -238,7 +238,7 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    /// <summary>Another member's membership says that this node was removed (R12).</summary>
+    /// <summary>Another member's SWIM layer reports that this node was removed (R12).</summary>
     public void ToldRemoved(NodeId by, TimeSpan now)
     {
         _context.Now = now;
@@ -274,7 +274,7 @@ public sealed class MeshStateMachine
 
     private bool IsUnheard => _echo.IsUnheard(IsSynced);
 
-    /// <summary>Lets every part of the brain follow changed records of any log.</summary>
+    /// <summary>Applies changed records of any log to every part of the state machine.</summary>
     private void Apply(IReadOnlyList<RecordChange> changes)
     {
         foreach (RecordChange change in changes)

@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// What one input of the brain led to. The shell commits <see cref="Writes"/> in one transaction and only then does the
-/// <see cref="Effects"/>, in their order: a promise is on disk before it is made (R6). Several inputs may share a commit.
+/// The output of one state machine input. The shell commits <see cref="Writes"/> in one transaction and only then runs the <see cref="Effects"/>, in order: a
+/// promise is on disk before it is sent (R6). Several inputs may share a commit.
 /// </summary>
 public sealed class Outbox
 {
@@ -10,10 +10,10 @@ public sealed class Outbox
 
     public List<Effect> Effects { get; } = [];
 
-    /// <summary>Set when the writes carry a promise to others: they have to survive a power cut.</summary>
+    /// <summary>Set when the writes carry a promise to peers, and so need an fsync.</summary>
     public bool MustCommit { get; private set; }
 
-    /// <summary>The writes must survive the daemon. Rows learnt from others need not: they may share a later commit.</summary>
+    /// <summary>The writes must survive a daemon crash. Replicated rows need not: they may share a later commit.</summary>
     public bool MustWrite { get; private set; }
 
     public bool IsEmpty => Writes.Count == 0 && Effects.Count == 0;
@@ -24,7 +24,7 @@ public sealed class Outbox
         (MustCommit, MustWrite) = (true, true);
     }
 
-    /// <summary>A row told only to this host's Docker, whose containers end with the power: it need not be synced (R6).</summary>
+    /// <summary>A row that only this host's Docker relies on. A power cut ends its containers too, so it needs no fsync (R6).</summary>
     public void WriteForHost(string bucket, byte[] key, byte[]? value)
     {
         Writes.Add(new(bucket, key, value));

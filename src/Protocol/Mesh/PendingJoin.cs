@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// Holds a joiner's node record back until the mesh's state has arrived. That record makes a host a member and a voter, so a join that fails
-/// before leaves nothing that the others would wait for.
+/// Holds back a joiner's node record until the mesh's state has arrived. That record makes a host a member and a voter, so a join that fails earlier leaves nothing
+/// for the others to wait for.
 /// </summary>
 internal sealed class PendingJoin(MeshContext context)
 {
@@ -16,7 +16,7 @@ internal sealed class PendingJoin(MeshContext context)
     /// <summary>The join is being undone: state that arrives late must not complete it.</summary>
     public void Abandon() => _isAbandoned = true;
 
-    /// <summary>Without an epoch, what this node has compared its state with is another joiner.</summary>
+    /// <summary>A sync that brought no epoch was with another joiner, and does not count.</summary>
     public void Advance(bool isSynced)
     {
         if (_record is { } record && !_isAbandoned && isSynced && context.Epochs.Current is not null)

@@ -1,9 +1,9 @@
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>Takes each request to the service that answers it, at once or when what it waits for is there.</summary>
+/// <summary>Routes each request to its service, deferring it until its preconditions hold.</summary>
 internal sealed class RequestRouter(MeshContext context, MeshServices services, EchoGuard echo, ViewBuilder views, Func<bool> isUnheard)
 {
-    /// <summary>An earlier version never says how it takes part in encrypted networks.</summary>
+    /// <summary>Bounds the wait for tunnel records: an earlier version never publishes one.</summary>
     private static readonly TimeSpan EncryptionTimeout = TimeSpan.FromSeconds(2);
 
     private readonly List<(long Request, IMeshRequest Asked, TimeSpan Deadline)> _deferred = [];
@@ -59,9 +59,9 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             else if (context.Now >= waiting.Deadline)
             {
                 _deferred.Remove(waiting);
-                context.Outbox.Refuse(waiting.Request, services.Join.IsPending ? "this host is still joining the mesh: try again when 'meshnet join' has ended"
-                    : waiting.Asked is RequestAddress address && services.Pools.IsProvisional(address.PoolId) ? "meshnet could not take up this network: see 'meshnet status'"
-                    : "Docker has not told meshnet the name of this network: see 'meshnet status' whether Docker can be reached, then try again");
+                context.Outbox.Refuse(waiting.Request, services.Join.IsPending ? "this host is still joining the mesh: try again when 'meshnet join' has finished"
+                    : waiting.Asked is RequestAddress address && services.Pools.IsProvisional(address.PoolId) ? "meshnet could not adopt this network: see 'meshnet status'"
+                    : "Docker has not told meshnet the name of this network: check in 'meshnet status' that Docker is reachable, then try again");
             }
         }
     }
@@ -76,7 +76,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         _ => WaitsForEncryption(asked),
     };
 
-    /// <summary>For nothing else: whether it can be made is then said all the same, with the reason.</summary>
+    /// <summary>Whether only tunnel records are missing. On timeout the request still runs, and reports the reason if it fails.</summary>
     private bool WaitsForEncryption(IMeshRequest asked) => !isUnheard() && !services.Join.IsPending && asked switch
     {
         CreateNetwork network => services.Encryption.IsAwaited(network.Options),
@@ -125,7 +125,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case GetEpoch: context.Outbox.Reply(request, services.Epochs.Report()); break;
             case GetAddressSpace space: context.Outbox.Reply(request, AddressSpaceReporter.Report(context, space)); break;
             case GetMeshView: context.Outbox.Reply(request, views.Current); break;
-            default: throw new ArgumentException($"no part of the brain takes a {asked.GetType().Name}", nameof(asked));
+            default: throw new ArgumentException($"no service handles a {asked.GetType().Name}", nameof(asked));
         }
     }
 

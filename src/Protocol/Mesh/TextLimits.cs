@@ -2,13 +2,13 @@ using System.Text;
 
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>How much of a user's text goes into a record. Checked before anything is written, because every host keeps every record.</summary>
+/// <summary>Limits on user-supplied text in records. Checked before anything is written, because every host keeps every record.</summary>
 public static class TextLimits
 {
-    /// <summary>Of one name, alias, label or option, in UTF-8. Earlier versions cannot read a record with a longer one.</summary>
+    /// <summary>UTF-8 bytes per name, alias, label or option. Earlier versions cannot read a record with a longer one.</summary>
     public const int TextBytesMax = 64 * 1024;
 
-    /// <summary>Of all texts of one kind together, such as a network's labels: a host's whole log has to fit into one message.</summary>
+    /// <summary>Bytes for all texts of one kind, such as a network's labels: a host's whole log has to fit into one message.</summary>
     public const int ListBytesMax = 1024 * 1024;
 
     private const int ShownLength = 20;
@@ -41,7 +41,7 @@ public static class TextLimits
             total += bytes;
             if (bytes > TextBytesMax)
             {
-                string shown = string.Concat(text.Take(ShownLength).Select(wrappedKey => char.IsControl(wrappedKey) || char.IsSurrogate(wrappedKey) ? '?' : wrappedKey));
+                string shown = string.Concat(text.Take(ShownLength).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? '?' : c));
                 return $"the {kind} '{shown}…' has {bytes} bytes, and the limit is {TextBytesMax}: choose a shorter one";
             }
         }
@@ -49,7 +49,7 @@ public static class TextLimits
         return total > ListBytesMax ? $"together, the texts given as {kind} have {total} bytes, and the limit is {ListBytesMax}: give fewer or shorter ones" : null;
     }
 
-    /// <summary>Those that are within the limits, the first ones before later ones.</summary>
+    /// <summary>The texts that fit the limits, earlier ones first.</summary>
     public static ImmutableArray<string> Fitting(IEnumerable<string> texts)
     {
         ImmutableArray<string>.Builder fitting = ImmutableArray.CreateBuilder<string>();

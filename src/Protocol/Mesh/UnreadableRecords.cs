@@ -17,11 +17,11 @@ internal static class UnreadableRecords
     ];
 
     /// <summary>
-    /// Why this node must not allocate, or null. It is the one record whose absence is not safe: without it a grant would be taken a second time,
-    /// after its block may have been given away (R2).
+    /// Why this node must not allocate, or null. GrantTaken is the only record that is unsafe to lose: a grant would be accepted twice, after its block may have
+    /// been given away (R2).
     /// </summary>
     public static string? ReasonToRetire(NodeLog own, DamagedRows rows) => rows.HasLostGrants || own.Unreadable.Keys.Any(key => key.Kind == RecordKind.GrantTaken)
-        ? "this host is in quarantine: its store no longer says which addresses other hosts have handed to it. Check the disk, then run "
+        ? "this host is in quarantine: its store has lost the record of which addresses other hosts granted to it. Check the disk, then run "
             + "'meshnet reset --force', start the daemon, and run 'meshnet join' with --replace and this host's name, then recreate its containers"
         : null;
 }

@@ -2,7 +2,7 @@ using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>Makes the view that the edges work from, when something in it has changed and somebody asks.</summary>
+/// <summary>Builds the view that the adapters work from, on demand and only after a change.</summary>
 internal sealed class ViewBuilder
 {
     private readonly MeshContext _context;
@@ -21,7 +21,7 @@ internal sealed class ViewBuilder
         _secret = secret;
         _context = context;
         _networks = networks;
-        // A brain that replaces a failed one numbers its views above that one's, which made fewer than one per 100 ns.
+        // Revisions must keep rising when a failed state machine is replaced; it made fewer than one view per 100 ns.
         _revisionsBefore = (ulong)context.Now.Ticks;
     }
 
@@ -54,7 +54,7 @@ internal sealed class ViewBuilder
         }
     }
 
-    /// <summary>Hardly any change has to do with them.</summary>
+    /// <summary>Cached, since few changes affect conflicts.</summary>
     private ImmutableArray<string> FindConflicts()
     {
         if (_disputes != _context.Table.Disputes)

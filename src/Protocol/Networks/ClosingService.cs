@@ -4,9 +4,8 @@ using MeshNet.Protocol.Epochs;
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
-/// The end of a network (R13): closed by anyone, drained by everyone, and only then does its creator end the specification and
-/// take VNI and subnet back. A node that has said "closing" keeps saying so until the specification is gone, so that no
-/// stale replica opens the network again.
+/// Network removal (R13): any node closes it, all nodes drain it, and only then does its creator delete the specification and reclaim the VNI and subnet. A node
+/// keeps its closing record until the specification is gone, so that no stale replica reopens the network.
 /// </summary>
 public sealed class ClosingService(MeshContext context, NetworkService networks, EndpointService endpoints, EpochService epochs)
 {
@@ -15,7 +14,7 @@ public sealed class ClosingService(MeshContext context, NetworkService networks,
     {
         foreach (NetworkView network in context.Table.Closing)
         {
-            SayClosing(network);
+            PublishClosing(network);
             if (context.Journal.Value(RecordKey.Network(network.Id)) is not null
                 && (IsDrainedEverywhere(network) || context.Settings.Sabotage == Sabotage.FreeVniAtTombstone))
             {
@@ -31,7 +30,7 @@ public sealed class ClosingService(MeshContext context, NetworkService networks,
         }
     }
 
-    private void SayClosing(NetworkView network)
+    private void PublishClosing(NetworkView network)
     {
         if (!context.Table.DrainedAt(network.Id).Contains(context.Self))
         {

@@ -2,10 +2,10 @@ using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>What two hosts took at once, as sentences with who lost and what to do (R16).</summary>
+/// <summary>Describes conflicts from concurrent claims on two hosts: the loser and the remedy (R16).</summary>
 public static class Conflicts
 {
-    /// <param name="self">The node whose host's own subnets are compared with the networks; the others do so for theirs.</param>
+    /// <param name="self">The node whose local subnets are checked against the networks; each node checks its own.</param>
     public static ImmutableArray<string> Of(NetworkTable table, NodeId self)
     {
         ImmutableArray<string>.Builder sentences = ImmutableArray.CreateBuilder<string>();
@@ -15,14 +15,14 @@ public static class Conflicts
             if (network.NameLoses)
             {
                 sentences.Add(
-                    $"network {network.Record.Name} ({network.Record.Subnets}), made on {table.NameOf(network.Creator)}, was made while another of that name "
+                    $"network {network.Record.Name} ({network.Record.Subnets}) on {table.NameOf(network.Creator)} was created while another of that name "
                     + "existed elsewhere, and takes no new containers: move its containers to the other one, then remove it");
             }
 
             foreach (EndpointView endpoint in table.Endpoints(network.Id).NameLosers.Values)
             {
                 sentences.Add(
-                    $"endpoint {endpoint.Record.Name} ({network.Record.TextOf(endpoint.Record.Address)}) on {table.NameOf(endpoint.Owner)} cannot be reached by its "
+                    $"container {endpoint.Record.Name} ({network.Record.TextOf(endpoint.Record.Address)}) on {table.NameOf(endpoint.Owner)} cannot be reached by its "
                     + $"name in network {network.Record.Name}, because another container has that name: rename one of the two");
             }
         }
@@ -32,8 +32,8 @@ public static class Conflicts
             if (table.SubnetWinner(network.Id) is { } winner)
             {
                 sentences.Add(
-                    $"{network.Title}, made on {table.NameOf(network.Creator)}, overlaps {winner.Title}"
-                    + ", which stays, and takes no new containers: remove one of the two");
+                    $"{network.Title}, created on {table.NameOf(network.Creator)}, overlaps {winner.Title}"
+                    + " and lost the conflict, so it takes no new containers: remove one of the two");
             }
         }
 
@@ -47,13 +47,13 @@ public static class Conflicts
                 orderby network.Id
                 from overlap in Overlaps(network.Record, here)
                 select $"network {network.Record.Name} ({overlap.Subnet}) overlaps {overlap.Other} on this host, which its containers here cannot "
-                    + "reach: remove what has that subnet, or make the network anew with another --subnet");
+                    + "reach: remove what has that subnet, or recreate the network with another --subnet");
         }
 
         return sentences.ToImmutable();
     }
 
-    /// <summary>The first of each family.</summary>
+    /// <summary>The first overlap of each address family.</summary>
     private static IEnumerable<(string Subnet, string Other)> Overlaps(NetworkRecord network, HostSubnetsRecord here) =>
     [
         .. network.Ipv4Subnets.All.SelectMany(subnet => here.Subnets.Where(taken => taken.Subnet.Overlaps(subnet))

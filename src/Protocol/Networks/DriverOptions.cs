@@ -3,17 +3,17 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
-/// A network's driver options (<c>-o</c>), by one table: those that meshnet has, each under its short name and under Docker's or its own
-/// long one, and those that other drivers have and users therefore try. A name that is in neither is refused: Docker itself takes any.
+/// A network's driver options (<c>-o</c>). One table lists meshnet's own, each with a short and a long name, and those of other drivers that users are likely to
+/// try. Any other name is refused, since Docker itself accepts all.
 /// </summary>
-/// <param name="Mtu">Bytes for containers' interfaces; 0: the underlay's less the encapsulation.</param>
+/// <param name="Mtu">The containers' MTU in bytes; 0: the underlay's minus the encapsulation.</param>
 /// <param name="Multicast">Broadcast goes to every host of the network, and multicast to those with listeners.</param>
 /// <param name="AllowsSpoofing">A container may send from MAC and IP addresses that are not its own.</param>
-/// <param name="EndpointMode">How a name that several containers share is answered.</param>
-/// <param name="IsOpen">A container lets in every other one of the network, unless it says otherwise itself.</param>
+/// <param name="EndpointMode">How DNS answers for a name that several containers share.</param>
+/// <param name="IsOpen">Containers accept traffic from the whole network, unless they have allow rules.</param>
 /// <param name="IsDirect">Packets between hosts on one segment travel without VXLAN.</param>
-/// <param name="IsRouted">Besides, hosts and machines outside reach the containers by routes.</param>
-/// <param name="IsEncrypted">Packets between hosts travel through WireGuard; null: as the host where the network is made has it.</param>
+/// <param name="IsRouted">Hosts and outside machines can also reach the containers by routes.</param>
+/// <param name="IsEncrypted">Traffic between hosts uses WireGuard; null: the creating host's default.</param>
 public sealed record DriverOptions(
     int Mtu, bool Multicast, bool AllowsSpoofing, EndpointMode EndpointMode, bool IsOpen, bool IsDirect, bool IsRouted, bool? IsEncrypted)
 {
@@ -21,7 +21,7 @@ public sealed record DriverOptions(
     private const int MtuMax = 65485;
     private const string BridgePrefix = "com.docker.network.bridge.";
 
-    /// <summary>Swarm's word for it.</summary>
+    /// <summary>Swarm's name for this mode.</summary>
     private const string AllMode = "dnsrr";
     private const string OneMode = "one";
 
@@ -42,7 +42,7 @@ public sealed record DriverOptions(
             "`allow` lets containers use addresses that are not their own, for routers and floating IPs, and floods broadcast to every host. Default: `deny`."),
         new(
             "endpoint-mode", "meshnet.endpoint-mode",
-            value => value is AllMode or OneMode ? null : $"give {AllMode} or {OneMode}; a name gets a virtual address by --aux-address NAME=ADDRESS",
+            value => value is AllMode or OneMode ? null : $"give {AllMode} or {OneMode}; for a virtual IP, use --aux-address NAME=ADDRESS",
             $"A service name resolves to all its containers (`{AllMode}`, the default), or to one at random (`{OneMode}`)."),
         new(
             "icc", BridgePrefix + "enable_icc", value => Flag(value) is null ? "give true or false" : null,
@@ -56,18 +56,18 @@ public sealed record DriverOptions(
             "`true` sends traffic between hosts through WireGuard. Default: the setting `overlay.encrypted`."),
     ];
 
-    private static readonly ImmutableArray<Withheld> s_withheld =
+    private static readonly ImmutableArray<Unsupported> s_unsupported =
     [
         new(
             ["ip_masquerade", BridgePrefix + "enable_ip_masquerade"],
             true,
-            "the way out always masquerades: a network without a way out is made with --internal"),
+            "egress is always masqueraded: use --internal for a network without egress"),
         new(["enable_ipv6", "com.docker.network.enable_ipv6"], false, "use --ipv6 instead"),
         new(["host_binding_ipv4", BridgePrefix + "host_binding_ipv4"], null, "publish on one address of the host with -p ADDRESS:PORT:PORT instead"),
         new(
             ["vni", "vxlanid_list", "com.docker.network.driver.overlay.vxlanid_list"],
             null,
-            "meshnet numbers its networks itself, so that no number is used twice: leave it out"),
+            "meshnet assigns VNIs itself, so that none is used twice: leave it out"),
         new(["parent"], null, "it belongs to the drivers macvlan and ipvlan, which can be used with --ipam-driver meshnet as well"),
         new(["macvlan_mode"], null, "it belongs to the driver macvlan, which can be used with --ipam-driver meshnet as well"),
         new(["ipvlan_mode"], null, "it belongs to the driver ipvlan, which can be used with --ipam-driver meshnet as well"),
@@ -81,13 +81,13 @@ public sealed record DriverOptions(
         s_offered.Select(offered => (offered.Short, offered.Long, offered.Description));
 
     /// <summary>Why a network cannot be made with these options, as a sentence that says what to do; null when it can.</summary>
-    /// <param name="isInternal">It has no way to the outside.</param>
+    /// <param name="isInternal">The network has no egress.</param>
     public static string? Check(ImmutableSortedDictionary<string, string> options, bool isInternal = false)
     {
         foreach ((string name, string value) in options)
         {
             string? refusal = s_offered.FirstOrDefault(offered => offered.IsCalled(name)) is { } known ? Evaluate(known, name, value, options)
-                : s_withheld.FirstOrDefault(withheld => withheld.IsCalled(name)) is { } other ? other.Check(name, value)
+                : s_unsupported.FirstOrDefault(unsupported => unsupported.IsCalled(name)) is { } other ? other.Check(name, value)
                 : Unknown(name);
             if (refusal is not null)
             {
@@ -98,19 +98,19 @@ public sealed record DriverOptions(
         return Of(options) switch
         {
             { IsOpen: false, AllowsSpoofing: true } =>
-                "-o icc=false is not possible with -o spoofing=allow: whoever may send from another's address is let in as that one. Leave one of them out",
+                "-o icc=false is not possible with -o spoofing=allow: a container could bypass the allow rules by spoofing another's address. Leave one of them out",
             { IsRouted: true } when isInternal =>
-                "-o mode=routed is not possible with --internal: it is a way to the outside. Leave one of them out",
+                "-o mode=routed is not possible with --internal: it connects the network to the outside. Leave one of them out",
             { IsDirect: true, AllowsSpoofing: true } both =>
-                $"-o mode={(both.IsRouted ? RoutedMode : DirectMode)} is not possible with -o spoofing=allow: without VXLAN, a host lets in only what comes from a "
+                $"-o mode={(both.IsRouted ? RoutedMode : DirectMode)} is not possible with -o spoofing=allow: without VXLAN, a host accepts packets only from a "
                 + "container's own address. Leave one of them out",
             { IsDirect: true, IsEncrypted: true } both =>
-                $"-o mode={(both.IsRouted ? RoutedMode : DirectMode)} is not possible with -o encrypted: its packets travel in clear. Leave one of them out",
+                $"-o mode={(both.IsRouted ? RoutedMode : DirectMode)} is not possible with -o encrypted: its packets are sent unencrypted. Leave one of them out",
             _ => null,
         };
     }
 
-    /// <summary>Reads what <see cref="Check"/> let pass on any host; what another version let pass besides is ignored.</summary>
+    /// <summary>Parses options that <see cref="Check"/> accepted on some host, ignoring any that only another version knows.</summary>
     public static DriverOptions Of(ImmutableSortedDictionary<string, string> options) => new(
         Find(options, s_offered[0]) is { } mtu && IsMtu(mtu) ? int.Parse(mtu, CultureInfo.InvariantCulture) : 0,
         Find(options, s_offered[1]) is { } multicast && Flag(multicast) == true,
@@ -138,19 +138,19 @@ public sealed record DriverOptions(
 
         if (Nearest(name) is not { } nearest)
         {
-            return $"-o {name} is not an option of meshnet networks: leave it out, there are {Known}";
+            return $"-o {name} is not an option of meshnet networks: leave it out. The options are {Known}";
         }
 
-        return s_withheld.FirstOrDefault(withheld => withheld.IsCalled(nearest)) is { } other
-            ? Withheld.Refusal(name, other.Reason)
-            : $"-o {name} is not an option of meshnet networks: did you mean {nearest}? There are {Known}";
+        return s_unsupported.FirstOrDefault(unsupported => unsupported.IsCalled(nearest)) is { } other
+            ? Unsupported.Refusal(name, other.Reason)
+            : $"-o {name} is not an option of meshnet networks: did you mean {nearest}? The options are {Known}";
     }
 
     private static string Known => string.Join(", ", s_offered.Select(offered => offered.Short));
 
     /// <summary>The closest name that is in the table, if it is close enough for a typing error.</summary>
     private static string? Nearest(string name) =>
-        s_offered.SelectMany(offered => new[] { offered.Short, offered.Long }).Concat(s_withheld.SelectMany(withheld => withheld.Names))
+        s_offered.SelectMany(offered => new[] { offered.Short, offered.Long }).Concat(s_unsupported.SelectMany(unsupported => unsupported.Names))
             .Select(known => (Name: known, Edits: Spelling.Distance(name, known)))
             .Where(known => known.Edits <= Math.Max(1, known.Name.Length * 2 / 5))
             .OrderBy(known => known.Edits).Select(known => known.Name).FirstOrDefault();
@@ -166,14 +166,14 @@ public sealed record DriverOptions(
         _ => null,
     };
 
-    /// <param name="Wrong">Null for a value that is possible, else what to give instead.</param>
+    /// <param name="Wrong">Returns null for a valid value, else what to give instead.</param>
     private sealed record Offered(string Short, string Long, Func<string, string?> Wrong, string Description)
     {
         public bool IsCalled(string name) => name == Short || name == Long;
     }
 
     /// <param name="Anyway">The value that asks for what meshnet does anyway; null where there is none.</param>
-    private sealed record Withheld(ImmutableArray<string> Names, bool? Anyway, string Reason)
+    private sealed record Unsupported(ImmutableArray<string> Names, bool? Anyway, string Reason)
     {
         public bool IsCalled(string name) => Names.Contains(name);
 
@@ -184,15 +184,15 @@ public sealed record DriverOptions(
     }
 }
 
-/// <summary>What a name means that several containers of a network share.</summary>
+/// <summary>How DNS answers for a name that several containers of a network share.</summary>
 public enum EndpointMode
 {
-    /// <summary>The addresses of all, in another order each time.</summary>
+    /// <summary>All addresses, shuffled for each query.</summary>
     All,
 
     /// <summary>
-    /// The address of one, another one each time. Where a container has an IPv6 address, if only ::1, glibc sorts several addresses of its
-    /// subnet by how close they are to its own, whatever their order, and would always take the same.
+    /// One address, chosen for each query. If a container has any IPv6 address, even ::1, glibc sorts the addresses of its subnet by closeness to its own, and would
+    /// always pick the same one.
     /// </summary>
     One,
 }

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>Which networks are encrypted, and whether this host may make such a one. None is ever made that a member would carry in clear.</summary>
+/// <summary>Decides which networks are encrypted and whether this host may create one: never if a member would carry it unencrypted.</summary>
 public sealed class Encryption(MeshContext context)
 {
     public void Describe(long request, DescribeTunnel asked)
@@ -12,7 +12,7 @@ public sealed class Encryption(MeshContext context)
     public NetworkTraits TraitsOf(ImmutableSortedDictionary<string, string> options) =>
         context.Settings.EncryptsAll || DriverOptions.Of(options).IsEncrypted == true ? NetworkTraits.Encrypted : NetworkTraits.None;
 
-    /// <summary>A host that has just started or joined tells within a moment how it takes part: a network that is to be encrypted waits for that.</summary>
+    /// <summary>Whether an encrypted network must wait for the tunnel record of a host that has just started or joined.</summary>
     public bool IsAwaited(ImmutableSortedDictionary<string, string> options) =>
         TraitsOf(options) != NetworkTraits.None && (!context.Table.Tunnels.ContainsKey(context.Self) || Earlier != default);
 
@@ -22,8 +22,8 @@ public sealed class Encryption(MeshContext context)
         DriverOptions asked = DriverOptions.Of(options);
         if (context.Settings.EncryptsAll && (asked.IsDirect || asked.IsEncrypted == false))
         {
-            return "this host makes only encrypted networks (meshnet.overlay.encrypted = always): leave out "
-                + (asked.IsDirect ? "-o mode, whose packets travel in clear" : "-o encrypted=false");
+            return "this host creates only encrypted networks (meshnet.overlay.encrypted = always): leave out "
+                + (asked.IsDirect ? "-o mode, whose packets are sent unencrypted" : "-o encrypted=false");
         }
 
         if (TraitsOf(options) == NetworkTraits.None)
@@ -35,11 +35,11 @@ public sealed class Encryption(MeshContext context)
         return context.Table.Tunnels.GetValueOrDefault(context.Self) is not { } own
                 ? "this host does not know yet whether it can encrypt: try again in a second"
             : own.Error.Length > 0 ? $"an encrypted network is not possible on this host: {own.Error}"
-            : earlier != default ? $"host {context.Table.NameOf(earlier)} runs an earlier version of MeshNet, which would send the network's packets in clear: update it first"
+            : earlier != default ? $"host {context.Table.NameOf(earlier)} runs an earlier version of MeshNet, which would send the network's packets unencrypted: update it first"
             : null;
     }
 
-    /// <summary>A sentence for each host that carries encrypted networks in clear: it joined with an earlier version, or went back to one.</summary>
+    /// <summary>One problem per host that carries encrypted networks in cleartext: it joined with an earlier version, or was downgraded.</summary>
     public static IEnumerable<string> Problems(MeshView view)
     {
         const int NamesMax = 5;
@@ -48,7 +48,7 @@ public sealed class Encryption(MeshContext context)
         return from host in view.Nodes
                where networks.Length > 0 && !Encrypts(host.Value, view.Tunnels.GetValueOrDefault(host.Key))
                select $"host {host.Value.Name} runs an earlier version of MeshNet without encryption, so what its containers send on encrypted networks "
-                   + $"({names}) travels in clear: update it, or take it out of the mesh";
+                   + $"({names}) is not encrypted: update it, or remove it from the mesh";
     }
 
     /// <summary>The first other host that is not known to encrypt.</summary>

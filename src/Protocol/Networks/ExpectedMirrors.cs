@@ -3,8 +3,8 @@ using MeshNet.Protocol.Ipam;
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
-/// Networks of the mesh that this host is making in its engine (R15): the engine's calls for them are known by their subnet, until the
-/// network is bound. On disk, because the engine carries on when the daemon dies meanwhile.
+/// Mesh networks that this host is creating in its engine (R15). Until one is bound, the engine's calls for it are matched by subnet. Persisted, because the engine
+/// carries on if the daemon dies meanwhile.
 /// </summary>
 public sealed class ExpectedMirrors(MeshContext context)
 {
@@ -28,17 +28,17 @@ public sealed class ExpectedMirrors(MeshContext context)
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
-    /// <summary>The open network whose making in this engine would ask for just this subnet.</summary>
+    /// <summary>The expected open network that has exactly this subnet.</summary>
     public NetworkView? Find(Block subnet) =>
         _expected.Select(context.Table.Network).FirstOrDefault(network => network is { Closing: false } && network.Record.Ipv4Subnets.All.Contains(subnet));
 
-    /// <summary>The same by what a network is bound with: one that carries only IPv6 is known by that subnet.</summary>
+    /// <summary>The expected network for a bind request; an IPv6-only network is matched by its IPv6 subnet.</summary>
     public NetworkView? Find(BindNetwork asked) => asked.Subnet is { } subnet
         ? Find(subnet)
         : _expected.Select(context.Table.Network).FirstOrDefault(network =>
             network is { Closing: false, Record: { HasIpv4: false, Ipv6: { } ipv6 } } && ipv6.ToString() == asked.Ipv6);
 
-    /// <summary>The network is bound, or there is none any more.</summary>
+    /// <summary>Stops expecting a network that is bound or gone.</summary>
     public void End(NetworkId network)
     {
         if (_expected.Remove(network))

@@ -1,9 +1,8 @@
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
-/// Networks that an engine's list lacked a short time ago. dockerd hides a network from its lists before it tells the driver that the network
-/// is removed, and goes on telling for a while when the driver does not answer. Without this memory such a removal would say nothing to the
-/// mesh, and the network would come back.
+/// Networks that recently vanished from the engine's list. dockerd hides a network before it notifies the driver of its removal, and retries for a while if the
+/// driver does not answer. Without this record the removal would not reach the mesh, and the network would come back.
 /// </summary>
 internal sealed class LostNetworks
 {
@@ -22,7 +21,7 @@ internal sealed class LostNetworks
         _lost[binding.EngineNetworkId] = (binding.Network, now + Memory);
     }
 
-    /// <summary>The network that an engine's network stood for, once; null if it was not lost or that is too long ago.</summary>
+    /// <summary>Takes the mesh network that a vanished engine network was bound to; null if unknown or expired.</summary>
     public NetworkId? Take(string engineNetworkId, TimeSpan now) =>
         _lost.Remove(engineNetworkId, out (NetworkId Network, TimeSpan Until) lost) && now <= lost.Until ? lost.Network : null;
 }

@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>What one of this engine's network ids stands for. Until an event tells its name, a new network lives only here.</summary>
+/// <summary>Binds an engine network id to a mesh network. Until an event gives its name, a new network exists only here.</summary>
 /// <param name="Draft">The specification that waits for its name; null once the network is replicated.</param>
 public sealed record NetworkBinding(string EngineNetworkId, NetworkId Network, NetworkRecord? Draft)
 {

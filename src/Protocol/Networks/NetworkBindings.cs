@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>Which network of the mesh each of the engine's stands for, kept on disk.</summary>
+/// <summary>The persisted map from the engine's networks to the mesh's.</summary>
 internal sealed class NetworkBindings(MeshContext context)
 {
     private readonly SortedDictionary<string, NetworkBinding> _bindings = new(StringComparer.Ordinal);
@@ -18,14 +18,14 @@ internal sealed class NetworkBindings(MeshContext context)
 
     public bool IsBound(NetworkId network) => _bindings.Values.Any(binding => binding.Network == network);
 
-    /// <summary>Those that the engine lacked in a list, unless they were made after it.</summary>
+    /// <summary>Bindings missing from an engine's list, except those created after it.</summary>
     public ImmutableArray<NetworkBinding> MissingIn(ImmutableSortedSet<string> engineNetworks, TimeSpan listedAt) =>
     [
         .. _bindings.Values.Where(binding =>
             !engineNetworks.Contains(binding.EngineNetworkId) && _boundAt.GetValueOrDefault(binding.EngineNetworkId) < listedAt),
     ];
 
-    /// <summary>One that is on disk already.</summary>
+    /// <summary>Adds a binding that is already on disk.</summary>
     public void Load(NetworkBinding binding)
     {
         Revision++;

@@ -2,12 +2,12 @@ using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>Completes pools to specifications of networks, and keeps which VNIs and subnets this host has used for some.</summary>
+/// <summary>Turns pools into network specifications, and tracks the VNIs and subnets that this host has allocated.</summary>
 internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subnets subnets)
 {
     private readonly Vnis _vnis = new(context);
 
-    /// <summary>A network needs a VNI, which may have to be asked for.</summary>
+    /// <summary>Drafts a network, first requesting a VNI block from a peer if needed.</summary>
     /// <param name="auxiliary">Addresses by name that no container gets.</param>
     /// <param name="done">Is called with the specification, which lacks only a name, or with a reason.</param>
     public void Make(
@@ -43,7 +43,7 @@ internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subn
         done(draft, "");
     });
 
-    /// <summary>At start, numbers given back shortly before the last run ended go to the back, as far as is known.</summary>
+    /// <summary>At start, marks a network's VNI and subnet as used and moves the cursors past them, so that recently released ones are reused last.</summary>
     public void GoOnBehind(NetworkRecord record)
     {
         Occupy(record);
@@ -54,7 +54,7 @@ internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subn
         }
     }
 
-    /// <summary>Gives back what only a network's creator holds for it.</summary>
+    /// <summary>Releases the VNI and subnets that a network's creator holds.</summary>
     public void Vacate(NetworkRecord record)
     {
         _vnis.GiveBack(record.Vni);

@@ -33,7 +33,7 @@ internal sealed class NetworkIndex
         }
     }
 
-    /// <summary>However it is spelt.</summary>
+    /// <summary>The networks with this name, ignoring case.</summary>
     public ImmutableSortedSet<NetworkId> Named(string name) => _names.GetValueOrDefault(name, []);
 
     public IEnumerable<NetworkId> Overlapping(Block subnet) => new SortedSet<NetworkId>(_ipv4.Overlapping(SubnetIndex.Widen(subnet)));

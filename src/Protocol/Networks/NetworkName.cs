@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>Which names a network can have: those that fit one segment of an HTTP API's path, which inspects and removes it.</summary>
+/// <summary>Validates network names: each must fit one URL path segment in the HTTP API that inspects and removes it.</summary>
 public static class NetworkName
 {
     private const int LengthMax = 255;
@@ -18,11 +18,11 @@ public static class NetworkName
             return $"a network's name has at most {LengthMax} characters, and this one has {name.Length}: choose a shorter one";
         }
 
-        return name is not ("." or "..") && name == name.Trim() && !name.Any(wrappedKey => wrappedKey is '/' or '%' or '?' or '#' || char.IsControl(wrappedKey))
+        return name is not ("." or "..") && name == name.Trim() && !name.Any(c => c is '/' or '%' or '?' or '#' || char.IsControl(c))
             ? null
-            : $"the name '{Shown(name)}' cannot stand in the path by which a network is inspected and removed: "
-                + "choose one without / % ? # and control characters, and with no blank at either end";
+            : $"the name '{Shown(name)}' cannot be used in the URL path that inspects and removes a network: "
+                + "choose one without / % ? # and control characters, and with no space at either end";
     }
 
-    private static string Shown(string name) => string.Concat(name.Select(wrappedKey => char.IsControl(wrappedKey) ? '?' : wrappedKey));
+    private static string Shown(string name) => string.Concat(name.Select(c => char.IsControl(c) ? '?' : c));
 }

@@ -2,7 +2,7 @@ using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>Networks are made, mirrored and closed here.</summary>
+/// <summary>Creates, mirrors and closes networks.</summary>
 public sealed class NetworkService(
     MeshContext context, PoolService pools, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors, Encryption encryption)
 {
@@ -40,7 +40,7 @@ public sealed class NetworkService(
         && _bindings.All.Any(binding => binding.Draft is { } draft
             && (binding.Network == name.Network || draft.Further.Any(further => further.Subnet == name.Subnet)));
 
-    /// <summary>Another's network becomes ours to keep, byte for byte, and later to end.</summary>
+    /// <summary>Takes over another node's network record, byte for byte, and the duty to delete it later.</summary>
     public void Inherit(LogEntry entry)
     {
         NetworkRecord record = NetworkRecord.Decode(entry.Value!);
@@ -51,7 +51,7 @@ public sealed class NetworkService(
         }
     }
 
-    /// <summary>Ties an engine's network of another driver to the space that its addresses come from.</summary>
+    /// <summary>Binds another driver's engine network to the space that its addresses come from.</summary>
     public void BindIpamOnly(string engineNetworkId, NetworkId space) => _bindings.Keep(new NetworkBinding(engineNetworkId, space, Draft: null));
 
     public NetworkBinding? Find(string engineNetworkId) => _bindings.Find(engineNetworkId);
@@ -72,7 +72,7 @@ public sealed class NetworkService(
         }
         else if (asked.Subnet is not { } subnet)
         {
-            BindAlone(request, asked);
+            BindIpv6Only(request, asked);
         }
         else if (TooMany(asked.Further.Length + 1) is { } excess)
         {
@@ -94,10 +94,10 @@ public sealed class NetworkService(
     }
 
     private static string? TooMany(int subnets) =>
-        subnets > SubnetsMax ? $"the network would have {subnets} subnets of IPv4: choose at most {SubnetsMax}, and larger ones" : null;
+        subnets > SubnetsMax ? $"the network would have {subnets} IPv4 subnets: choose at most {SubnetsMax}, and larger ones" : null;
 
     private string Unpooled(Block subnet) => context.Table.OpenOverlapping(subnet) is { IsIpamOnly: true } ipamOnlyNetwork
-        ? $"subnet {subnet} is that of another driver's networks, such as one on {context.Table.NameOf(ipamOnlyNetwork.Creator)}: choose another --subnet"
+        ? $"subnet {subnet} is used by another driver's networks, such as one on {context.Table.NameOf(ipamOnlyNetwork.Creator)}: choose another --subnet"
         : $"the subnet {subnet} does not come from meshnet's IPAM driver: create the network with --ipam-driver meshnet";
 
     public void Name(long request, NameNetwork asked)
@@ -122,10 +122,7 @@ public sealed class NetworkService(
         }
     }
 
-    /// <summary>
-    /// Ties the engine's network to the mesh's that it equals. What it stood for until now goes: no container has an address there, because
-    /// addresses wait for the name.
-    /// </summary>
+    /// <summary>Binds an engine network to the equal mesh network. Its draft is dropped, which is safe: no address is allocated before a network has its name.</summary>
     public void Adopt(long request, AdoptNetwork asked)
     {
         if (Find(asked.EngineNetworkId) is { } bound && bound.Network == asked.Network)
@@ -138,7 +135,7 @@ public sealed class NetworkService(
         }
         else if (Find(asked.EngineNetworkId) is { Draft: null } other)
         {
-            context.Outbox.Refuse(request, $"it stands for network {context.Table.Network(other.Network)?.Record.Name ?? other.Network.ToString()} already");
+            context.Outbox.Refuse(request, $"it is already bound to network {context.Table.Network(other.Network)?.Record.Name ?? other.Network.ToString()}");
         }
         else
         {
@@ -161,8 +158,7 @@ public sealed class NetworkService(
 
         NetworkView? network = context.Table.Network(released);
         string? refusal = network is { Closing: false } ? TryClose(network) : null;
-        // A network that lost its name is removed from an engine although nobody asked for its end: it lives on where it has containers
-        // (R16).
+        // A network that lost its name is removed from an engine without a user's request, and lives on where it has containers (R16).
         context.Outbox.Reply(request, refusal is null || network!.NameLoses ? Acknowledged.Instance : new Refused(refusal));
     }
 
@@ -229,7 +225,7 @@ public sealed class NetworkService(
         context.Outbox.Reply(request, refusal is null ? Acknowledged.Instance : new Refused(refusal));
     }
 
-    /// <summary>What this engine's containers refer to: others hear of what is new, and of what is over (R13).</summary>
+    /// <summary>Publishes which networks this engine's containers refer to, and deletes stale references (R13).</summary>
     public void Report(long request, ReportNetworkUses asked)
     {
         foreach (LogEntry over in context.Journal.Log.OfKind(RecordKind.NetworkUse).Where(entry => !asked.Uses.ContainsKey(entry.Key.NetworkId)))
@@ -245,7 +241,7 @@ public sealed class NetworkService(
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
-    /// <summary>Ends what an engine's network stood for, and says which network that was; null if the engine still has it under another id.</summary>
+    /// <summary>Drops an engine network's binding and returns its mesh network; null if the engine still has that under another id.</summary>
     private NetworkId? Release(string engineNetworkId)
     {
         if (Find(engineNetworkId) is not { } binding)
@@ -274,7 +270,7 @@ public sealed class NetworkService(
 
     public bool IsBound(NetworkId network) => _bindings.IsBound(network);
 
-    /// <summary>Gives back what only a network's creator holds for it.</summary>
+    /// <summary>Releases the VNI and subnets that a network's creator holds.</summary>
     public void Vacate(NetworkRecord record) => _drafts.Vacate(record);
 
     public string? NameTaken(string name)
@@ -285,12 +281,12 @@ public sealed class NetworkService(
         }
 
         return context.Table.OpenByName(name) is { } other
-            ? $"network with name {name} already exists in the mesh ({SpeltOtherwise(name, other)}made on {context.Table.NameOf(other.Creator)})"
+            ? $"network with name {name} already exists in the mesh ({CaseHint(name, other)}created on {context.Table.NameOf(other.Creator)})"
             : null;
     }
 
-    private static string SpeltOtherwise(string name, NetworkView other) =>
-        other.Record.Name == name ? "" : $"as {other.Record.Name}, and names that differ only in case are one name; ";
+    private static string CaseHint(string name, NetworkView other) =>
+        other.Record.Name == name ? "" : $"as {other.Record.Name}, since names are case-insensitive; ";
 
     private void BindMirror(long request, string engineNetworkId, NetworkView network)
     {
@@ -300,8 +296,8 @@ public sealed class NetworkService(
         context.Outbox.Reply(request, new NetworkBound(network.Id));
     }
 
-    /// <summary>A network that carries only IPv6: Docker has asked for no pool that could be bound. One that is refused goes when it is stale.</summary>
-    private void BindAlone(long request, BindNetwork asked)
+    /// <summary>Binds an IPv6-only network, for which Docker requested no pool to bind. If it is refused, its pool expires.</summary>
+    private void BindIpv6Only(long request, BindNetwork asked)
     {
         if (ipv6.FindAlone(asked.Ipv6 ?? "", asked.Ipv6Gateway, out Ipv6Subnet subnet, out uint gateway) is { } reason)
         {
@@ -356,7 +352,7 @@ public sealed class NetworkService(
         }
         else
         {
-            // A repeat of the same call was perhaps faster: dockerd sends a call again when it misses the reply.
+            // A retry of this call may have finished first: dockerd resends a call when it misses the reply.
             context.Outbox.Reply(request, IsBound(pool.Id) ? new NetworkBound(pool.Id) : new Refused(reason));
         }
     });

@@ -2,15 +2,15 @@ using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>What all logs together say of one network.</summary>
+/// <summary>One network's state, merged from all logs.</summary>
 internal sealed class NetworkState(NetworkId id)
 {
-    /// <summary>Whose logs hold the specification: the creator's, and after its removal the heir's too.</summary>
+    /// <summary>The specification by log owner: the creator and, after its removal, its successor too.</summary>
     private readonly SortedDictionary<NodeId, NetworkRecord> _records = [];
 
     public NetworkId Id { get; } = id;
 
-    /// <summary>Who has said that the network is closing, and whether it is drained there.</summary>
+    /// <summary>The nodes that have marked the network as closing, and whether it is drained there.</summary>
     public SortedDictionary<NodeId, bool> Closings { get; } = [];
 
     public EndpointTable Endpoints { get; } = new(id);
@@ -21,7 +21,7 @@ internal sealed class NetworkState(NetworkId id)
     public ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>> Listening { get; set; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty;
 
-    /// <summary>This network's place in the order in which networks were heard of.</summary>
+    /// <summary>The order in which this node first saw the network.</summary>
     public ulong Heard { get; init; }
 
     public NetworkRecord? Record { get; private set; }
@@ -50,10 +50,7 @@ internal sealed class NetworkState(NetworkId id)
 
     public bool IsEmpty => _records.Count == 0 && Closings.Count == 0 && Endpoints.All.IsEmpty && Uses.IsEmpty && Listening.IsEmpty;
 
-    /// <summary>
-    /// It has the better claim to a name or a subnet (R16). Containers go on to the network that keeps the name, so an encrypted one never gives way
-    /// to one in clear.
-    /// </summary>
+    /// <summary>Whether this network wins a name or subnet conflict (R16). Containers move to the winner, so an encrypted network never loses to an unencrypted one.</summary>
     public bool Precedes(NetworkState other) => IsEncrypted == other.IsEncrypted ? Stamp < other.Stamp : IsEncrypted;
 
     private bool IsEncrypted => Record!.Traits.HasFlag(NetworkTraits.Encrypted);

@@ -5,8 +5,8 @@ using MeshNet.Protocol.Replication;
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
-/// Nodes, networks and endpoints as a pure function of all logs (R10): it is fed every record's change, whoever wrote it and in
-/// whatever order logs arrive, and gives the view that kernel, DNS and the engine are made from.
+/// Nodes, networks and endpoints as a pure function of all logs (R10). It takes every record change, from any writer and in any order of logs, and produces the view
+/// that kernel, DNS and engine are reconciled to.
 /// </summary>
 public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 {
@@ -21,9 +21,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     private readonly SortedSet<NetworkId> _ipamOnly = [];
     private readonly SortedSet<NetworkId> _disputed = [];
 
-    /// <summary>Those of the dirty ones for which it must be decided anew who has their name and their subnets.</summary>
-    private readonly SortedSet<NetworkId> _unjudged = [];
-    private ulong _heard;
+    /// <summary>Dirty networks whose name and subnet conflicts must be re-evaluated.</summary>
+    private readonly SortedSet<NetworkId> _unevaluated = [];
+    private ulong _arrivals;
     private ImmutableSortedDictionary<NodeId, NodeRecord> _nodes = ImmutableSortedDictionary<NodeId, NodeRecord>.Empty;
     private ImmutableSortedDictionary<NodeId, NodeRecord>? _located;
 
@@ -63,7 +63,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 
     = [];
 
-    /// <summary>The subnets that something on a host has already, by host.</summary>
+    /// <summary>The subnets already in use on each host.</summary>
     public ImmutableSortedDictionary<NodeId, HostSubnetsRecord> Taken { get; private set; } =
         ImmutableSortedDictionary<NodeId, HostSubnetsRecord>.Empty;
 
@@ -75,10 +75,10 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>> Bridges { get; private set; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>>.Empty;
 
-    /// <summary>How each host takes part in encrypted networks.</summary>
+    /// <summary>Each host's tunnel record for encrypted networks.</summary>
     public ImmutableSortedDictionary<NodeId, TunnelRecord> Tunnels { get; private set; } = ImmutableSortedDictionary<NodeId, TunnelRecord>.Empty;
 
-    /// <summary>The nodes that are where they say they are. The same instance until one of them changes.</summary>
+    /// <summary>The nodes that still hold their underlay address. The same instance until one changes.</summary>
     public ImmutableSortedDictionary<NodeId, NodeRecord> Located =>
         _located ??= sabotage == Sabotage.TwoNodesOneVtep ? _nodes : _nodes.RemoveRange(Displaced);
 
@@ -88,7 +88,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>Rises with every change that a view would show.</summary>
     public ulong Revision { get; private set; }
 
-    /// <summary>Rises with every change that may begin or end a conflict between hosts (R16), or change its words: with few of those of endpoints.</summary>
+    /// <summary>Rises with every change that may start, end or reword a conflict (R16); few endpoint changes do.</summary>
     public ulong Disputes { get; private set; }
 
     public IEnumerable<NetworkView> Networks
@@ -112,7 +112,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public string NameOf(NodeId node) =>
         _nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : _formerNames.GetValueOrDefault(node) ?? $"node {node.ToShortString()}";
 
-    /// <summary>The name of a node that was removed, for sentences that still speak of it.</summary>
+    /// <summary>Keeps a removed node's name for messages that still mention it.</summary>
     public void RememberName(NodeId node, string name)
     {
         _formerNames[node] = name;
@@ -125,7 +125,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         return _views.GetValueOrDefault(id);
     }
 
-    /// <summary>The open network of this name, however it is spelt: of several the one with the best claim.</summary>
+    /// <summary>The open network of this name, ignoring case; of several, the winner.</summary>
     public NetworkView? OpenByName(string name) => ViewsOf(_index.Named(name)).OpenByName(name);
 
     /// <summary>The open network whose subnet overlaps, if there is one.</summary>
@@ -135,11 +135,11 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 
     public ImmutableArray<NetworkView> Overlapping(Ipv6Subnet subnet) => ViewsOf(_index.Overlapping(subnet));
 
-    /// <summary>The space that other drivers' networks with just this subnet share: of several the one with the smallest stamp.</summary>
+    /// <summary>The IPAM-only network with exactly this subnet; of several, the one with the smallest stamp.</summary>
     public NetworkView? IpamOnly(Block subnet) =>
         IpamOnlyNetworks.FirstOrDefault(network => network.Record.Subnet == subnet && SubnetWinner(network.Id) is null);
 
-    /// <summary>The guests whose record no host holds any more, each told once.</summary>
+    /// <summary>The IPAM-only networks whose record no host holds any more, each returned once.</summary>
     public ImmutableArray<NetworkView> TakeEndedIpamOnly()
     {
         Refresh();
@@ -302,7 +302,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     {
         if (!_states.TryGetValue(id, out NetworkState? state))
         {
-            _states[id] = state = new NetworkState(id) { Heard = ++_heard };
+            _states[id] = state = new NetworkState(id) { Heard = ++_arrivals };
         }
 
         return state;
@@ -314,13 +314,13 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         Revision++;
     }
 
-    /// <summary>Who has a name or a subnet depends on all networks that claim it.</summary>
+    /// <summary>Marks every network that claims the same name or subnet for re-evaluation.</summary>
     private void MarkRivals(NetworkState state)
     {
         IEnumerable<NetworkId> rivals = state.Record is { } record ? _index.Named(record.Name).Concat(_index.Overlapping(record)) : [];
         foreach (NetworkId id in rivals.Append(state.Id))
         {
-            _unjudged.Add(id);
+            _unevaluated.Add(id);
             Mark(id);
         }
     }
@@ -365,7 +365,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             };
             if (view != _views.GetValueOrDefault(id))
             {
-                // Whoever gets a view treats another instance as a change.
+                // Consumers treat a new instance as a change.
                 _views[id] = view;
                 _snapshot = view.IsIpamOnly ? _snapshot : _snapshot.SetItem(id, view);
             }
@@ -377,7 +377,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     private void Evaluate(NetworkState state)
     {
         bool isIpamOnly = state.Record?.Traits.HasFlag(NetworkTraits.IpamOnly) == true;
-        if (_unjudged.Remove(state.Id))
+        if (_unevaluated.Remove(state.Id))
         {
             IEnumerable<NetworkState> Others(IEnumerable<NetworkId> ids) => ids.Select(id => _states[id]).Where(other => other != state && !other.Closing);
 

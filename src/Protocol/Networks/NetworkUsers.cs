@@ -1,25 +1,22 @@
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>
-/// Who keeps a network from being removed, in words (R13): containers on it, and on any host those that do not run but would not start
-/// again without it, whether that host can be reached or not.
-/// </summary>
+/// <summary>Describes what blocks a network's removal (R13): running containers, and stopped ones that could not start without it, on any host, reachable or not.</summary>
 internal static class NetworkUsers
 {
     private const int NamedMax = 5;
 
-    /// <summary>Null when nobody does.</summary>
+    /// <summary>Null if nothing blocks it.</summary>
     public static string? Refusal(MeshContext context, NetworkView network)
     {
         string running = Running(context, network);
-        // One that lost its name takes no containers any more: what refers to it goes over to the one that has the name (R16).
-        string recentlyReleased = network.NameLoses ? "" : RecentlyReleased(context, network);
-        return (running, recentlyReleased) switch
+        // A network that lost its name takes no new containers: references to it move to the winner (R16).
+        string stopped = network.NameLoses ? "" : Stopped(context, network);
+        return (running, stopped) switch
         {
             ("", "") => null,
             (_, "") => $"network {network.Record.Name} has active endpoints: {running}",
-            ("", _) => $"network {network.Record.Name} is in use by containers that do not run: {recentlyReleased}",
-            _ => $"network {network.Record.Name} has active endpoints: {running}; and containers that do not run use it too: {recentlyReleased}",
+            ("", _) => $"network {network.Record.Name} is in use by stopped containers: {stopped}",
+            _ => $"network {network.Record.Name} has active endpoints: {running}; and stopped containers use it too: {stopped}",
         };
     }
 
@@ -36,7 +33,7 @@ internal static class NetworkUsers
         return $"{name} on {context.Table.NameOf(endpoint.Owner)}";
     }
 
-    private static string RecentlyReleased(MeshContext context, NetworkView network)
+    private static string Stopped(MeshContext context, NetworkView network)
     {
         List<string> phrases = [];
         foreach ((NodeId owner, NetworkUse use) in network.Uses)
@@ -56,5 +53,5 @@ internal static class NetworkUsers
 
     private static string Absence(MeshContext context, NodeId owner) =>
         owner == context.Self || context.Requester.Peers.Contains(owner) ? ""
-        : $", which does not answer (if it is gone for good: 'meshnet node rm {ShellCommand.Word(context.Table.NameOf(owner))}')";
+        : $", which is unreachable (if it is gone for good: 'meshnet node rm {ShellCommand.Word(context.Table.NameOf(owner))}')";
 }

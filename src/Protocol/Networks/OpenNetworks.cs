@@ -2,17 +2,17 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Networks;
 
-/// <summary>Which networks take endpoints, and which of them has a name.</summary>
+/// <summary>Selects the networks that accept endpoints, and finds them by name.</summary>
 public static class OpenNetworks
 {
     /// <summary>
-    /// Without those that are being removed, those that lost their name (R16), whose engine's network is only where they have containers, and
-    /// guests, which have none.
+    /// Excludes networks that are being removed, IPAM-only networks, which have no name, and those that lost their name (R16), which are mirrored only where they
+    /// have containers.
     /// </summary>
     public static IEnumerable<NetworkView> WhereOpen(this IEnumerable<NetworkView> networks) =>
         networks.Where(network => !network.Closing && !network.NameLoses && !network.IsIpamOnly);
 
-    /// <summary>The open network of this name, however it is spelt: of several the one with the best claim.</summary>
+    /// <summary>The open network of this name, ignoring case; of several, the winner.</summary>
     public static NetworkView? OpenByName(this IEnumerable<NetworkView> networks, string name) =>
         networks.WhereOpen().FirstOrDefault(network => NameComparer.AreOne(network.Record.Name, name));
 }

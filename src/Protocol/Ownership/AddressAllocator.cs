@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Ownership;
 
 /// <summary>
-/// The addresses of one network that this host has given out (R4). Each change is written with the input that made it: after a crash of the
-/// daemon the book is what Docker was told. A power cut ends the containers too, so a change needs no sync of its own (R6).
+/// This host's allocations in one network (R4). Each change is written with its input, so after a daemon crash the allocator matches what Docker was told. A power
+/// cut ends the containers too, so a change needs no fsync (R6).
 /// </summary>
 public sealed class AddressAllocator
 {
@@ -12,10 +12,10 @@ public sealed class AddressAllocator
     private readonly Outbox _outbox;
     private readonly SortedDictionary<uint, AddressState> _states = [];
 
-    /// <summary>Addresses whose hold is over and that are kept for nobody, longest ago first: they are used again only when nothing fresh is left.</summary>
+    /// <summary>Freed addresses not kept for any container, oldest first; reused only when no unused address is left.</summary>
     private readonly LinkedList<uint> _released = [];
 
-    /// <summary>Those of the special addresses that are a host's own.</summary>
+    /// <summary>The special addresses that are hosts' underlay addresses.</summary>
     private ImmutableSortedSet<uint> _hosts = [];
 
     private ImmutableArray<NetworkSubnet> _further = [];
@@ -41,13 +41,13 @@ public sealed class AddressAllocator
 
     public NetworkSubnets Subnets => new(Subnet, _further);
 
-    /// <summary>Where addresses come from that nobody has asked for by number: the subnet, or Docker's <c>--ip-range</c>.</summary>
+    /// <summary>The range for dynamic addresses: the subnet, or Docker's <c>--ip-range</c>.</summary>
     public Block Range { get; set; }
 
-    /// <summary>The same in each subnet. One is used up before the next.</summary>
+    /// <summary>The dynamic range of each subnet. One is used up before the next.</summary>
     public IEnumerable<Block> Ranges => _further.Select(further => further.Open).Prepend(Range);
 
-    /// <summary>There are addresses that containers get only if they ask for them.</summary>
+    /// <summary>Some addresses are outside the dynamic ranges, and available only on request.</summary>
     public bool IsLimited => Range != Subnet || _further.Any(further => further.Range is not null);
 
     public uint Gateway { get; private set; }
@@ -66,14 +66,14 @@ public sealed class AddressAllocator
     public uint GatewayFor(uint address) =>
         _further.Where(further => further.Subnet.Contains(address)).Select(further => (uint?)further.Gateway).FirstOrDefault() ?? Gateway;
 
-    /// <summary>The network has these subnets too.</summary>
+    /// <summary>Adds the network's additional subnets.</summary>
     public void Extend(ImmutableArray<NetworkSubnet> further)
     {
         _further = further;
         Exclude(further.SelectMany(subnet => subnet.Reserved));
     }
 
-    /// <summary>Docker settled on another gateway (<c>--gateway</c>), before the network exists.</summary>
+    /// <summary>Docker chose another gateway (<c>--gateway</c>), before the network exists.</summary>
     public void MoveGateway(uint gateway)
     {
         if (Gateway != Subnet.Start && Gateway != Subnet.Last)
@@ -86,7 +86,7 @@ public sealed class AddressAllocator
         Exclude([gateway]);
     }
 
-    /// <summary>No container gets these, and a reservation that Docker made of one is over.</summary>
+    /// <summary>Excludes addresses from allocation, and drops Docker's reservations of them.</summary>
     public void Exclude(IEnumerable<uint> addresses)
     {
         foreach (uint address in addresses)
@@ -98,9 +98,7 @@ public sealed class AddressAllocator
         }
     }
 
-    /// <summary>
-    /// No container gets what hosts have in this subnet, for as long as they have it. What a container has already, or is about to, stays its.
-    /// </summary>
+    /// <summary>Excludes the hosts' current addresses in this subnet, except those already bound or reserved for a container.</summary>
     public void KeepOut(ImmutableSortedSet<uint> hosts)
     {
         foreach (uint gone in _hosts.Except(hosts))
@@ -110,12 +108,12 @@ public sealed class AddressAllocator
             _free.Unuse(Block.Single(gone));
         }
 
-        uint[] come = [.. hosts.Where(host => Subnet.Contains(host) && !IsSpecial(host) && !IsTaken(host))];
-        _hosts = _hosts.Union(come);
-        Exclude(come);
+        uint[] added = [.. hosts.Where(host => Subnet.Contains(host) && !IsSpecial(host) && !IsTaken(host))];
+        _hosts = _hosts.Union(added);
+        Exclude(added);
     }
 
-    /// <summary>What containers of any host ask for by number, whether they run or not, is given to nobody who does not.</summary>
+    /// <summary>Keeps the static addresses of all hosts' containers, running or stopped, out of dynamic allocation.</summary>
     public void KeepFixed(ImmutableSortedDictionary<NodeId, NetworkUse> uses)
     {
         if (!ReferenceEquals(uses, _uses))
@@ -125,12 +123,12 @@ public sealed class AddressAllocator
         }
     }
 
-    /// <summary>How many addresses of this host's are vacant only because their containers do not run.</summary>
+    /// <summary>How many of this host's addresses are vacant only because their containers are stopped.</summary>
     public int FixedVacant => _free.Fixed.Count(IsVacant);
 
     public AddressState? State(uint address) => _states.GetValueOrDefault(address);
 
-    /// <summary>Nobody has it or is about to. One that rests still counts: what had it has ended.</summary>
+    /// <summary>Owned, not special, and neither reserved nor bound. A recently released address counts as vacant.</summary>
     public bool IsVacant(uint address) => !IsTaken(address) && !IsSpecial(address) && IsOwned(address);
 
     /// <summary>A free address out of our own blocks: one never used if there is one, else the one released longest ago.</summary>
@@ -159,10 +157,10 @@ public sealed class AddressAllocator
     }
 
     /// <summary>
-    /// What is left when nothing is free: an address that rests or is kept, first one that no container may come back for, then the one that was
-    /// released longest ago. Never a fixed one.
+    /// The fallback when nothing is free: a held or kept address, preferring those that no container may come back for, then the longest released. Never a static
+    /// one.
     /// </summary>
-    /// <param name="within">Where it has to be; none: where this host's containers get theirs.</param>
+    /// <param name="within">The ranges to search; empty: this host's dynamic ranges.</param>
     public uint? FindRecentlyReleased(params ImmutableArray<Block> within)
     {
         ImmutableArray<Block> ranges = within.IsEmpty ? [.. Ranges] : within;
@@ -176,17 +174,17 @@ public sealed class AddressAllocator
         return recentlyReleased.Length == 0 ? null : recentlyReleased[0];
     }
 
-    /// <summary>Addresses that containers of this host had and that nobody has taken since: those that rest first, in the order of their release.</summary>
+    /// <summary>Former addresses of this host's containers that are still vacant: held ones first, in order of release.</summary>
     public IEnumerable<(string Container, uint Address, bool ByLabel, string Name)> Former() =>
         _states.Where(pair => pair.Value.Container.Length > 0 && IsVacant(pair.Key) && !_free.Fixed.Contains(pair.Key))
             .OrderBy(pair => pair.Value.Phase == AddressPhase.Kept).ThenBy(pair => pair.Value.Until)
             .Select(pair => (pair.Value.Container, pair.Key, pair.Value.ByLabel, pair.Value.Name));
 
-    /// <summary>The address that a container had when it last ran here, if nobody has taken it since.</summary>
+    /// <summary>The address that a container had when it last ran here, if still vacant.</summary>
     public uint? FormerOf(string container) =>
         container.Length == 0 ? null : Former().Where(former => former.Container == container).Select(former => (uint?)former.Address).FirstOrDefault();
 
-    /// <param name="container">For which, as far as that is known.</param>
+    /// <param name="container">The container's id, if known.</param>
     /// <param name="byLabel">It is attached by its label: Docker knows nothing of the address.</param>
     public void Reserve(uint address, TimeSpan now, string container = "", bool byLabel = false)
     {
@@ -194,13 +192,13 @@ public sealed class AddressAllocator
         Set(address, new(AddressPhase.Reserved, default, now + _settings.ReservationTimeout, container, byLabel));
     }
 
-    /// <summary>The next search for a free address goes on after this one, which the last has found.</summary>
+    /// <summary>Makes the next search for a free address start after this one.</summary>
     public void GoOnBehind(uint address) => _cursor = address + 1;
 
     public void Bind(uint address, EndpointId endpoint) =>
         Set(address, new(AddressPhase.Bound, endpoint, TimeSpan.Zero, State(address)?.Container ?? "", State(address)?.ByLabel == true));
 
-    /// <summary>Ends a reservation or a binding: the address rests, and is kept for its container as long as nobody needs it.</summary>
+    /// <summary>Ends a reservation or a binding: the address is held, then kept for its container until another needs it.</summary>
     public void Hold(uint address, TimeSpan now, string container = "", string name = "")
     {
         (string former, bool byLabel) = State(address) is { } state ? (state.Container, state.ByLabel) : ("", false);
@@ -210,7 +208,7 @@ public sealed class AddressAllocator
         _nextHoldEnd = now + _settings.HoldTime < _nextHoldEnd ? now + _settings.HoldTime : _nextHoldEnd;
     }
 
-    /// <summary>A container that is gone, or has another address now, will not come back for its former one.</summary>
+    /// <summary>Stops keeping an address for a container that is gone or has a new one.</summary>
     public void Forget(string container)
     {
         if (container.Length == 0)
@@ -231,7 +229,7 @@ public sealed class AddressAllocator
         }
     }
 
-    /// <summary>The same for all containers that the engine no longer lists. What still rests may be a younger one's.</summary>
+    /// <summary>Forgets all containers that the engine no longer lists. Held addresses stay: they may be newer than the list.</summary>
     public void ForgetAllBut(ImmutableSortedSet<string> containers)
     {
         string[] gone =
@@ -244,7 +242,7 @@ public sealed class AddressAllocator
         }
     }
 
-    /// <summary>An address that rests or is kept goes to another host.</summary>
+    /// <summary>Gives up a held or kept address, to grant it to another host.</summary>
     public void Surrender(uint address)
     {
         if (IsVacant(address))
@@ -255,7 +253,7 @@ public sealed class AddressAllocator
         }
     }
 
-    /// <summary>Forgets whose addresses were that now belong to another host.</summary>
+    /// <summary>Forgets kept addresses that now belong to another host.</summary>
     public void ForgetForeign()
     {
         foreach (uint address in _states.Where(pair => pair.Value.Phase == AddressPhase.Kept && !IsOwned(pair.Key)).Select(pair => pair.Key).ToArray())
@@ -265,7 +263,7 @@ public sealed class AddressAllocator
         }
     }
 
-    /// <summary>Takes over what the disk held. Holds and reservations start their time again: the old clock means nothing now.</summary>
+    /// <summary>Loads a stored state. Holds and reservations restart their timers, since the old clock is meaningless.</summary>
     public void Load(uint address, AddressState state, TimeSpan now)
     {
         TimeSpan until = now + (state.Phase == AddressPhase.Held ? _settings.HoldTime : _settings.ReservationTimeout);
@@ -273,7 +271,7 @@ public sealed class AddressAllocator
         _free.Use(Block.Single(address));
     }
 
-    /// <summary>Ends holds. Reservations end by Docker's list, because an IPAM-only user keeps them for ever.</summary>
+    /// <summary>Expires holds. Reservations expire against Docker's list, because IPAM-only networks never bind theirs.</summary>
     public void Tick(TimeSpan now)
     {
         if (_states.Count == 0 || now < _nextHoldEnd)

@@ -1,11 +1,11 @@
 namespace MeshNet.Protocol.Ownership;
 
-/// <summary>The address books of all networks in which this host has given out addresses.</summary>
+/// <summary>The allocators of all networks in which this host has allocated addresses.</summary>
 public sealed class AddressAllocators(BlockLedger ledger, MeshSettings settings, Outbox outbox)
 {
     private readonly SortedDictionary<NetworkId, AddressAllocator> _allocators = [];
 
-    /// <summary>Rows of networks whose specification the disk did not hold first.</summary>
+    /// <summary>Loaded rows whose network has no allocator yet.</summary>
     private readonly SortedDictionary<NetworkId, List<(uint Address, AddressState State)>> _unopened = [];
 
     public IEnumerable<KeyValuePair<NetworkId, AddressAllocator>> All => _allocators;
@@ -14,37 +14,37 @@ public sealed class AddressAllocators(BlockLedger ledger, MeshSettings settings,
 
     public AddressAllocator Open(NetworkId network, NetworkRecord record, TimeSpan now)
     {
-        if (_allocators.TryGetValue(network, out AddressAllocator? book))
+        if (_allocators.TryGetValue(network, out AddressAllocator? allocator))
         {
-            return book;
+            return allocator;
         }
 
-        book = Open(network, record.Subnet, record.Gateway, now);
-        book.Range = record.Range ?? record.Subnet;
-        book.Extend(record.Further);
-        book.Exclude(record.Excluded.Select(auxiliary => auxiliary.Address));
-        return book;
+        allocator = Open(network, record.Subnet, record.Gateway, now);
+        allocator.Range = record.Range ?? record.Subnet;
+        allocator.Extend(record.Further);
+        allocator.Exclude(record.Excluded.Select(auxiliary => auxiliary.Address));
+        return allocator;
     }
 
-    /// <summary>The book of a pool that no network has bound yet.</summary>
+    /// <summary>The allocator of a pool that no network has bound yet.</summary>
     public AddressAllocator Open(NetworkId network, Block subnet, uint gateway, TimeSpan now)
     {
-        if (_allocators.TryGetValue(network, out AddressAllocator? book))
+        if (_allocators.TryGetValue(network, out AddressAllocator? allocator))
         {
-            return book;
+            return allocator;
         }
 
         SpaceId space = SpaceId.Of(network);
-        _allocators[network] = book = new AddressAllocator(space, subnet, gateway, ledger.Space(space), settings, outbox);
+        _allocators[network] = allocator = new AddressAllocator(space, subnet, gateway, ledger.Space(space), settings, outbox);
         if (_unopened.Remove(network, out List<(uint Address, AddressState State)>? rows))
         {
             foreach ((uint address, AddressState state) in rows)
             {
-                book.Load(address, state, now);
+                allocator.Load(address, state, now);
             }
         }
 
-        return book;
+        return allocator;
     }
 
     public void Load(SpaceId space, uint address, AddressState state)
@@ -58,7 +58,7 @@ public sealed class AddressAllocators(BlockLedger ledger, MeshSettings settings,
         ledger.Space(space).Use(Block.Single(address));
     }
 
-    /// <summary>Ends the rows of networks that were gone already when the last daemon died, and whose rows it had no time to end.</summary>
+    /// <summary>Deletes rows of removed networks that the last daemon died too early to clean up.</summary>
     public void DropUnopened()
     {
         foreach ((NetworkId network, List<(uint Address, AddressState State)>? rows) in _unopened)
@@ -75,12 +75,12 @@ public sealed class AddressAllocators(BlockLedger ledger, MeshSettings settings,
         _unopened.Clear();
     }
 
-    /// <summary>The network is gone: its addresses and blocks mean nothing any more.</summary>
+    /// <summary>Drops the addresses and blocks of a network that is gone.</summary>
     public void Close(NetworkId network)
     {
-        if (_allocators.Remove(network, out AddressAllocator? book))
+        if (_allocators.Remove(network, out AddressAllocator? allocator))
         {
-            book.Clear();
+            allocator.Clear();
         }
 
         ledger.Drop(SpaceId.Of(network));
@@ -88,9 +88,9 @@ public sealed class AddressAllocators(BlockLedger ledger, MeshSettings settings,
 
     public void Tick(TimeSpan now)
     {
-        foreach (AddressAllocator book in _allocators.Values)
+        foreach (AddressAllocator allocator in _allocators.Values)
         {
-            book.Tick(now);
+            allocator.Tick(now);
         }
     }
 }

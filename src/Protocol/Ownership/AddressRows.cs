@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Ownership;
 
-/// <summary>How address states lie in the store.</summary>
+/// <summary>The stored form of address states.</summary>
 public static class AddressRows
 {
     public static byte[] Key(SpaceId space, uint address)
@@ -28,7 +28,7 @@ public static class AddressRows
         return (new SpaceId(reader.UInt128()), reader.UInt32());
     }
 
-    /// <summary>The time is not kept: a clock begins anew with each start of the host. Rows of an earlier version name no container.</summary>
+    /// <summary>The time is not stored, since the clock restarts at each boot. Rows of an earlier version name no container.</summary>
     public static AddressState ReadValue(ReadOnlySpan<byte> value)
     {
         WireReader reader = new(value);

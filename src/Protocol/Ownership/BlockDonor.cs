@@ -5,21 +5,21 @@ namespace MeshNet.Protocol.Ownership;
 /// <summary>Answers requests from this node's own blocks (R2, R5).</summary>
 public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbox)
 {
-    /// <summary>How many nodes share the spaces: nobody is given more than half of an even share at once.</summary>
+    /// <summary>How many nodes share the spaces: one grant is at most half of an even share.</summary>
     public int Nodes { get; set; } = 1;
 
     /// <param name="rootSize">The size of the whole space.</param>
     /// <param name="describeUse">Says, as a sentence, why a block of ours is not free.</param>
-    /// <param name="book">What this host has given out, where the space is a network's.</param>
-    public void Receive(NodeId from, BlockAsk ask, ulong rootSize, Func<Block, string> describeUse, AddressAllocator? book = null)
+    /// <param name="allocator">This host's allocator, if the space is a network's.</param>
+    public void Receive(NodeId from, BlockAsk ask, ulong rootSize, Func<Block, string> describeUse, AddressAllocator? allocator = null)
     {
         string refusal = "";
         if (!ledger.HasGranted(from, ask.Space, ask.AskId))
         {
             refusal = ask.Wanted is { } wanted
-                ? GiveWanted(from, ask, wanted, describeUse, book)
-                : GiveShare(from, ask, rootSize, book);
-            book?.ForgetForeign();
+                ? GiveWanted(from, ask, wanted, describeUse, allocator)
+                : GiveShare(from, ask, rootSize, allocator);
+            allocator?.ForgetForeign();
         }
 
         LogDelta delta = journal.Log.DeltasAbove(ask.Known, whole: false, int.MaxValue).FirstOrDefault()
@@ -27,12 +27,12 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
         outbox.Send(from, new BlockAnswer(ask.Space, ask.AskId, refusal, delta));
     }
 
-    private string GiveWanted(NodeId from, BlockAsk ask, Block wanted, Func<Block, string> describeUse, AddressAllocator? book)
+    private string GiveWanted(NodeId from, BlockAsk ask, Block wanted, Func<Block, string> describeUse, AddressAllocator? allocator)
     {
         if (wanted.PrefixLength == 32)
         {
-            // Asked for by its number: whoever had it here has ended, and nobody waits for the end of its rest.
-            book?.Surrender(wanted.Start);
+            // An explicit request ends the hold on a recently released address.
+            allocator?.Surrender(wanted.Start);
         }
 
         FreeSpace free = ledger.Space(ask.Space);
@@ -45,7 +45,7 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
         return "";
     }
 
-    private string GiveShare(NodeId from, BlockAsk ask, ulong rootSize, AddressAllocator? book)
+    private string GiveShare(NodeId from, BlockAsk ask, ulong rootSize, AddressAllocator? allocator)
     {
         FreeSpace free = ledger.Space(ask.Space);
         IEnumerable<(Block? Free, ulong Size)> places = ask.Within.IsEmpty
@@ -54,12 +54,12 @@ public sealed class BlockDonor(BlockLedger ledger, Journal journal, Outbox outbo
         (Block? found, ulong wholeSize) = places.FirstOrDefault(place => place.Free?.PrefixLength <= ask.PrefixLength);
         if (found is not { } largest)
         {
-            if (!ask.RecentlyReleased || book?.FindRecentlyReleased(ask.Within) is not { } recentlyReleased)
+            if (!ask.RecentlyReleased || allocator?.FindRecentlyReleased(ask.Within) is not { } recentlyReleased)
             {
                 return "nothing is free here";
             }
 
-            book.Surrender(recentlyReleased);
+            allocator.Surrender(recentlyReleased);
             largest = Block.Single(recentlyReleased);
         }
 

@@ -94,7 +94,7 @@ public sealed class BlockLedger(MeshSettings settings, Journal journal, ReplicaS
         Merge(space, block);
     }
 
-    /// <summary>Ends grants that their recipient has taken.</summary>
+    /// <summary>Deletes grants that their recipient has accepted.</summary>
     public void SettleGrants(NodeId recipient)
     {
         ulong taken = TakenBy(recipient);
@@ -107,7 +107,7 @@ public sealed class BlockLedger(MeshSettings settings, Journal journal, ReplicaS
         }
     }
 
-    /// <summary>Takes back what a node that has left never took: its log is final. Blocks of a space that is gone mean nothing.</summary>
+    /// <summary>Reclaims grants that a departed node never accepted, as its log is final. Skips spaces that are gone.</summary>
     public void TakeBack(NodeId leaver, Func<SpaceId, bool> isAlive)
     {
         ulong taken = TakenBy(leaver);

@@ -31,7 +31,7 @@ public sealed class BlockRequester
         _replicas = replicas;
         _outbox = outbox;
         _nameOf = nameOf;
-        // Differs from those of earlier starts, and of an earlier brain in this start.
+        // Must differ from the ids of earlier starts, and of an earlier state machine in this start.
         _lastAskId = ((ulong)epoch << 40) + (ulong)now.TotalMilliseconds;
     }
 
@@ -40,20 +40,18 @@ public sealed class BlockRequester
     public bool IsSeeking(SpaceId space) => _waiting.ContainsKey(space);
 
     /// <summary>Gets the wanted block, or one of the length; then calls <paramref name="done"/> with null, or with why not.</summary>
-    /// <param name="rests">
-    /// For a single address of a network: whether one of ours rests. Nobody is then asked for one that rests there, and none waited for long.
-    /// </param>
-    /// <param name="within">Where any block will do only if it is in one of these, the sooner the better.</param>
+    /// <param name="hasRecentlyReleased">For a single address: whether we have a recently released one. If so, peers are not asked for theirs, and the timeout is short.</param>
+    /// <param name="within">The ranges that the block must be in, in order of preference.</param>
     public void Acquire(
-        SpaceId space, Block? wanted, byte prefixLength, TimeSpan now, Action<string?> done, Func<bool>? rests = null, ImmutableArray<Block> within = default)
+        SpaceId space, Block? wanted, byte prefixLength, TimeSpan now, Action<string?> done, Func<bool>? hasRecentlyReleased = null, ImmutableArray<Block> within = default)
     {
         if (!_waiting.TryGetValue(space, out LinkedList<Want>? queue))
         {
             _waiting[space] = queue = [];
         }
 
-        TimeSpan timeout = rests?.Invoke() == true ? 2 * _settings.AskTimeout : _settings.RequestTimeout;
-        queue.AddLast(new Want(wanted, prefixLength, now + timeout, done, rests, within.IsDefault ? [] : within));
+        TimeSpan timeout = hasRecentlyReleased?.Invoke() == true ? 2 * _settings.AskTimeout : _settings.RequestTimeout;
+        queue.AddLast(new Want(wanted, prefixLength, now + timeout, done, hasRecentlyReleased, within.IsDefault ? [] : within));
         Proceed(space, now);
     }
 
@@ -161,12 +159,12 @@ public sealed class BlockRequester
             }
         }
 
-        if (want.RecentlyReleased || want.Rests is not { } rests || rests())
+        if (want.RecentlyReleased || want.HasRecentlyReleased is not { } hasRecentlyReleased || hasRecentlyReleased())
         {
             return false;
         }
 
-        // Nobody has a free one, and none rests here: once more round, for one that rests elsewhere.
+        // No peer has a free address and none was recently released here: ask again, for their recently released ones.
         want.RecentlyReleased = true;
         want.Asked.IntersectWith(want.Silent);
         return AskNext(space, want, now);
@@ -217,15 +215,15 @@ public sealed class BlockRequester
         string who = unreachable.Length > 0
             ? $"{string.Join(", ", unreachable)} may have {what} but cannot be reached"
             : "every owner was asked and has none";
-        return want.Wanted is not null && unreachable.Length == 0 ? $"nobody is known to own {what}" : who;
+        return want.Wanted is not null && unreachable.Length == 0 ? $"no host is known to own {what}" : who;
     }
 
     private static string Text(Block block) => block.PrefixLength == 32 ? Ipv4.ToText(block.Start) : block.ToString();
 
     /// <summary>One waiting request.</summary>
-    private sealed record Want(Block? Wanted, byte PrefixLength, TimeSpan Deadline, Action<string?> Done, Func<bool>? Rests, ImmutableArray<Block> Within)
+    private sealed record Want(Block? Wanted, byte PrefixLength, TimeSpan Deadline, Action<string?> Done, Func<bool>? HasRecentlyReleased, ImmutableArray<Block> Within)
     {
-        /// <summary>The round for those that rest has begun.</summary>
+        /// <summary>The second round, for recently released addresses, has begun.</summary>
         public bool RecentlyReleased { get; set; }
 
         public SortedSet<NodeId> Asked { get; } = [];

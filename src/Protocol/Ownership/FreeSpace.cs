@@ -11,7 +11,7 @@ public sealed class FreeSpace
 
     public IEnumerable<Block> Used => _used;
 
-    /// <summary>Single units that no search for a free block finds. Whoever asks for just such a one can have it.</summary>
+    /// <summary>Static units, which searches skip but an explicit request can get.</summary>
     public SortedSet<uint> Fixed { get; set; } = [];
 
     public ulong OwnedSize => _owned.Keys.Aggregate(0UL, (sum, block) => sum + block.Size);
@@ -56,7 +56,7 @@ public sealed class FreeSpace
     public bool IsOwned(Block block) =>
         Covering(block) is not null || (block.PrefixLength < 32 && IsOwned(block.Lower) && IsOwned(block.Upper));
 
-    /// <summary>The first free block from <paramref name="from"/> on, then from the start, so that addresses rest before reuse.</summary>
+    /// <summary>The first free block from <paramref name="from"/> on, wrapping around, which delays address reuse.</summary>
     /// <param name="within">Null: anywhere.</param>
     public Block? FindFree(byte prefixLength, uint from = 0, Block? within = null)
     {

@@ -5,6 +5,6 @@ public static class VniSpace
 {
     public static readonly Block Root = new(0, 8);
 
-    /// <summary>Where a cluster begins to number its networks (R18): 22 bits of its random id, above Docker's own identifiers.</summary>
+    /// <summary>A mesh's first VNI (R18): 22 bits of its random id, above Docker's own VNIs.</summary>
     public static uint StartOf(ClusterId cluster) => (1u << 23) + (uint)(cluster.Value & 0x3FFFFF);
 }

@@ -4,8 +4,8 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Protocol.Policy;
 
 /// <summary>
-/// Reads the label <c>meshnet.allow</c>: entries with commas between them, each who may come, and which ports they may use.
-/// "from:web tcp/5432 udp/53, from:backup, tcp/80". The name * is any container's of the network.
+/// Parses the label <c>meshnet.allow</c>: comma-separated entries, each with a source and the ports that it may use. "from:web tcp/5432 udp/53, from:backup,
+/// tcp/80". The name * matches any container of the network.
 /// </summary>
 public static class AllowLabel
 {
@@ -16,8 +16,8 @@ public static class AllowLabel
 
     private const string From = "from:";
 
-    /// <param name="text">The label's value; empty: nobody may come.</param>
-    /// <returns>The rules that can be read, and what is wrong with the others. A container with a wrong label lets in fewer, never more.</returns>
+    /// <param name="text">The label's value; empty denies all.</param>
+    /// <returns>The valid rules, and what is wrong with the others. A bad label fails closed: it allows less, never more.</returns>
     public static (ImmutableArray<AllowRule> Rules, string? Problem) Read(string text)
     {
         List<AllowRule> rules = [];
@@ -27,7 +27,7 @@ public static class AllowLabel
             // Folding the case of a name can change its length.
             if (Encoding.UTF8.GetByteCount(NameComparer.Fold(entry)) > EntryBytesMax)
             {
-                problem ??= $"has an entry of more than {EntryBytesMax} bytes, which lets nobody in: use a shorter name";
+                problem ??= $"has an entry of more than {EntryBytesMax} bytes, which allows nothing: use a shorter name";
             }
             else if (TryRead(entry, out ImmutableArray<AllowRule> some))
             {
@@ -35,13 +35,13 @@ public static class AllowLabel
             }
             else
             {
-                problem ??= $"has '{entry}', which lets nobody in: write it like 'from:web tcp/5432'";
+                problem ??= $"has the invalid entry '{entry}', which allows nothing: write it like 'from:web tcp/5432'";
             }
         }
 
         if (rules.Count > RulesMax)
         {
-            problem ??= $"has {rules.Count} rules, of which the first {RulesMax} hold: use fewer ports, or a name that several containers share";
+            problem ??= $"has {rules.Count} rules, and only the first {RulesMax} apply: use fewer ports, or a name that several containers share";
         }
 
         return ([.. rules.Take(RulesMax)], problem);

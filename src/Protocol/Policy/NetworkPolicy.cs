@@ -4,22 +4,22 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Protocol.Policy;
 
 /// <summary>
-/// Who may connect to whom on one network: a pure function of the replica (R10). A container whose label says what it lets in lets in
-/// nothing else; on a network with <c>icc=false</c>, neither does one without the label.
+/// One network's access policy: a pure function of the replica (R10). A container with allow rules denies everything else; with <c>icc=false</c>, a container
+/// without rules denies all.
 /// </summary>
 public sealed class NetworkPolicy
 {
     private readonly bool _isOpen;
     private readonly Lazy<NameIndex> _names;
 
-    /// <param name="names">Those of the same network, as far as they are known already.</param>
+    /// <param name="names">An earlier index of the same network, to reuse.</param>
     public NetworkPolicy(NetworkView network, NameIndex? names = null)
     {
         _isOpen = DriverOptions.Of(network.Record.Options).IsOpen;
         _names = new(() => (names ?? NameIndex.Empty).Next(network.Endpoints));
     }
 
-    /// <summary>What an endpoint lets in, in an order of its own; null when that is everything.</summary>
+    /// <summary>An endpoint's sorted allow entries; null if it allows everything.</summary>
     /// <param name="endpoint">Null where the replica does not have it yet.</param>
     public ImmutableArray<AllowEntry>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
     {
@@ -28,7 +28,7 @@ public sealed class NetworkPolicy
         null => _isOpen ? null : [],
     };
 
-    /// <summary>Pings come in only where everything does.</summary>
+    /// <summary>Whether all traffic is allowed, which pings require.</summary>
     public bool LetsInAll(EndpointView from, EndpointView to) => Of(to) is null || RuleFor(from, to, "", 0) is not null;
 
     /// <summary>The rule by which one endpoint may connect to another's port; null when there is none, or none is needed.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MeshNet.Protocol.Random;
 
-/// <summary>The only source of randomness in the brain: seeded in simulations, the operating system's in production.</summary>
+/// <summary>The state machines' only source of randomness: seeded in simulations, the operating system's in production.</summary>
 public interface IRandomSource
 {
     ulong NextUInt64();

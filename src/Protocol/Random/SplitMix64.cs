@@ -10,13 +10,13 @@ public sealed class SplitMix64(ulong seed) : IRandomSource
 
     public ulong NextUInt64() => Mix(_state += 0x9E3779B97F4A7C15);
 
-    /// <summary>A generator of its own for a part that has a name, so that a draw added in one part does not shift the others.</summary>
+    /// <summary>An independent generator for a named component, so that an added draw in one does not shift the others.</summary>
     public SplitMix64 Child(string label)
     {
         ulong hash = Mix(_state);
-        foreach (char wrappedKey in label)
+        foreach (char c in label)
         {
-            hash = Mix(hash ^ wrappedKey);
+            hash = Mix(hash ^ c);
         }
 
         return new SplitMix64(hash);

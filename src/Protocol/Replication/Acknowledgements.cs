@@ -1,9 +1,9 @@
 namespace MeshNet.Protocol.Replication;
 
 /// <summary>
-/// Tracks which members hold a record, for steps that must wait until all live members do. Each is asked by a digest of two logs, the record's and
-/// its own: the answer shows what it holds of the first, and brings what we lack of the second. A member counts once it holds
-/// the record and we hold all that it had said by then, so that two who wait for each other know of each other before either goes on.
+/// Tracks which members hold a record, for steps that must wait until all live members do. Each gets a digest of two logs, the record's and its own: the reply shows
+/// what it holds of the first, and brings what we lack of the second. A member counts once it holds the record and we hold its log up to then, so that two nodes
+/// waiting on each other see each other's records before either proceeds.
 /// </summary>
 public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas, Outbox outbox)
 {
@@ -25,8 +25,8 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
         }
     }
 
-    /// <summary>Calls <paramref name="done"/> once every live member holds the owner's log up to a version, or the time is up.</summary>
-    /// <param name="isEnough">Without it, the end of the time is enough; with it, the members that hold the log must be enough, however long that takes.</param>
+    /// <summary>Calls <paramref name="done"/> once every live member holds the owner's log up to a version, or on timeout.</summary>
+    /// <param name="isEnough">An extra condition on the members that hold the log, which is waited for even past the timeout.</param>
     public void Await(NodeId owner, LogVersion version, TimeSpan now, Action done, Func<IReadOnlySet<NodeId>, bool>? isEnough = null)
     {
         Awaited awaited = new(owner, version, now + settings.AcknowledgeTimeout, [.. _peers], done, isEnough ?? (_ => true));
@@ -34,7 +34,7 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
         Ask(awaited);
     }
 
-    /// <summary>A peer has shown what it holds.</summary>
+    /// <summary>Handles a peer's digest.</summary>
     public void Hear(NodeId from, Digest digest)
     {
         foreach (Awaited awaited in _awaited.Where(awaited => awaited.Missing.Contains(from)))

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace MeshNet.Protocol.Replication;
 
 /// <summary>
-/// A 64-bit hash of a log's content, made of its entries by exclusive or, so that it is kept up to date entry by entry and
-/// does not depend on their order. It guards against bugs and bit rot, not against members: those hold the cluster's key.
+/// A 64-bit hash of a log's content: the XOR of its entries' hashes, so it is incremental and order-independent. It guards against bugs and bit rot, not against
+/// members, which hold the mesh's key.
 /// </summary>
 public static class ContentHash
 {

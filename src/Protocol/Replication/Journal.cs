@@ -38,7 +38,7 @@ public sealed class Journal
         Append(new(key, _next, value));
     }
 
-    /// <summary>Ends a record with a tombstone, if it lives.</summary>
+    /// <summary>Writes a tombstone for a record, if it is live.</summary>
     public void Delete(RecordKey key)
     {
         if (_log.Entry(key)?.Value is not null)
@@ -47,7 +47,7 @@ public sealed class Journal
         }
     }
 
-    /// <summary>What was written since the last call, as the others need it; null if nothing was.</summary>
+    /// <summary>The delta of all writes since the last call; null if there were none.</summary>
     public LogDelta? TakeDelta()
     {
         if (_fresh.Count == 0)
@@ -63,7 +63,7 @@ public sealed class Journal
         return delta;
     }
 
-    /// <summary>The changes since the last call, for the parts of the brain that follow all logs alike.</summary>
+    /// <summary>The changes since the last call, for the parts of the state machine that treat all logs alike.</summary>
     public IReadOnlyList<RecordChange> TakeChanges()
     {
         RecordChange[] changes = [.. _changes];

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MeshNet.Protocol.Replication;
 
-/// <summary>How log entries lie in the store.</summary>
+/// <summary>The stored form of log entries.</summary>
 public static class LogRows
 {
     /// <summary>A replica's keys begin with their owner's id.</summary>

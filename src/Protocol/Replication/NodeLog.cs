@@ -80,7 +80,7 @@ public sealed class NodeLog(NodeId owner)
 
     public void AdvanceTo(LogVersion version) => Watermark = version > Watermark ? version : Watermark;
 
-    /// <summary>Takes another content in place of this one, and says what that changed.</summary>
+    /// <summary>Replaces the whole content and returns the changes.</summary>
     public IReadOnlyList<RecordChange> Replace(IEnumerable<LogEntry> entries, LogVersion watermark)
     {
         SharedDictionary<RecordKey, LogEntry> before = _entries;
@@ -94,7 +94,7 @@ public sealed class NodeLog(NodeId owner)
         return [.. _entries.ChangesSince(before).Select(change => ChangeOf(change.Old, unreadable, change.New)).OfType<RecordChange>()];
     }
 
-    /// <summary>Whether a whole content at some version is the one that is held.</summary>
+    /// <summary>Whether a snapshot equals this log, by watermark and hash.</summary>
     public bool Is(IEnumerable<LogEntry> entries, LogVersion watermark)
     {
         ulong hash = 0;
@@ -139,7 +139,7 @@ public sealed class NodeLog(NodeId owner)
         }
     }
 
-    /// <summary>Null where nothing has changed. That a node has left is news even if it ends nothing that was known: whoever granted it something must hear it.</summary>
+    /// <summary>Null if nothing changed. A node's tombstone is a change even if its record was unknown here: donors must reclaim their grants.</summary>
     private RecordChange? ChangeOf(LogEntry? old, ImmutableSortedDictionary<RecordKey, string> wereUnreadable, LogEntry? now)
     {
         (byte[]? before, byte[]? after) = (Readable(old, wereUnreadable), Readable(now, Unreadable));
@@ -180,5 +180,5 @@ public sealed class NodeLog(NodeId owner)
         left is null ? right is null : right is not null && left.AsSpan().SequenceEqual(right);
 }
 
-/// <summary>A change of one record in one log: made (no old value), replaced (both, at once) or ended (no new value).</summary>
+/// <summary>A change of one record in one log: created (no old value), replaced (both, atomically) or deleted (no new value).</summary>
 public sealed record RecordChange(NodeId Owner, RecordKey Key, byte[]? Old, byte[]? New);

@@ -3,16 +3,16 @@ using System.Buffers.Binary;
 namespace MeshNet.Protocol.Replication;
 
 /// <summary>
-/// Carries a change to everyone at once. A small cluster is written to directly. In a large one each message has a random seed that
-/// gives every member a key; a sender cuts its range of keys into as many parts as the fan-out and hands each to one
-/// member of it. Views that differ a little cost a few members, which the second tree and anti-entropy bring in (R23).
+/// Pushes a change to all members at once, directly in a small mesh. In a large one each message has a random seed that gives every member a key; a sender splits
+/// its key range by the fan-out and delegates each part to one member in it. Slightly different member lists miss a few members, which the second tree and
+/// anti-entropy cover (R23).
 /// </summary>
 public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox outbox)
 {
     private const ulong EmptyFrom = 1;
     private const ulong EmptyTo = 0;
 
-    /// <summary>A change is repeated beside the next one if it has so few entries.</summary>
+    /// <summary>A change with at most this many entries is resent with the next one.</summary>
     private const int RepeatedEntriesMax = 16;
 
     private readonly bool _isOneTree = settings.Sabotage == Sabotage.OnePushTree;
@@ -43,8 +43,8 @@ public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox
     }
 
     /// <summary>
-    /// The change with the one before it. They go down different trees, and a host that gets the later one first could pull only from hosts
-    /// that lack the earlier one too. A tombstone that has been collected cannot be repeated: a host that lacks it needs a snapshot (R8).
+    /// Prepends the previous change. The two take different trees, and a host that gets the later one first could pull only from hosts that also lack the earlier
+    /// one. A collected tombstone cannot be resent: a host that lacks it needs a snapshot (R8).
     /// </summary>
     private static LogDelta WithLast(LogDelta delta, LogDelta? last, NodeLog own)
     {
@@ -57,7 +57,7 @@ public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox
         return delta with { Base = last.Base, Entries = [.. last.Entries.Where(entry => own.Entry(entry.Key)!.Version == entry.Version), .. delta.Entries] };
     }
 
-    /// <summary>Passes another's change on to the part of the members that it was given with.</summary>
+    /// <summary>Relays another node's change to the members in the push's key range.</summary>
     public void Relay(Push push, IReadOnlyList<NodeId> members)
     {
         if (push.From <= push.To)

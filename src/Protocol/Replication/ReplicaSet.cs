@@ -27,10 +27,10 @@ public sealed class ReplicaSet
 
     public NodeLog? Log(NodeId owner) => _logs.GetValueOrDefault(owner);
 
-    /// <summary>The node says that it leaves, or has left.</summary>
+    /// <summary>The node is leaving, or has left.</summary>
     public bool IsLeaving(NodeId node) => Log(node)?.Value(RecordKey.Leaving) is not null || HasLeft(node);
 
-    /// <summary>The node has ended its records and writes none any more.</summary>
+    /// <summary>The node has deleted its records and writes no more.</summary>
     public bool HasLeft(NodeId node) => Log(node)?.Entry(RecordKey.Node) is { Value: null };
 
     public BucketHashes Hashes() => new([.. _bucketHashes]);
@@ -57,14 +57,14 @@ public sealed class ReplicaSet
 
     public static bool InBuckets(NodeId owner, ulong buckets) => (buckets & (1UL << BucketHashes.Of(owner))) != 0;
 
-    /// <summary>Puts a log that the disk held.</summary>
+    /// <summary>Adds a log loaded from disk.</summary>
     public void Load(NodeLog log)
     {
         _logs.Add(log.Owner, log);
         Touch(log);
     }
 
-    /// <summary>Takes a delta of another's log, if it joins on to what is held. Null: something before it is missing.</summary>
+    /// <summary>Applies a delta of another node's log. Null if there is a gap before it.</summary>
     public IReadOnlyList<RecordChange>? Apply(LogDelta delta)
     {
         LogVersion watermark = Watermark(delta.Owner);

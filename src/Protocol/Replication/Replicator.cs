@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Replication;
 
-/// <summary>Keeps replicas alike: pushes each change, and once an interval compares all with one random peer, cheaply.</summary>
+/// <summary>Keeps replicas in sync: pushes each change, and runs cheap anti-entropy with one random peer per interval.</summary>
 public sealed class Replicator(
     MeshSettings settings, uint epoch, ReplicaSet replicas, PushTree pushTree, IRandomSource random, Outbox outbox, TimeSpan now)
 {
@@ -12,23 +12,23 @@ public sealed class Replicator(
 
     private const ulong AllBuckets = ulong.MaxValue;
 
-    /// <summary>So long a newcomer waits for the next piece of all that it has asked a peer for, before it asks another.</summary>
-    private static readonly TimeSpan FillTimeout = TimeSpan.FromSeconds(1);
+    /// <summary>How long a new node waits for the next piece of its initial sync before it asks another peer.</summary>
+    private static readonly TimeSpan InitialSyncTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>All that this node's disk had of its own log when this start began.</summary>
+    /// <summary>The watermark of this node's own log at start.</summary>
     private readonly LogVersion _ownAtStart = replicas.Own.Watermark;
 
-    /// <summary>Those who have shown less of their own logs than we hold: a disk was set back, and the rest is nobody's to repair.</summary>
+    /// <summary>Nodes that hold less of their own log than we do: their disk was rolled back, so they cannot repair the rest.</summary>
     private readonly SortedSet<NodeId> _lostByOwner = [];
 
     private TimeSpan _now = now;
     private TimeSpan _nextRound;
-    private (NodeId By, TimeSpan Until) _filled;
+    private (NodeId By, TimeSpan Until) _initialSync;
 
-    /// <summary>Had nothing but its own log when it first spoke to somebody; null before that.</summary>
+    /// <summary>Whether this node had only its own log at its first sync; null before that.</summary>
     private bool? _isNewcomer;
 
-    /// <summary>What the peer has that was last asked for everything.</summary>
+    /// <summary>The digest of the peer that was last asked for a full sync.</summary>
     private Digest? _goal;
 
     /// <summary>True once this node has all that some peer had when they compared: a join ends here (R23).</summary>
@@ -37,15 +37,13 @@ public sealed class Replicator(
     /// <summary>A peer held more of this node's own log than this node does: its disk was rolled back, or it is a copy (R9).</summary>
     public event Action<NodeId, LogVersion>? OwnLogAhead;
 
-    /// <summary>A peer has shown what it holds.</summary>
+    /// <summary>Raised for each digest received from a peer.</summary>
     public event Action<NodeId, Digest>? DigestHeard;
 
     public IReadOnlyList<NodeId> Peers { get; set; } = [];
 
-    /// <summary>
-    /// A peer is sending everything. All others would too, if they were asked for what is missing yet, and each copy is as large as the mesh.
-    /// </summary>
-    private bool IsBeingFilled => !IsSynced && _isNewcomer == true && _now < _filled.Until;
+    /// <summary>A peer is sending the initial sync. Pulling from others meanwhile would fetch more copies, each as large as the mesh's state.</summary>
+    private bool IsInInitialSync => !IsSynced && _isNewcomer == true && _now < _initialSync.Until;
 
     public void Tick(TimeSpan now)
     {
@@ -68,20 +66,20 @@ public sealed class Replicator(
     }
 
     /// <summary>
-    /// Compares with a peer without waiting for the next round: by a digest of everything before the first comparison has ended, later by the
-    /// root hash, since after a power cut of many each meets all others within a second.
+    /// Syncs with a peer without waiting for the next round: by full digest until the first sync is done, later by root hash, since after a mass power cut every
+    /// node meets all others within a second.
     /// </summary>
     public void SyncWith(NodeId peer)
     {
         _isNewcomer ??= !replicas.Logs.Skip(1).Any();
-        if (IsBeingFilled)
+        if (IsInInitialSync)
         {
-            // That one may lack the newcomer's own log.
+            // This peer may still lack the new node's own log.
             outbox.Send(peer, replicas.DigestOf(replicas.Own.Owner));
             return;
         }
 
-        _filled = (peer, _now + FillTimeout);
+        _initialSync = (peer, _now + InitialSyncTimeout);
         outbox.Send(peer, IsSynced ? new RootHash(replicas.RootHash) : replicas.Digest(AllBuckets, reply: false));
     }
 
@@ -91,7 +89,7 @@ public sealed class Replicator(
         pushTree.Start(delta, replicas.Own, Peers);
     }
 
-    /// <summary>Handles a message of the conversation, and says which records it changed.</summary>
+    /// <summary>Handles a replication message and returns the record changes.</summary>
     public IReadOnlyList<RecordChange> Receive(NodeId from, IWireMessage message)
     {
         switch (message)
@@ -133,12 +131,12 @@ public sealed class Replicator(
 
         if (replicas.Apply(delta) is { } changes)
         {
-            _filled = delta.Reset && from == _filled.By ? (from, _now + FillTimeout) : _filled;
+            _initialSync = delta.Reset && from == _initialSync.By ? (from, _now + InitialSyncTimeout) : _initialSync;
             IsSynced = IsSynced || (_goal is { } goal && goal.Logs.All(HasAll));
             return changes;
         }
 
-        if (!IsBeingFilled)
+        if (!IsInInitialSync)
         {
             outbox.Send(from, new LogPull(delta.Owner, replicas.Watermark(delta.Owner), Whole: false));
         }
@@ -147,8 +145,8 @@ public sealed class Replicator(
     }
 
     /// <summary>
-    /// The heir whose log has to come first: the records of a node that has left end only where its heir's are known, so that no network is
-    /// ever without its specification in between. Whoever sends the one has the other.
+    /// The successor whose log must be applied first. A departed node's records are deleted only once its successor's are known, so that no network is ever without
+    /// its specification. A peer that sends the one has the other.
     /// </summary>
     private NodeId? WaitsFor(LogDelta delta)
     {
@@ -166,7 +164,7 @@ public sealed class Replicator(
 
     private IReadOnlyList<RecordChange> ReceivePush(NodeId from, Push push)
     {
-        TellOfLostRecords(push.Delta);
+        ReportLostRecords(push.Delta);
         pushTree.Relay(push, Peers);
         return Apply(from, push.Delta);
     }
@@ -247,7 +245,7 @@ public sealed class Replicator(
         }
 
         bool behind = ours < theirs.Watermark && theirs.Owner != replicas.Own.Owner;
-        if (behind && !reply && !IsBeingFilled)
+        if (behind && !reply && !IsInInitialSync)
         {
             outbox.Send(from, new LogPull(theirs.Owner, ours, Whole: false));
         }
@@ -260,10 +258,10 @@ public sealed class Replicator(
         return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash ? Settle(from, theirs, log) : behind;
     }
 
-    /// <summary>Two contents at one version: takes the truer, asking the owner in doubt. True when ours is to be replaced.</summary>
+    /// <summary>Resolves different content at the same version, asking the owner if in doubt. True if ours is to be replaced.</summary>
     private bool Settle(NodeId from, LogState theirs, NodeLog ours)
     {
-        if (IsTruer(from, theirs, ours))
+        if (TheirsWins(from, theirs, ours))
         {
             outbox.Send(from, new LogPull(theirs.Owner, LogVersion.Zero, Whole: true));
             return true;
@@ -293,11 +291,11 @@ public sealed class Replicator(
         }
     }
 
-    /// <summary>Of two contents at one version the owner's is true; if the owner has lost it, the larger hash, so that all agree.</summary>
-    private bool IsTruer(NodeId from, LogState theirs, NodeLog ours) =>
+    /// <summary>At equal versions the owner's content wins; if the owner has lost it, the larger hash wins, so that all agree.</summary>
+    private bool TheirsWins(NodeId from, LogState theirs, NodeLog ours) =>
         from == theirs.Owner || (_lostByOwner.Contains(theirs.Owner) && theirs.ContentHash > ours.Hash);
 
-    /// <summary>Logs that the peer's digest would have named, had it known them.</summary>
+    /// <summary>Sends the logs that are missing from the peer's digest.</summary>
     private void SendUnknown(NodeId from, Digest digest)
     {
         if (digest.Reply)
@@ -329,10 +327,10 @@ public sealed class Replicator(
     }
 
     /// <summary>
-    /// The first push of a node's new start follows the last record of its earlier ones. Where we have had more of those, the node has lost them
-    /// from its disk, and must hear of it from what we had before this push hides it (R9).
+    /// A restarted node's first push is based on the last record of its earlier starts. If we hold later ones, its disk has lost them, and it must be notified
+    /// before this push hides the evidence (R9).
     /// </summary>
-    private void TellOfLostRecords(LogDelta delta)
+    private void ReportLostRecords(LogDelta delta)
     {
         if (replicas.Log(delta.Owner) is { } log && log.Watermark > delta.Base && log.Watermark.Epoch < delta.To.Epoch)
         {

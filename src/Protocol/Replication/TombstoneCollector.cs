@@ -1,9 +1,8 @@
 namespace MeshNet.Protocol.Replication;
 
 /// <summary>
-/// Raises the floor of this node's own log once its oldest tombstones are past their age (R8). A node that was away for longer takes a
-/// whole snapshot of the log. Ages count from this start: a tombstone from before it is as young as the start.
-/// A node that has left collects none: the tombstone of its node record is what says so, to itself as to all.
+/// Raises the floor of this node's own log once its oldest tombstones exceed their retention (R8). A node that was offline for longer takes a full snapshot.
+/// Tombstones from earlier starts age from this start. A node that has left collects none: the tombstone of its node record is the only evidence that it left.
 /// </summary>
 public sealed class TombstoneCollector(MeshContext context)
 {
