@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs MeshNet from the archive in which this script stands, or upgrades it. It may be run again; settings that exist are kept.
+# Installs MeshNet from the archive that contains this script, or upgrades it. It may be run again; settings that exist are kept.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 

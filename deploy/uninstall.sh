@@ -1,5 +1,5 @@
 #!/bin/sh
-# Removes what install.sh installed. With --purge also the settings, this host's place in its mesh, and all that MeshNet made in the
+# Removes what install.sh installed. With --purge also the settings, this host's mesh membership, and all that MeshNet made in the
 # kernel and in Docker. It may be run again.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

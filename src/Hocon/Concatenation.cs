@@ -1,11 +1,11 @@
 namespace MeshNet.Hocon;
 
-/// <summary>Joins values that stand side by side: texts into a text, lists into a list, objects into layers.</summary>
+/// <summary>Concatenates adjacent values: strings into a string, lists into a list, objects into layers.</summary>
 internal static class Concatenation
 {
     /// <param name="whole">The concatenation, for error messages.</param>
-    /// <param name="pieces">What its pieces amount to, blanks included.</param>
-    /// <param name="budget">Pays for the text that is copied.</param>
+    /// <param name="pieces">Its reduced pieces, whitespace included.</param>
+    /// <param name="budget">Charged for the text that is copied.</param>
     public static Reduction Join(HoconConcatenation whole, IReadOnlyList<Reduction> pieces, ResolveBudget budget)
     {
         Reduction[] values = pieces.Where(piece => piece.IsDefined && piece.Value is not HoconSpace).ToArray();

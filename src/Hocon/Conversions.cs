@@ -3,7 +3,7 @@ namespace MeshNet.Hocon;
 /// <summary>Converts written values to types; an error names the path, the value and what was wanted.</summary>
 internal static class Conversions
 {
-    public static string ToText(HoconValue value, string path) => Scalar(value, path, "a text");
+    public static string ToText(HoconValue value, string path) => Scalar(value, path, "a string");
 
     public static long ToInt64(HoconValue value, string path)
     {

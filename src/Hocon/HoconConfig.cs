@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>Values by path, read-only: a missing path gives the caller's default, a wrong kind an error with its place.</summary>
+/// <summary>Read-only values by path. A missing path returns the caller's default; a wrong type throws an error with its location.</summary>
 public sealed class HoconConfig
 {
     internal HoconConfig(HoconObject root) => Root = root;
@@ -22,7 +22,7 @@ public sealed class HoconConfig
     /// <summary>Empty when the path is not there.</summary>
     public IList<string> GetStringList(string path) => Items(path, Conversions.ToText);
 
-    /// <summary>A path's value as it was written, with its place; null when the path is not there.</summary>
+    /// <summary>A path's value as it was written, with its location; null when the path is not there.</summary>
     public HoconValue? GetValue(string path) => Find(path);
 
     /// <summary>This configuration, with another's values where it has none; objects merge.</summary>

@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>The place of a value in the text that it came from.</summary>
+/// <summary>The source location of a value.</summary>
 /// <param name="Source">The file's path, or another description of the text.</param>
 /// <param name="Line">From 1; 0 when the value did not come from a text.</param>
 /// <param name="Column">From 1, in UTF-16 units.</param>
@@ -9,7 +9,7 @@ public sealed record HoconOrigin(string Source, int Line, int Column)
     public override string ToString() => Line == 0 ? Source : $"{Source}:{Line}:{Column}";
 }
 
-/// <summary>Something is configured wrongly, or a value that was asked for is not configured.</summary>
+/// <summary>A setting is invalid, or a required one is missing.</summary>
 public class HoconException : Exception
 {
     public HoconException(string message, Exception? cause = null)
@@ -17,10 +17,10 @@ public class HoconException : Exception
     {
     }
 
-    /// <summary>The message begins with the place: <c>file:line:column: what is wrong</c>.</summary>
+    /// <summary>The message begins with the location: <c>file:line:column: what is wrong</c>.</summary>
     public HoconException(HoconOrigin origin, string message, Exception? cause = null)
         : base($"{origin}: {message}", cause) => Origin = origin;
 
-    /// <summary>Where the mistake is; null when it is in no text.</summary>
+    /// <summary>The location of the error; null if it has none.</summary>
     public HoconOrigin? Origin { get; }
 }

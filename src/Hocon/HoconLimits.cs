@@ -1,20 +1,20 @@
 namespace MeshNet.Hocon;
 
-/// <summary>Bounds, far above what a person writes, so that no text takes more than a moment.</summary>
+/// <summary>Limits that keep parsing fast on any input, far above what a real file needs.</summary>
 internal static class HoconLimits
 {
     /// <summary>The largest text, in UTF-16 units, and the largest value that concatenation may make.</summary>
     public const int MaxTextLength = 1 << 20;
 
-    /// <summary>Objects, arrays and path elements inside one another, counted together.</summary>
+    /// <summary>Nesting depth of objects, arrays and path elements, counted together.</summary>
     public const int MaxDepth = 100;
 
-    /// <summary>Substitutions that lead to one another, and values inside one another while they are resolved.</summary>
+    /// <summary>Depth of chained substitutions and nested values during resolution.</summary>
     public const int MaxResolveDepth = 300;
 
     /// <summary>
-    /// Values visited while substitutions are resolved. Stops texts that multiply themselves, such as 60 lines of objects that
-    /// each hold the one before twice; the largest text has no more values than this of its own.
+    /// Values visited while substitutions are resolved. Stops exponential expansion, such as 60 lines of objects that each hold the previous one twice; the largest
+    /// text has no more values than this without substitutions.
     /// </summary>
     public const int MaxResolveVisits = 1 << 20;
 
@@ -28,7 +28,7 @@ internal static class HoconLimits
     public const int MaxIncludes = 256;
 }
 
-/// <summary>Bounds on how deep and how long one resolution goes.</summary>
+/// <summary>Limits the depth and work of one resolution.</summary>
 internal sealed class ResolveBudget
 {
     private int _depth;
@@ -49,10 +49,10 @@ internal sealed class ResolveBudget
 
     public void Leave() => _depth--;
 
-    /// <summary>Pays for values that are visited.</summary>
+    /// <summary>Charges for visited values.</summary>
     public void Spend(int visits, HoconOrigin origin) => Charge(ref _visits, visits, HoconLimits.MaxResolveVisits, origin);
 
-    /// <summary>Pays for text that is copied.</summary>
+    /// <summary>Charges for copied text.</summary>
     public void SpendText(int length, HoconOrigin origin) => Charge(ref _text, length, HoconLimits.MaxResolveText, origin);
 
     private static void Charge(ref int spent, int cost, int limit, HoconOrigin origin)

@@ -7,7 +7,7 @@ internal sealed class HoconParser
     private readonly TokenReader _tokens;
     private readonly IncludeStack _includes;
 
-    /// <summary>The keys below which an included text lands; empty for a text that is not included.</summary>
+    /// <summary>The path at which an included text is inserted; empty for a text that is not included.</summary>
     private readonly ImmutableArray<string> _includedAt;
     private readonly HoconValueParser _values;
 
@@ -99,7 +99,7 @@ internal sealed class HoconParser
         }
         else if (separator.Kind != TokenKind.OpenBrace)
         {
-            // Not what the key is: where only the sign is missing, a password is a part of it, and this goes into the log.
+            // Do not quote the key: if only the separator is missing it may contain a password, and this message is logged.
             throw new HoconException(first.Origin, $"the key that begins here must be followed by =, : or {{, not by {separator.Describe()}");
         }
 

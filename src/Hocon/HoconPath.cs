@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>The keys that lead from the root to a value; at least one.</summary>
+/// <summary>The keys from the root to a value; at least one.</summary>
 internal sealed class HoconPath(ImmutableArray<string> keys)
 {
     public ImmutableArray<string> Keys { get; } = keys;

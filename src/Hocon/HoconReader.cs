@@ -3,7 +3,7 @@ using System.Reflection;
 namespace MeshNet.Hocon;
 
 /// <summary>
-/// Reads HOCON by lightbend/config's specification. An error is a <see cref="HoconException"/> with its place. Akka.NET's own parser is no
+/// Reads HOCON by lightbend/config's specification. An error is a <see cref="HoconException"/> with its location. Akka.NET's own parser is no
 /// substitute: it silently misreads valid files, such as those with <c>+=</c> or <c>${?NAME}</c> (ADR 70).
 /// </summary>
 public static class HoconReader
@@ -46,13 +46,13 @@ public static class HoconReader
     }
 }
 
-/// <summary>What a text is parsed with.</summary>
+/// <summary>Parser options.</summary>
 public sealed record HoconOptions
 {
     /// <summary>What error messages call the text; when null, a file goes by its path.</summary>
     public string? Description { get; init; }
 
-    /// <summary>What lies below: it fills in what the text leaves out, and substitutions in the text may refer to it.</summary>
+    /// <summary>Defaults for what the text leaves out; substitutions in the text may refer to them.</summary>
     public HoconConfig? Fallback { get; init; }
 
     /// <summary>Looks up an environment variable, for substitutions that no configuration defines.</summary>

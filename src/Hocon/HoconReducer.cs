@@ -1,8 +1,8 @@
 namespace MeshNet.Hocon;
 
 /// <summary>
-/// Finds what a path or a value amounts to. A substitution takes the final value of its path, wherever that is set; when that
-/// leads back to a value that is being reduced, it takes what the key had before that value (the specification's look-back).
+/// Reduces a path or a value. A substitution takes the final value of its path, wherever that is set; when that refers back to a value that is being reduced, it
+/// takes the key's previous value (the specification's look-back).
 /// </summary>
 internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string, string?> environment, ResolveBudget budget)
 {
@@ -16,7 +16,7 @@ internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string
         _ => Reduction.Of(value),
     };
 
-    /// <summary>All values that the layers give a key; both layers and values have the strongest first.</summary>
+    /// <summary>All values that the layers give a key; both layers and values are in descending priority.</summary>
     public List<HoconEntry> EntriesOf(IReadOnlyList<HoconObject> layers, string key)
     {
         List<HoconEntry> entries = [];
@@ -33,10 +33,10 @@ internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string
         return entries;
     }
 
-    /// <summary>The value that a key's entries, the strongest first, make together: objects merge until something else ends them.</summary>
+    /// <summary>Merges a key's entries, highest priority first: objects merge until a non-object is reached.</summary>
     public Reduction ReduceField(List<HoconEntry> entries)
     {
-        // Only values set before the earliest one that is being reduced may be used, or the circle would close again.
+        // Only values set before the earliest one that is being reduced may be used, or the cycle would repeat.
         int first = entries.FindLastIndex(_reducing.Contains) + 1;
         return Merge(entries, first, isCircular: first > 0);
     }
@@ -46,7 +46,7 @@ internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string
         IReadOnlyList<HoconObject> layers = roots;
         foreach (string key in path.Keys.AsSpan(..^1))
         {
-            // On the way to a deeper key only the entries that are being reduced are left out: an object's other keys still count.
+            // For an intermediate key only the entries that are being reduced are left out: an object's other keys still count.
             List<HoconEntry> entries = EntriesOf(layers, key);
             bool isCircular = entries.RemoveAll(_reducing.Contains) > 0;
             Reduction found = Merge(entries, 0, isCircular);
@@ -137,7 +137,7 @@ internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string
                 $"{substitution} has no value: define {substitution.Path}, or write ${{?{substitution.Path}}} if it may be missing");
     }
 
-    /// <summary>A blank stays as it is: a text keeps it, objects and lists drop it.</summary>
+    /// <summary>Whitespace is not reduced: strings keep it, objects and lists drop it.</summary>
     private Reduction PieceOf(HoconValue piece) => piece is HoconSpace ? new(piece, []) : Reduce(piece);
 
     private Reduction Deeper(HoconOrigin origin, Func<Reduction> reduce)

@@ -7,10 +7,10 @@ internal sealed class HoconResolver
     private readonly ResolveBudget _budget = new();
     private readonly HoconReducer _reducer;
 
-    /// <summary>The entries and lists whose insides are being built.</summary>
+    /// <summary>The entries and lists whose contents are being built.</summary>
     private readonly HashSet<object> _building = [];
 
-    /// <param name="roots">The strongest first.</param>
+    /// <param name="roots">Highest priority first.</param>
     /// <param name="environment">Looks up an environment variable.</param>
     public HoconResolver(IReadOnlyList<HoconObject> roots, Func<string, string?> environment)
     {
@@ -25,7 +25,7 @@ internal sealed class HoconResolver
         HoconObject built = new(layers[0].Origin);
         HashSet<string> seen = new(StringComparer.Ordinal);
 
-        // From the weakest up, so that keys keep the order in which they first appeared.
+        // Lowest priority first, so that keys keep the order in which they first appeared.
         foreach (string key in layers.Reverse().SelectMany(layer => layer.Keys))
         {
             _budget.Spend(1, built.Origin);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace MeshNet.Hocon;
 
-/// <summary>A text to parse, and where it stands.</summary>
+/// <summary>A text to parse, and its source.</summary>
 /// <param name="Description">What error messages call it.</param>
 /// <param name="Text">The text.</param>
 /// <param name="File">The file's full path; null when the text is in no file.</param>

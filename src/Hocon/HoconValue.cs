@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>A value and the place that it came from. In a <see cref="HoconConfig"/> there are scalars, arrays and objects only.</summary>
+/// <summary>A value and its source location. In a <see cref="HoconConfig"/> there are scalars, arrays and objects only.</summary>
 public abstract class HoconValue
 {
     private protected HoconValue(HoconOrigin origin) => Origin = origin;
@@ -11,7 +11,7 @@ public abstract class HoconValue
     internal abstract string Describe();
 }
 
-/// <summary>A text, number or truth value, all kept as they were written; or null.</summary>
+/// <summary>A string, number or boolean, all kept as they were written; or null.</summary>
 public sealed class HoconScalar(HoconOrigin origin, string text, bool isNull = false) : HoconValue(origin)
 {
     private const int ShownLength = 60;

@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>Reads what stands on the right of a separator or in a list: one value, or several side by side on one line.</summary>
+/// <summary>Parses a field's value or a list element: one value, or several concatenated on one line.</summary>
 internal sealed class HoconValueParser(
     TokenReader tokens, ImmutableArray<string> includedAt, Func<ParsePlace, HoconObject> parseObject)
 {

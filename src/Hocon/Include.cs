@@ -1,7 +1,7 @@
 namespace MeshNet.Hocon;
 
 /// <summary>An include statement.</summary>
-/// <param name="Origin">Where it stands.</param>
+/// <param name="Origin">Its source location.</param>
 /// <param name="Name">What is between its quotes.</param>
 /// <param name="IsFile">Written <c>file("…")</c>: the name is taken as it is, without trying extensions.</param>
 /// <param name="IsRequired">Written <c>required(…)</c>: it is an error when there is nothing to include.</param>
@@ -9,8 +9,8 @@ internal sealed record HoconInclude(HoconOrigin Origin, string Name, bool IsFile
 {
     private static readonly string[] Extensions = [".json", ".conf"];
 
-    /// <summary>The files that exist, the strongest last. Relative names start from the including file's folder.</summary>
-    /// <exception cref="HoconException">A required file is missing, or a relative name stands in a text that is not in a file.</exception>
+    /// <summary>The files that exist, highest priority last. Relative names start from the including file's folder.</summary>
+    /// <exception cref="HoconException">A required file is missing, or a relative name appears in a text that is not in a file.</exception>
     public IReadOnlyList<string> Locate(string? includingFile)
     {
         if (Name.Length == 0 || Name.Contains('\0'))
@@ -98,7 +98,7 @@ internal static class IncludeReader
     }
 }
 
-/// <summary>The files that are being read, each included by the one before; refuses circles and too many includes.</summary>
+/// <summary>The files that are being read, each included by the one before; rejects cycles and too many includes.</summary>
 internal sealed class IncludeStack
 {
     private readonly ImmutableArray<string> _files;
@@ -113,7 +113,7 @@ internal sealed class IncludeStack
     {
         if (_files.Contains(file))
         {
-            throw new HoconException(origin, $"files include one another in a circle: {string.Join(" → ", _files.Add(file))}");
+            throw new HoconException(origin, $"files include one another in a cycle: {string.Join(" → ", _files.Add(file))}");
         }
 
         if (_files.Length >= HoconLimits.MaxIncludeDepth)

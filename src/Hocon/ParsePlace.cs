@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>How deep the parser is, and which keys led there.</summary>
+/// <summary>The parser's nesting depth and current path.</summary>
 internal sealed class ParsePlace
 {
     private readonly int _depth;

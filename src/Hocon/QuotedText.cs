@@ -59,16 +59,16 @@ internal static class QuotedText
     {
         HoconOrigin origin = cursor.Origin;
         cursor.Take(1);
-        char? wrappedKey = cursor.Peek(0);
-        if (wrappedKey is null)
+        char? escape = cursor.Peek(0);
+        if (escape is null)
         {
             throw new HoconException(origin, "the text ends inside an escape");
         }
 
         cursor.Take(1);
-        return wrappedKey switch
+        return escape switch
         {
-            '"' or '\\' or '/' => wrappedKey.Value,
+            '"' or '\\' or '/' => escape.Value,
             'b' => '\b',
             'f' => '\f',
             'n' => '\n',
@@ -76,7 +76,7 @@ internal static class QuotedText
             't' => '\t',
             'u' => ReadUnicode(cursor, origin),
             _ => throw new HoconException(
-                origin, $"\\{wrappedKey} is not an escape; the escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four digits"),
+                origin, $"\\{escape} is not an escape; the escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four digits"),
         };
     }
 

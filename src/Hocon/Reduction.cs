@@ -1,8 +1,8 @@
 namespace MeshNet.Hocon;
 
 /// <summary>
-/// What a value amounts to when just enough of it is resolved to tell its kind: a scalar; a list, whose items may still hold
-/// substitutions; layered objects, the strongest first; or nothing.
+/// A value resolved just far enough to know its type: a scalar; a list, whose items may still hold substitutions; layered objects, highest priority first; or
+/// nothing.
 /// </summary>
 /// <param name="Value">The scalar or list.</param>
 /// <param name="Layers">The objects.</param>
@@ -22,6 +22,6 @@ internal readonly record struct Reduction(HoconValue? Value, IReadOnlyList<Hocon
     public string Describe() => Value?.Describe() ?? (Layers.Count > 0 ? "an object" : "nothing");
 }
 
-/// <summary>A substitution refers to itself, and no earlier value there breaks the circle.</summary>
+/// <summary>A substitution refers to itself, and no earlier value there breaks the cycle.</summary>
 internal sealed class CircularSubstitutionException(HoconSubstitution substitution) : HoconException(
     substitution.Origin, $"{substitution} refers to itself, and {substitution.Path} has no earlier value");

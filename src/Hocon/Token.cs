@@ -30,8 +30,8 @@ internal enum TokenKind
     Space,
 }
 
-/// <param name="Kind">What it is.</param>
-/// <param name="Text">What it says; of punctuation, the text as written.</param>
+/// <param name="Kind">The token's type.</param>
+/// <param name="Text">Its content; for punctuation, the text as written.</param>
 /// <param name="Origin">Where it begins.</param>
 internal sealed record Token(TokenKind Kind, string Text, HoconOrigin Origin)
 {

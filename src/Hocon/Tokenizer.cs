@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-/// <summary>Cuts a text into tokens. Comments vanish, line ends and blanks stay, because both have a meaning.</summary>
+/// <summary>Splits a text into tokens. Comments are dropped; newlines and whitespace are significant and kept.</summary>
 internal sealed class Tokenizer
 {
     private readonly TextCursor _cursor;
@@ -8,7 +8,7 @@ internal sealed class Tokenizer
 
     private Tokenizer(string text, string source) => _cursor = new(text, source);
 
-    /// <exception cref="HoconException">A character stands where it must not, or a quote is not closed.</exception>
+    /// <exception cref="HoconException">A character is not allowed at its position, or a quote is not closed.</exception>
     public static IReadOnlyList<Token> Tokenize(string text, string source)
     {
         Tokenizer tokenizer = new(text, source);
@@ -120,7 +120,7 @@ internal static class Characters
     private const string Reserved = "$\"{}[]:=,+#`^?!@*&\\";
     private const char ByteOrderMark = '\uFEFF';
 
-    /// <summary>May not stand in a text without quotes.</summary>
+    /// <summary>Not allowed in an unquoted string.</summary>
     public static bool IsReserved(char character) => Reserved.Contains(character);
 
     /// <summary>Blank within a line: Unicode's separators, ASCII's controls of that kind, the byte order mark; not the line feed.</summary>

@@ -3,7 +3,7 @@ namespace MeshNet.Hocon;
 /// <summary><c>${path}</c> or <c>${?path}</c>, not yet resolved.</summary>
 internal sealed class HoconSubstitution(HoconOrigin origin, IReadOnlyList<HoconPath> candidates, bool isOptional) : HoconValue(origin)
 {
-    /// <summary>Where to look, in order: in an included text first below the place of the include, then from the root.</summary>
+    /// <summary>Where to look, in order: in an included text first below the include's path, then from the root.</summary>
     public IReadOnlyList<HoconPath> Candidates { get; } = candidates;
 
     public bool IsOptional { get; } = isOptional;
@@ -24,7 +24,7 @@ internal sealed class HoconConcatenation(HoconOrigin origin, IReadOnlyList<Hocon
     internal override string Describe() => "a concatenation";
 }
 
-/// <summary>Blanks between two values of a concatenation: part of a text, nothing between objects or arrays.</summary>
+/// <summary>Whitespace within a concatenation: kept in a string, ignored between objects or arrays.</summary>
 internal sealed class HoconSpace(HoconOrigin origin, string text) : HoconValue(origin)
 {
     public string Text { get; } = text;
@@ -32,7 +32,7 @@ internal sealed class HoconSpace(HoconOrigin origin, string text) : HoconValue(o
     internal override string Describe() => "a blank";
 }
 
-/// <summary>One assignment of a value to a key; the resolver recognises a circle by its identity.</summary>
+/// <summary>One assignment of a value to a key; the resolver detects a cycle by its identity.</summary>
 internal sealed class HoconEntry(HoconValue value)
 {
     public HoconValue Value { get; } = value;

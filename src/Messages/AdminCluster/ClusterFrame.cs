@@ -1,8 +1,8 @@
 namespace MeshNet.Messages;
 
-/// <summary>A piece of the conversation between the admin actor systems of two nodes.</summary>
+/// <summary>A frame of Akka.Remote traffic between the admin actor systems of two nodes.</summary>
 /// <param name="Link">Drawn at random by the node that opened the link.</param>
-/// <param name="Bytes">What Akka.Remote says, up to <see cref="BytesMax"/>; empty when a link opens or ends.</param>
+/// <param name="Bytes">Akka.Remote's payload, up to <see cref="BytesMax"/>; empty when a link opens or ends.</param>
 public sealed record ClusterFrame(ulong Link, ClusterFrameKind Kind, ReadOnlyMemory<byte> Bytes) : IWireMessage
 {
     /// <summary>The largest message between two admin systems: a list of 10,000 endpoints has 3 MB.</summary>
@@ -10,7 +10,7 @@ public sealed record ClusterFrame(ulong Link, ClusterFrameKind Kind, ReadOnlyMem
 
     public WireType Type => WireType.ClusterFrame;
 
-    /// <summary>Akka.Remote reckons with a connection that keeps the order.</summary>
+    /// <summary>Akka.Remote requires in-order delivery.</summary>
     public bool NeedsStream => true;
 
     public void Write(WireWriter writer)
@@ -37,6 +37,6 @@ public enum ClusterFrameKind : byte
     Open = 0,
     Data = 1,
 
-    /// <summary>Either side ends the link, or has none of that number.</summary>
+    /// <summary>The sender closes the link, or does not know its id.</summary>
     End = 2,
 }

@@ -3,7 +3,7 @@ namespace MeshNet.Messages;
 /// <summary>A request to another host's management API. Answer: <see cref="HostAnswer"/>.</summary>
 /// <param name="Method">GET or POST.</param>
 /// <param name="Path">With its query, for example <c>/meshnet/status</c>.</param>
-/// <param name="Body">JSON, or nothing.</param>
+/// <param name="Body">JSON, or empty.</param>
 public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byte> Body)
 {
     private const int MethodBytesMax = 16;
@@ -19,7 +19,7 @@ public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byt
         return writer.ToArray();
     }
 
-    /// <summary>What a later version appended is skipped.</summary>
+    /// <summary>Skips fields that a later version appended.</summary>
     public static HostQuestion Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
@@ -27,8 +27,8 @@ public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byt
     }
 }
 
-/// <summary>What a host's management API answered.</summary>
-/// <param name="Status">HTTP's.</param>
+/// <summary>The response of a host's management API.</summary>
+/// <param name="Status">The HTTP status code.</param>
 /// <param name="Body">JSON.</param>
 public sealed record HostAnswer(int Status, ReadOnlyMemory<byte> Body)
 {
@@ -43,7 +43,7 @@ public sealed record HostAnswer(int Status, ReadOnlyMemory<byte> Body)
         return writer.ToArray();
     }
 
-    /// <summary>What a later version appended is skipped.</summary>
+    /// <summary>Skips fields that a later version appended.</summary>
     public static HostAnswer Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);

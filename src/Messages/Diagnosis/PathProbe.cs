@@ -1,8 +1,8 @@
 namespace MeshNet.Messages;
 
-/// <summary>From a node whose operator asks which paths to another node are open.</summary>
-/// <param name="ProbeId">The same in all messages of one trial, and in what it sends to the VXLAN port.</param>
-/// <param name="PaddingBytes">Makes the message too large for a datagram, so that it takes the stream.</param>
+/// <summary>Sent by a node that probes which paths to another node are open.</summary>
+/// <param name="ProbeId">Shared by all messages of one probe, including its packet to the VXLAN port.</param>
+/// <param name="PaddingBytes">Makes the message too large for a datagram, which forces it onto TCP.</param>
 public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) : IWireMessage
 {
     public WireType Type => WireType.PathAsk;
@@ -17,9 +17,9 @@ public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) :
     public static PathAsk Read(ref WireReader reader) => new(reader.UInt64(), (PathStage)reader.Byte(), reader.Bytes().Length);
 }
 
-/// <summary>To the node that tries the paths between the two.</summary>
-/// <param name="DatagramHeard">In a report: a datagram from the asker has arrived.</param>
-/// <param name="VxlanHeard">In a report: a packet from the asker has arrived at the VXLAN port.</param>
+/// <summary>The reply to the probing node.</summary>
+/// <param name="DatagramHeard">In a report: a datagram from the prober has arrived.</param>
+/// <param name="VxlanHeard">In a report: a packet from the prober has arrived at the VXLAN port.</param>
 /// <param name="Clock">The sender's time of day, used to compare clocks and for nothing else; null from a version that does not send it.</param>
 public sealed record PathAnswer(
     ulong ProbeId,
@@ -61,18 +61,18 @@ public sealed record PathAnswer(
     }
 }
 
-/// <summary>How far two nodes have come in trying the paths between them.</summary>
+/// <summary>The stage of a path probe between two nodes.</summary>
 public enum PathStage : byte
 {
-    /// <summary>Asks the other to listen, and to send something back on every path.</summary>
+    /// <summary>Asks the peer to listen, and to reply on every path.</summary>
     Prepare = 0,
 
-    /// <summary>The other listens.</summary>
+    /// <summary>The peer is listening.</summary>
     Ready = 1,
 
-    /// <summary>Proves by its arrival that a datagram passes.</summary>
+    /// <summary>Its arrival proves that UDP gets through.</summary>
     Datagram = 2,
 
-    /// <summary>What the other has heard.</summary>
+    /// <summary>What the peer received.</summary>
     Report = 3,
 }

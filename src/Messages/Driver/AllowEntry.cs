@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
-/// <summary>Something that a container lets in.</summary>
-/// <param name="From">Whose container; zero: any of the network's. Nobody can send from another's MAC (ADR 26).</param>
+/// <summary>Inbound traffic that a container's policy allows.</summary>
+/// <param name="From">The source MAC; zero: any container of the network. MACs cannot be spoofed (ADR 26).</param>
 /// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>; empty: everything.</param>
 /// <param name="Port">0 where the protocol is empty.</param>
 public readonly record struct AllowEntry(MacAddress From, string Protocol, ushort Port) : IComparable<AllowEntry>

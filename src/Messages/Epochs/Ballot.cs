@@ -1,9 +1,9 @@
 namespace MeshNet.Messages;
 
-/// <summary>One attempt at deciding an epoch. Its start epoch keeps a ballot from recurring, even after a crash.</summary>
+/// <summary>A Paxos ballot: one attempt to decide an epoch. The start epoch keeps it unique, even after a crash.</summary>
 public readonly record struct Ballot(ulong Round, NodeId Node, uint Start) : IComparable<Ballot>
 {
-    /// <summary>Below every ballot that anyone uses.</summary>
+    /// <summary>Lower than every real ballot.</summary>
     public static readonly Ballot None;
 
     public void Write(WireWriter writer)

@@ -61,7 +61,7 @@ public sealed record EpochAccept(Ballot Ballot, EpochRecord Base, EpochRecord Va
         new(Ballot.Read(ref reader), EpochRecord.Decode(reader.Bytes()), EpochRecord.Decode(reader.Bytes()));
 }
 
-/// <summary>A voter has accepted, and has it on disk.</summary>
+/// <summary>A voter has accepted the proposal and persisted it.</summary>
 public sealed record EpochAccepted(ulong Number, Ballot Ballot) : IWireMessage
 {
     public WireType Type => WireType.EpochAccepted;
@@ -91,7 +91,7 @@ public sealed record EpochRejected(ulong Number, Ballot Ballot, Ballot Promised)
         new(reader.Varint(), Ballot.Read(ref reader), Ballot.Read(ref reader));
 }
 
-/// <summary>The answer to someone who proposes, or acts by, an epoch that has passed: the newest decided one.</summary>
+/// <summary>The reply to a node that proposes or acts on a stale epoch: the newest decided one.</summary>
 public sealed record EpochNews(EpochRecord Decided) : IWireMessage
 {
     public WireType Type => WireType.EpochNews;

@@ -1,18 +1,18 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// Something that happened and that an operator may want to know of. Published on the event stream, from where it goes into this host's journal;
-/// most of them are found by comparing what the host knows with what it knew before.
+/// An event of interest to operators. Published on the event stream and recorded in this host's journal; most are derived by comparing the host's current state with
+/// its previous state.
 /// </summary>
-/// <param name="Subject">What it happened to, by the name that people use: a container, a network, a host.</param>
-/// <param name="Text">The whole of it as a sentence.</param>
+/// <param name="Subject">The name of the container, network or host concerned.</param>
+/// <param name="Text">The event as a sentence.</param>
 public sealed record MeshEvent(EventKind Kind, string Subject, string Text)
 {
-    /// <summary>The short id that lines about it in the logs of all hosts begin with; empty where there is none.</summary>
+    /// <summary>The short id that prefixes related log lines on all hosts; empty if there is none.</summary>
     public string Correlation { get; init; } = "";
 }
 
-/// <summary>What <c>meshnet events</c> calls an event, there in small letters with hyphens.</summary>
+/// <summary>The kind of an event; <c>meshnet events</c> prints it in kebab-case.</summary>
 public enum EventKind
 {
     DaemonStarted,
@@ -20,7 +20,7 @@ public enum EventKind
     /// <summary>A container of this host got an address in a network.</summary>
     EndpointStarted,
 
-    /// <summary>It has another name, another network card, or another state of health.</summary>
+    /// <summary>The endpoint's name, MAC or health changed.</summary>
     EndpointChanged,
     EndpointEnded,
 
@@ -29,7 +29,7 @@ public enum EventKind
 
     MemberJoined,
 
-    /// <summary>It does not answer. Its containers stay connected (I2).</summary>
+    /// <summary>The host is unreachable. Its containers stay connected (I2).</summary>
     MemberLost,
     MemberReturned,
     MemberMoved,
@@ -37,7 +37,7 @@ public enum EventKind
 
     RemovalBegan,
 
-    /// <summary>A removal waits for something else than before.</summary>
+    /// <summary>A removal is now waiting for something else.</summary>
     RemovalContinued,
     RemovalEnded,
 
@@ -49,15 +49,15 @@ public enum EventKind
     ProblemBegan,
     ProblemEnded,
 
-    /// <summary>Somebody else had changed the kernel's state, and it was put right.</summary>
+    /// <summary>Kernel state was changed externally and has been repaired.</summary>
     Repaired,
 
-    /// <summary>Docker asked for something that cannot be.</summary>
+    /// <summary>A request from Docker was rejected.</summary>
     Refused,
 
-    /// <summary>In no journal: stands where a reader misses events, because the journal no longer has them or its host does not answer.</summary>
+    /// <summary>Not journaled: marks a gap, because the journal no longer has the events or their host is unreachable.</summary>
     EventsMissing,
 
-    /// <summary>In no journal: the host answers again, and what was missing has come.</summary>
+    /// <summary>Not journaled: the host is reachable again and the gap has been filled.</summary>
     EventsComplete,
 }

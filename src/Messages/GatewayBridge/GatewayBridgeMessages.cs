@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>To the gateway bridge: give the process's namespace a way out. Answer: <see cref="Acknowledged"/> or a refusal.</summary>
+/// <summary>To the gateway bridge: give the process's namespace egress. Answer: <see cref="Acknowledged"/> or a refusal.</summary>
 public sealed record ConnectGatewayBridge(EndpointId Endpoint, string ContainerId, int ProcessId, ImmutableArray<PublishedPort> Ports);
 
 /// <summary>One <c>-p</c> of a container.</summary>

@@ -38,9 +38,9 @@ internal static class Base32
         int position = 0;
         int bits = 0;
         int held = 0;
-        foreach (char wrappedKey in text)
+        foreach (char character in text)
         {
-            int value = Alphabet.IndexOf(char.ToUpperInvariant(wrappedKey));
+            int value = Alphabet.IndexOf(char.ToUpperInvariant(character));
             if (value < 0)
             {
                 return false;

@@ -29,10 +29,10 @@ public readonly record struct Block(uint Start, byte PrefixLength) : IComparable
 
     public static Block Single(uint unit) => new(unit, 32);
 
-    /// <param name="network">Of IPv4.</param>
+    /// <param name="network">An IPv4 network.</param>
     public static Block Of(IPNetwork network) => new(Ipv4.ToUnit(network.BaseAddress), (byte)network.PrefixLength);
 
-    /// <summary>As a subnet of IPv4.</summary>
+    /// <summary>The block as an IPv4 subnet.</summary>
     public IPNetwork ToNetwork() => new(Ipv4.ToAddress(Start), PrefixLength);
 
     public bool Contains(uint unit) => unit - (ulong)Start < Size && unit >= Start;
@@ -55,7 +55,7 @@ public readonly record struct Block(uint Start, byte PrefixLength) : IComparable
             return false;
         }
 
-        // The framework clears host bits and completes short addresses; what was meant by those is anybody's guess.
+        // .NET clears host bits and completes short addresses; reject such ambiguous input.
         Block parsed = Of(network);
         if (parsed.ToString() != text)
         {

@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>The cluster's identity, in every sealed message; two clusters never mix.</summary>
+/// <summary>The mesh's identity, part of every encrypted message, so that two meshes never mix.</summary>
 public readonly record struct ClusterId(UInt128 Value) : IComparable<ClusterId>
 {
     public static ClusterId Parse(string text) => new(UInt128.Parse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
@@ -9,7 +9,7 @@ public readonly record struct ClusterId(UInt128 Value) : IComparable<ClusterId>
 
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture);
 
-    /// <summary>The first eight hexadecimal digits: enough for a person to tell two nodes apart.</summary>
+    /// <summary>The first eight hexadecimal digits, for display.</summary>
     public string ToShortString() => ToString()[..8];
 
     public static bool operator <(ClusterId left, ClusterId right) => left.Value < right.Value;
@@ -30,7 +30,7 @@ public readonly record struct NodeId(UInt128 Value) : IComparable<NodeId>
 
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture);
 
-    /// <summary>The first eight hexadecimal digits: enough for a person to tell two nodes apart.</summary>
+    /// <summary>The first eight hexadecimal digits, for display.</summary>
     public string ToShortString() => ToString()[..8];
 
     public static bool operator <(NodeId left, NodeId right) => left.Value < right.Value;
@@ -51,7 +51,7 @@ public readonly record struct NetworkId(UInt128 Value) : IComparable<NetworkId>
 
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture);
 
-    /// <summary>The first eight hexadecimal digits: enough for a person to tell two nodes apart.</summary>
+    /// <summary>The first eight hexadecimal digits, for display.</summary>
     public string ToShortString() => ToString()[..8];
 
     public static bool operator <(NetworkId left, NetworkId right) => left.Value < right.Value;
@@ -84,9 +84,7 @@ public readonly record struct EndpointId(UInt128 Value) : IComparable<EndpointId
 
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// The first eight hexadecimal digits, with which Docker's id and the name of the endpoint's link begin too: the logs of all hosts call it by them.
-    /// </summary>
+    /// <summary>The first eight hexadecimal digits, as used in logs. Docker's id and the endpoint's link name begin with them too.</summary>
     public string ToShortString() => ToString()[..8];
 
     public static bool operator <(EndpointId left, EndpointId right) => left.Value < right.Value;
@@ -98,10 +96,10 @@ public readonly record struct EndpointId(UInt128 Value) : IComparable<EndpointId
     public static bool operator >=(EndpointId left, EndpointId right) => left.Value >= right.Value;
 }
 
-/// <summary>A space owned in blocks: one network's subnet (its id is the network's, R1), the automatic pool, or the VNIs.</summary>
+/// <summary>A space allocated in blocks: one network's subnet (its id is the network's, R1), the automatic pool, or the VNIs.</summary>
 public readonly record struct SpaceId(UInt128 Value) : IComparable<SpaceId>
 {
-    /// <summary>Subnets that networks without <c>--subnet</c> get. Its units are addresses; it is given out in whole subnets.</summary>
+    /// <summary>The pool for networks without <c>--subnet</c>. Its units are addresses; it is allocated in whole subnets.</summary>
     public static readonly SpaceId AutomaticPool = new(1);
 
     /// <summary>VXLAN network identifiers.</summary>

@@ -7,18 +7,16 @@ public readonly record struct Ipv6Subnet(UInt128 Start, byte PrefixLength)
 {
     private const int Bits = 128;
 
-    /// <summary>The first 2^24 places of a subnet, written as the block 0.0.0.0/8.</summary>
+    /// <summary>The first 2^24 offsets ("places") of a subnet, written as the block 0.0.0.0/8.</summary>
     public static readonly Block AllPlaces = new(0, 8);
 
-    /// <summary>
-    /// As many places as a network without IPv4 has: who owns a place owns the address there, as who owns an IPv4 address owns its counterpart.
-    /// </summary>
+    /// <summary>The offsets that an IPv6-only network allocates from. Owning an offset, like owning an IPv4 address, implies owning the matching IPv6 address.</summary>
     public Block ConcurrencyLimit => new(0, (byte)Math.Max(AllPlaces.PrefixLength, PrefixLength - (Bits - 32)));
 
-    /// <summary>The part of this subnet that a block of its places stands for.</summary>
+    /// <summary>The part of this subnet that a block of offsets maps to.</summary>
     public Ipv6Subnet PartAt(Block places) => new(Start + places.Start, (byte)(places.PrefixLength + Bits - 32));
 
-    /// <summary>The part in which those are who have an IPv4 address in a block of one of the subnets.</summary>
+    /// <summary>The part of this subnet that an IPv4 block of one of the network's subnets maps to.</summary>
     public Ipv6Subnet CounterpartOf(Block block, NetworkSubnets subnets) =>
         new(Start + subnets.PlaceOf(block.Start), (byte)(block.PrefixLength + Bits - 32));
 
@@ -31,15 +29,15 @@ public readonly record struct Ipv6Subnet(UInt128 Start, byte PrefixLength)
     public bool Overlaps(Ipv6Subnet other) => Contains(other.Start) || other.Contains(Start);
 
     /// <summary>
-    /// The IPv6 address of whoever has an IPv4 address: the one at the same place in this subnet. So fd00::5 belongs to 10.0.0.5 of
-    /// 10.0.0.0/24, and who owns the one owns the other.
+    /// The IPv6 address paired with an IPv4 address: the one at the same offset in this subnet. So 10.0.0.5 of 10.0.0.0/24 maps to fd00::5, and the owner of one
+    /// owns the other.
     /// </summary>
     public IPAddress Counterpart(uint address, Block subnet) => ToAddress(Start + (address - subnet.Start));
 
-    /// <summary>The same where the network has several subnets of IPv4, which this one is for.</summary>
+    /// <summary>The IPv6 address paired with an IPv4 address, for a network with several IPv4 subnets.</summary>
     public IPAddress Counterpart(uint address, NetworkSubnets subnets) => ToAddress(Start + subnets.PlaceOf(address));
 
-    /// <summary>The IPv4 address whose counterpart an IPv6 address is.</summary>
+    /// <summary>Finds the IPv4 address paired with an IPv6 address.</summary>
     public bool TryFind(IPAddress counterpart, Block subnet, out uint address) => TryFind(counterpart, new NetworkSubnets(subnet, []), out address);
 
     public bool TryFind(IPAddress counterpart, NetworkSubnets subnets, out uint address)
@@ -49,13 +47,13 @@ public readonly record struct Ipv6Subnet(UInt128 Start, byte PrefixLength)
         return found is not null;
     }
 
-    /// <summary>The IPv4 address of whoever has an address of either family on a network; null for an IPv6 address that goes with none.</summary>
+    /// <summary>Maps an address of either family to the endpoint's IPv4 address; null for an IPv6 address that is paired with none.</summary>
     public static uint? HolderOf(IPAddress address, NetworkSubnets subnets, Ipv6Subnet? ipv6) =>
         address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork ? Ipv4.ToUnit(address)
             : ipv6?.TryFind(address, subnets, out uint holder) == true ? holder
             : null;
 
-    /// <summary>Reads CIDR notation; host bits must be zero, which the framework's own reader would clear.</summary>
+    /// <summary>Reads CIDR notation; host bits must be zero, whereas .NET's parser would clear them.</summary>
     public static bool TryParse(string? text, out Ipv6Subnet subnet)
     {
         subnet = default;

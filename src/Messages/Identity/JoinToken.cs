@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace MeshNet.Messages;
 
 /// <summary>
-/// What another host pastes to become a member: the cluster's id and secret, and a checksum that tells a damaged token from a foreign one.
-/// Printed as "MNET1-" and 84 letters and digits (base 32, RFC 4648), so that a double click selects it and case does not matter.
+/// The token that a host joins with: the mesh's id and secret, and a checksum that distinguishes a corrupted token from another mesh's. Printed as "MNET1-" and 84
+/// letters and digits (base 32, RFC 4648), so that a double click selects it and case does not matter.
 /// </summary>
 public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
 {
@@ -15,7 +15,7 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
     private const int PayloadLength = 16 + ClusterSecret.Length;
     private const int TextLength = (((PayloadLength + ChecksumLength) * 8) + 4) / 5;
 
-    /// <exception cref="FormatException">The message is a sentence for the person who pasted the token.</exception>
+    /// <exception cref="FormatException">The token is invalid; the message is for the user.</exception>
     public static JoinToken Parse(string text)
     {
         string token = text.Trim();
@@ -30,7 +30,7 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
         if (body.Length != TextLength)
         {
             throw new FormatException(
-                $"the token is too {(body.Length < TextLength ? "short" : "long")}: it has {body.Length} characters behind {Prefix} and should have "
+                $"the token is too {(body.Length < TextLength ? "short" : "long")}: it has {body.Length} characters after {Prefix} and should have "
                 + $"{TextLength}; copy the whole line again");
         }
 
@@ -45,7 +45,7 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
             new ClusterSecret(bytes.AsSpan(16, ClusterSecret.Length)));
     }
 
-    /// <summary>The token as it is pasted. The record's own text shows no secret.</summary>
+    /// <summary>The token as text, secret included. ToString hides the secret.</summary>
     public string Print()
     {
         byte[] bytes = new byte[PayloadLength + ChecksumLength];
@@ -58,7 +58,7 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
     private static ReadOnlySpan<byte> Checksum(ReadOnlySpan<byte> payload) => SHA256.HashData(payload).AsSpan(0, ChecksumLength);
 }
 
-/// <summary>The 256 bits that make a machine a member: with them it can read and send everything. Never shown in logs.</summary>
+/// <summary>The mesh's 256-bit shared secret: its holder can read and send all gossip. Never logged.</summary>
 public sealed class ClusterSecret : IEquatable<ClusterSecret>
 {
     public const int Length = 32;
@@ -70,7 +70,7 @@ public sealed class ClusterSecret : IEquatable<ClusterSecret>
     {
         if (bytes.Length != Length)
         {
-            throw new ArgumentException($"a cluster secret has {Length} bytes, not {bytes.Length}", nameof(bytes));
+            throw new ArgumentException($"a mesh secret has {Length} bytes, not {bytes.Length}", nameof(bytes));
         }
 
         _bytes = bytes.ToArray();
@@ -78,7 +78,7 @@ public sealed class ClusterSecret : IEquatable<ClusterSecret>
 
     public ReadOnlySpan<byte> Bytes => _bytes;
 
-    /// <summary>Tells two secrets apart and tells nothing about them.</summary>
+    /// <summary>Identifies a secret without revealing it.</summary>
     public ulong Fingerprint =>
         BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData([.. "meshnet key id 1"u8, .. _bytes]));
 

@@ -28,10 +28,10 @@ public readonly record struct MacAddress : IComparable<MacAddress>
         }
     }
 
-    /// <summary>00:00:00:00:00:00, which in a VXLAN's FDB means "everyone" (head-end replication).</summary>
+    /// <summary>00:00:00:00:00:00, which in a VXLAN's FDB means "flood" (head-end replication).</summary>
     public static MacAddress Zero => default;
 
-    /// <summary>True when the address names a group of stations: the lowest bit of the first byte.</summary>
+    /// <summary>True when the address is a group address: the lowest bit of the first byte.</summary>
     public bool IsMulticast => ((_bits >> 40) & 1) != 0;
 
     /// <summary>True when the address was not assigned by a manufacturer: the second lowest bit of the first byte.</summary>
@@ -57,7 +57,7 @@ public readonly record struct MacAddress : IComparable<MacAddress>
     public static bool TryParse([NotNullWhen(true)] string? text, out MacAddress address) =>
         TryParse(text.AsSpan(), out address);
 
-    /// <summary>Reads six hexadecimal pairs of either case, joined by colons; nothing may stand before or after.</summary>
+    /// <summary>Reads six hexadecimal pairs of either case, joined by colons; nothing may precede or follow.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out MacAddress address)
     {
         address = default;

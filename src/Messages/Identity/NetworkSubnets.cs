@@ -5,22 +5,22 @@ namespace MeshNet.Messages;
 /// <param name="Range">Docker's <c>--ip-range</c> in it; null: all of it.</param>
 public readonly record struct NetworkSubnet(Block Subnet, uint Gateway, Block? Range = null)
 {
-    /// <summary>Where containers get addresses that ask for none.</summary>
+    /// <summary>The range for automatically assigned addresses.</summary>
     public Block Open => Range ?? Subnet;
 
-    /// <summary>No container gets these.</summary>
+    /// <summary>Addresses that are never assigned.</summary>
     public IEnumerable<uint> Reserved => [Subnet.Start, Subnet.Last, Gateway];
 }
 
 /// <summary>
-/// Where the addresses of a network are: in one subnet, or in several. Each address has a place, counted through all of them, and those of a
-/// further subnet begin at a multiple of its size.
+/// The IPv4 subnets of a network. Each address has an offset ("place") counted across all of them; the offsets of each additional subnet begin at a multiple of its
+/// size.
 /// </summary>
 public readonly record struct NetworkSubnets(Block First, ImmutableArray<NetworkSubnet> Further)
 {
     public IEnumerable<Block> All => Further.Select(further => further.Subnet).Prepend(First);
 
-    /// <summary>How many places there are; some of them may be between two subnets.</summary>
+    /// <summary>The number of offsets, including any gaps between subnets.</summary>
     public ulong ConcurrencyLimit => Further.Aggregate(First.Size, (end, further) => Begin(end, further.Subnet) + further.Subnet.Size);
 
     /// <summary>The subnet that an address is in.</summary>
@@ -42,7 +42,7 @@ public readonly record struct NetworkSubnets(Block First, ImmutableArray<Network
         return null;
     }
 
-    /// <summary>The place of an address of the network.</summary>
+    /// <summary>The offset of an address of the network.</summary>
     public ulong PlaceOf(uint address)
     {
         ulong end = First.Size;
@@ -60,7 +60,7 @@ public readonly record struct NetworkSubnets(Block First, ImmutableArray<Network
         return address - First.Start;
     }
 
-    /// <summary>The address at a place; null where there is none.</summary>
+    /// <summary>The address at an offset; null if there is none.</summary>
     public uint? At(UInt128 place)
     {
         ulong end = First.Size;

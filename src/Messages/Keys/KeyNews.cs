@@ -1,12 +1,12 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// The mesh has a new key: a letter for each member, which only that member can open. Anybody may read the rest and pass it on. The one message that
-/// is accepted under a retired key, so that a host that was away can catch up.
+/// Announces a new mesh key, wrapped for each member so that only that member can unwrap it. Any node may read the rest and relay it. This is the only message
+/// accepted under a retired key, so that a host that was offline can catch up.
 /// </summary>
-/// <param name="By">Who made the key and wrote the letters.</param>
-/// <param name="Ephemeral">The public half of the key pair that was made for these letters alone.</param>
-/// <param name="WrappedKeys">In the order of their recipients.</param>
+/// <param name="By">The node that generated and wrapped the key.</param>
+/// <param name="Ephemeral">The ephemeral public key used only for this wrapping.</param>
+/// <param name="WrappedKeys">Sorted by recipient.</param>
 public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, ImmutableArray<WrappedKey> WrappedKeys) : IWireMessage
 {
     public WireType Type => WireType.KeyNews;
@@ -41,7 +41,7 @@ public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, Immutabl
             wrappedKeys[i] = new(reader.Node(), [.. reader.Raw(WrappedKey.SealedBytes)]);
             if (i > 0 && wrappedKeys[i].To <= wrappedKeys[i - 1].To)
             {
-                throw new WireFormatException("the letters of a new key are not in the order of their recipients");
+                throw new WireFormatException("the wrapped keys are not sorted by recipient");
             }
         }
 
@@ -49,10 +49,10 @@ public sealed record KeyNews(KeyId Key, NodeId By, PublicKey Ephemeral, Immutabl
     }
 }
 
-/// <summary>The mesh's new secret, sealed for one member.</summary>
+/// <summary>The mesh's new secret, encrypted for one member.</summary>
 public sealed record WrappedKey(NodeId To, ImmutableArray<byte> Sealed)
 {
-    /// <summary>The secret and the seal's tag.</summary>
+    /// <summary>The secret and the AEAD tag.</summary>
     public const int SealedBytes = ClusterSecret.Length + 16;
 
     internal static readonly IComparer<WrappedKey> ByRecipient = Comparer<WrappedKey>.Create((left, right) => left.To.CompareTo(right.To));

@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>A point on the curve P-256: the half of a host's key pair that everybody may know. Whether it is on the curve shows when it is used.</summary>
+/// <summary>A host's P-256 public key. The point is validated when it is used, not here.</summary>
 public sealed class PublicKey : IEquatable<PublicKey>
 {
     /// <summary>Two coordinates of 32 bytes.</summary>

@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>A point on Curve25519 (RFC 7748): the half of a WireGuard key pair that everybody may know.</summary>
+/// <summary>A WireGuard public key (Curve25519, RFC 7748).</summary>
 public sealed class WireGuardKey : IEquatable<WireGuardKey>
 {
     public const int Length = 32;

@@ -9,28 +9,28 @@ public sealed record Member(
     ulong StartNonce,
     MemberStatus Status)
 {
-    /// <summary>At most this many bytes of a later version's fields: a claim has to fit into a datagram with others.</summary>
+    /// <summary>Size limit for a later version's fields: a claim must share a datagram with others.</summary>
     public const int LaterBytesMax = 256;
 
-    /// <summary>Of its admin system.</summary>
+    /// <summary>The admin cluster that the member belongs to.</summary>
     public AdminPlace Admin { get; init; }
 
-    /// <summary>What a later version says about the member; only the member itself writes it.</summary>
+    /// <summary>Fields added by a later version; only the member itself writes them.</summary>
     public LaterFields Later { get; init; }
 }
 
-/// <summary>What gossip holds of a member. None of these touches the data path (I2).</summary>
+/// <summary>A member's SWIM state. None of these affects the data path (I2).</summary>
 public enum MemberStatus : byte
 {
     Alive = 0,
     Suspect = 1,
     Dead = 2,
 
-    /// <summary>It said goodbye; it is not probed and not waited for.</summary>
+    /// <summary>It left gracefully; it is neither probed nor waited for.</summary>
     Left = 3,
 }
 
-/// <summary>Orders what is said about a member (SWIM): start epoch, then refutations, so that it rises across restarts (R7).</summary>
+/// <summary>SWIM's incarnation number: start epoch, then refutations, so that it rises across restarts (R7).</summary>
 public readonly record struct Incarnation(uint Epoch, uint Refutations) : IComparable<Incarnation>
 {
     public Incarnation Refute() => this with { Refutations = Refutations + 1 };
@@ -49,32 +49,32 @@ public readonly record struct Incarnation(uint Epoch, uint Refutations) : ICompa
     public static bool operator >=(Incarnation left, Incarnation right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>All members that this node has ever heard of and not forgotten, itself included, in the order of their ids.</summary>
+/// <summary>All members known to this node, itself included, sorted by id.</summary>
 public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeId, Member> Members)
 {
     /// <summary>Members whose underlay address another has proved to hold (R22), until they announce a new one.</summary>
     public ImmutableSortedSet<NodeId> Displaced { get; init; } = [];
 
-    /// <summary>Whether this start speaks under its id.</summary>
+    /// <summary>Whether this run of the daemon has announced itself under its id.</summary>
     public IdentityState Identity { get; init; }
 
     /// <summary>Why this node must not allocate or donate any more (R9); null while it may.</summary>
     public string? Quarantine { get; init; }
 
-    /// <summary>What an operator has to see, for as long as it lasts: clones, and hosts that a full member table refuses.</summary>
+    /// <summary>Current problems for the operator: clones, and hosts rejected because the member table is full.</summary>
     public ImmutableArray<string> Problems { get; init; } = [];
 }
 
-/// <summary>A start at a new address may be a clone (R9). It tells the others nothing about itself until it knows that it is none.</summary>
+/// <summary>A daemon that starts at a new address may be a clone (R9). It does not announce itself until that is ruled out.</summary>
 public enum IdentityState
 {
     /// <summary>It takes part in the mesh.</summary>
     Announced,
 
-    /// <summary>It is asking whether another machine answers under its id, and allocates nothing meanwhile.</summary>
+    /// <summary>It is checking whether another machine answers under its id, and allocates nothing meanwhile.</summary>
     Checking,
 
-    /// <summary>No member has answered. It works alone, as in any partition, and goes on asking.</summary>
+    /// <summary>No member has answered. It works alone, as in any partition, and keeps retrying.</summary>
     Isolated,
 
     /// <summary>Another machine answers under its id. It never takes part.</summary>

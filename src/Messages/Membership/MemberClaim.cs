@@ -1,16 +1,15 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// What one node says about a member. <paramref name="Accuser"/> found it silent, for a suspicion or a death; two accusers are
-/// two independent confirmations. A claim that is only <paramref name="Remembered"/> comes from a disk: the member exists, and the
-/// node that says so has not heard of it since its own start.
+/// One node's report about a member. For a suspicion or a death, <paramref name="Accuser"/> is the node whose probe failed; two accusers are two independent
+/// confirmations. A <paramref name="Remembered"/> claim was loaded from disk: the member exists, but the reporting node has not heard of it since starting.
 /// </summary>
 public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool Remembered = false)
 {
-    /// <summary>A name is a host name's label: 63 bytes and one to spare.</summary>
+    /// <summary>A name is a DNS label: 63 bytes and one to spare.</summary>
     public const int NameBytesMax = 64;
 
-    /// <summary>No claim is shorter: length, id, flags, name, IPv4 address, port, incarnation, nonce.</summary>
+    /// <summary>The minimum size: length, id, flags, name, IPv4 address, port, incarnation, nonce.</summary>
     public const int WireBytesMin = 1 + 16 + 1 + 1 + 5 + 1 + 2 + 8;
 
     private const byte StatusMask = 0x0F;
@@ -61,7 +60,7 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         NodeId accuser = (flags & AccuserFlag) != 0 ? reader.Node() : default;
         MemberStatus status = (MemberStatus)(flags & StatusMask);
 
-        // The version before knew of no admin systems.
+        // Earlier versions have no admin system and omit this field.
         ulong admin = reader.AtEnd ? 0 : reader.UInt64();
         LaterFields later = LaterFields.Read(ref reader, Member.LaterBytesMax);
         Member member = new(id, name, address, incarnation, nonce, status) { Admin = new((uint)(admin >> 32), (uint)admin), Later = later };

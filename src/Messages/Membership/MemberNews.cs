@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>I hold the cluster's secret and want to be a member. Repeated until an answer comes, so it may arrive more than once.</summary>
+/// <summary>A request to join from a node that holds the mesh's secret. Retried until answered, so it may arrive more than once.</summary>
 public sealed record JoinRequest(MemberClaim Joiner) : IWireMessage
 {
     public WireType Type => WireType.JoinRequest;
@@ -10,7 +10,7 @@ public sealed record JoinRequest(MemberClaim Joiner) : IWireMessage
     public static JoinRequest Read(ref WireReader reader) => new(MemberClaim.Read(ref reader));
 }
 
-/// <summary>Welcome: every member that the answering node knows of, itself included.</summary>
+/// <summary>Accepts a join: every member that the answering node knows, itself included.</summary>
 public sealed record JoinAccept(IReadOnlyList<MemberClaim> Members) : IWireMessage
 {
     public WireType Type => WireType.JoinAccept;
@@ -33,7 +33,7 @@ public sealed record JoinRefusal(string Reason) : IWireMessage
     public static JoinRefusal Read(ref WireReader reader) => new(reader.Text(ReasonBytesMax));
 }
 
-/// <summary>Changes, pushed as soon as they are known.</summary>
+/// <summary>Membership updates, pushed as soon as they are known.</summary>
 public sealed record MemberNews(IReadOnlyList<MemberClaim> Claims) : IWireMessage
 {
     public WireType Type => WireType.MemberNews;
@@ -43,7 +43,7 @@ public sealed record MemberNews(IReadOnlyList<MemberClaim> Claims) : IWireMessag
     public static MemberNews Read(ref WireReader reader) => new(MemberClaim.ReadAll(ref reader));
 }
 
-/// <summary>All that the sender knows about members, sent when two tables differ. Deaths in it count as suspicions: they are old.</summary>
+/// <summary>The sender's whole member table, sent when two tables differ. Deaths in it may be stale, so they count as suspicions.</summary>
 public sealed record MemberSync(bool WantsReply, IReadOnlyList<MemberClaim> Members) : IWireMessage
 {
     public WireType Type => WireType.MemberSync;

@@ -7,57 +7,57 @@ public abstract record MembershipEvent
     {
     }
 
-    /// <summary>A sentence for a person.</summary>
+    /// <summary>The human-readable message.</summary>
     public abstract string Text { get; }
 
-    /// <summary>True when somebody should look: the log shows it as a warning.</summary>
+    /// <summary>True if the event needs attention and is logged as a warning.</summary>
     public virtual bool IsWarning => false;
 
     public sealed override string ToString() => Text;
 
     public sealed record Joined(Member Member) : MembershipEvent
     {
-        public override string Text => $"node {Show(Member)} joined";
+        public override string Text => $"host {Show(Member)} joined";
     }
 
     public sealed record Suspected(Member Member, NodeId Accuser) : MembershipEvent
     {
-        public override string Text => $"node {Show(Member)} does not answer node {Accuser.ToShortString()}";
+        public override string Text => $"host {Show(Member)} does not answer probes from host {Accuser.ToShortString()}";
     }
 
     public sealed record Died(Member Member) : MembershipEvent
     {
         public override string Text =>
-            $"node {Show(Member)} is unreachable; its containers' entries stay, and it is asked again until it returns";
+            $"host {Show(Member)} is unreachable; its containers' forwarding entries are kept, and it is probed until it returns";
 
         public override bool IsWarning => true;
     }
 
     public sealed record Returned(Member Member) : MembershipEvent
     {
-        public override string Text => $"node {Show(Member)} is back";
+        public override string Text => $"host {Show(Member)} is back";
     }
 
     public sealed record Left(Member Member) : MembershipEvent
     {
-        public override string Text => $"node {Show(Member)} left the cluster";
+        public override string Text => $"host {Show(Member)} left the mesh";
     }
 
     public sealed record Moved(Member Member, IPEndPoint Former) : MembershipEvent
     {
-        public override string Text => $"node {Show(Member)} moved here from {Former}";
+        public override string Text => $"host {Show(Member)} moved here from {Former}";
     }
 
     public sealed record Forgotten(NodeId Id) : MembershipEvent
     {
-        public override string Text => $"node {Id.ToShortString()} was removed and is never accepted again under this id";
+        public override string Text => $"host {Id.ToShortString()} was removed and is never accepted again under this id";
     }
 
     /// <summary>R22: entries of <paramref name="Former"/> that point at the address must go.</summary>
     public sealed record AddressTakenOver(IPEndPoint Address, Member Holder, Member Former) : MembershipEvent
     {
         public override string Text =>
-            $"address {Address} belongs to node {Show(Holder)} now; node {Former.Name} ({Former.Id.ToShortString()}) held it before. "
+            $"address {Address} belongs to host {Show(Holder)} now; host {Former.Name} ({Former.Id.ToShortString()}) held it before. "
             + $"If {Former.Name} was re-installed as {Holder.Name}, run 'meshnet node rm {ShellCommand.Word(Former.Name)}'";
 
         public override bool IsWarning => true;
@@ -66,14 +66,14 @@ public abstract record MembershipEvent
     public sealed record TwoMachinesOneId(NodeId Id, IPEndPoint First, IPEndPoint Second) : MembershipEvent
     {
         public override string Text =>
-            $"two machines use node id {Id.ToShortString()}: {First} and {Second}; one is a clone of the other. "
+            $"two machines use host id {Id.ToShortString()}: {First} and {Second}; one is a clone of the other. "
             + "A quarantine does not prove which: it can hit the original. On the machine that you know to be the copy, run 'meshnet reset --force', "
             + "start the daemon, then run 'meshnet join' without --replace. If the original is in quarantine, follow its status after that";
 
         public override bool IsWarning => true;
     }
 
-    /// <summary>For the log. What stops the allocations is <see cref="MembershipView.Quarantine"/>, which no restart of an actor can miss.</summary>
+    /// <summary>For the log only. Allocation is stopped by <see cref="MembershipView.Quarantine"/>, which a restarted actor cannot miss.</summary>
     public sealed record Quarantined(string Reason) : MembershipEvent
     {
         public override string Text => Reason;
@@ -85,14 +85,14 @@ public abstract record MembershipEvent
     public sealed record RemovedByOthers(NodeId ToldBy) : MembershipEvent
     {
         public override string Text =>
-            $"node {ToldBy.ToShortString()} says that this node was removed from the cluster; join again as a new node with 'meshnet reset' and 'meshnet join'";
+            $"host {ToldBy.ToShortString()} says that this host was removed from the mesh; join again as a new host with 'meshnet reset' and 'meshnet join'";
 
         public override bool IsWarning => true;
     }
 
     public sealed record JoinSucceeded(IPEndPoint Contact, int Members) : MembershipEvent
     {
-        public override string Text => $"joined through {Contact}; the cluster has {Members} members";
+        public override string Text => $"joined through {Contact}; the mesh has {Members} members";
     }
 
     /// <summary><paramref name="Reason"/> is a sentence that says what to check.</summary>
@@ -103,17 +103,17 @@ public abstract record MembershipEvent
         public override bool IsWarning => true;
     }
 
-    /// <summary>Goodbye has been said to everyone who could be reached; the process may end.</summary>
+    /// <summary>The leave was announced to every reachable member; the process may exit.</summary>
     public sealed record LeaveAnnounced : MembershipEvent
     {
-        public override string Text => "the other members know that this node leaves";
+        public override string Text => "the other members know that this host is leaving";
     }
 
     public sealed record TableFull(int Limit, NodeId Refused) : MembershipEvent
     {
         public override string Text =>
-            $"node {Refused.ToShortString()} is not accepted: the cluster has {Limit} members, which is this version's limit; "
-            + "remove nodes that are gone with 'meshnet node rm'";
+            $"host {Refused.ToShortString()} is not accepted: the mesh has {Limit} members, which is this version's limit; "
+            + "remove hosts that are gone with 'meshnet node rm'";
 
         public override bool IsWarning => true;
     }

@@ -1,9 +1,9 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// Are you there? Names the node it means, because an address may have passed to another. <paramref name="TableHash"/> is over what the
-/// prober knows about all members: a receiver that knows something else must compare with it. When the probe
-/// <paramref name="Introduces"/>, the claims begin with the prober itself and the answer begins with the node that answers.
+/// SWIM's ping. It names its target, because an address may have passed to another node. <paramref name="TableHash"/> covers the prober's member table: a receiver
+/// with a different hash must sync with it. When the probe <paramref name="Introduces"/>, the claims begin with the prober itself and the ack begins with the node
+/// that answers.
 /// </summary>
 public sealed record Probe(uint Sequence, NodeId Target, ulong TableHash, bool Introduces, IReadOnlyList<MemberClaim> Claims)
     : IWireMessage
@@ -23,7 +23,7 @@ public sealed record Probe(uint Sequence, NodeId Target, ulong TableHash, bool I
         new(reader.UInt32(), reader.Node(), reader.UInt64(), reader.Boolean(), MemberClaim.ReadAll(ref reader));
 }
 
-/// <summary>I am here; or, from a helper of an indirect probe: the node that you asked about is.</summary>
+/// <summary>SWIM's ack, sent by the target or relayed by the helper of an indirect probe.</summary>
 public sealed record ProbeAck(uint Sequence, IReadOnlyList<MemberClaim> Claims) : IWireMessage
 {
     public WireType Type => WireType.ProbeAck;
@@ -37,7 +37,7 @@ public sealed record ProbeAck(uint Sequence, IReadOnlyList<MemberClaim> Claims) 
     public static ProbeAck Read(ref WireReader reader) => new(reader.UInt32(), MemberClaim.ReadAll(ref reader));
 }
 
-/// <summary>I am here, but the node that you asked me to probe has not answered me either: your own hearing is fine (Lifeguard).</summary>
+/// <summary>Lifeguard's nack: the helper of an indirect probe got no ack either, which shows that the requester's own network works.</summary>
 public sealed record ProbeNack(uint Sequence) : IWireMessage
 {
     public WireType Type => WireType.ProbeNack;
@@ -47,7 +47,7 @@ public sealed record ProbeNack(uint Sequence) : IWireMessage
     public static ProbeNack Read(ref WireReader reader) => new(reader.UInt32());
 }
 
-/// <summary>Please probe <paramref name="Target"/> for me: it does not answer me, and that may be the path between us (SWIM's indirect probe).</summary>
+/// <summary>SWIM's ping-req: asks a helper to probe <paramref name="Target"/>, in case only the direct path is broken.</summary>
 public sealed record ProbeRequest(uint Sequence, NodeId Target, IPEndPoint Address, IReadOnlyList<MemberClaim> Claims) : IWireMessage
 {
     public WireType Type => WireType.ProbeRequest;

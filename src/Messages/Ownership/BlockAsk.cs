@@ -1,18 +1,18 @@
 namespace MeshNet.Messages;
 
-/// <summary>Asks an owner for part of a space (R2). A repeat with the same id gets the same grant.</summary>
-/// <param name="AskId">Rises with each new ask of this node; a repeat carries the same.</param>
-/// <param name="Wanted">The very block that is wanted (<c>--ip</c>, <c>--subnet</c>), or null for any.</param>
+/// <summary>Requests part of a space from its owner (R2). A retry with the same id gets the same grant.</summary>
+/// <param name="AskId">Rises with each new request from this node; unchanged in retries.</param>
+/// <param name="Wanted">The exact block wanted (<c>--ip</c>, <c>--subnet</c>), or null for any.</param>
 /// <param name="PrefixLength">If any block will do: the smallest useful one has this prefix length.</param>
-/// <param name="Known">How much of the donor's log the asker has: the answer's delta begins there.</param>
-/// <param name="RecentlyReleased">A resting block will do too: all owners have been asked for a free one already.</param>
+/// <param name="Known">The requester's watermark of the donor's log: the reply's delta begins there.</param>
+/// <param name="RecentlyReleased">A recently released block is acceptable, because no owner had a free one.</param>
 public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte PrefixLength, LogVersion Known, bool RecentlyReleased = false) : IWireMessage
 {
     private const int BlockBytes = 5;
 
     /// <summary>
-    /// Any block will do only if it is in one of these, the sooner the better: a network's subnets, or the parts that <c>--ip-range</c> leaves.
-    /// None: anywhere. An earlier version writes and reads one at most.
+    /// The ranges that the block must lie in, in order of preference: a network's subnets, or their <c>--ip-range</c> parts. Empty: anywhere. An earlier version
+    /// writes and reads one at most.
     /// </summary>
     public ImmutableArray<Block> Within { get; init; } = [];
 
@@ -26,7 +26,7 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
         writer.Block(Wanted ?? default);
         writer.Byte(PrefixLength);
         writer.Version(Known);
-        // Left out otherwise: earlier versions had no such fields.
+        // Omitted when unset: earlier versions have no such fields.
         if (RecentlyReleased || !Within.IsEmpty)
         {
             writer.Boolean(RecentlyReleased);
@@ -72,7 +72,7 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
     }
 }
 
-/// <summary>The donor's answer to an ask: a grant is a record in <paramref name="Delta"/>, a refusal a sentence with the reason.</summary>
+/// <summary>The donor's reply: a grant is a record in <paramref name="Delta"/>, a refusal is a message with the reason.</summary>
 public sealed record BlockAnswer(SpaceId Space, ulong AskId, string Refusal, LogDelta Delta) : IWireMessage
 {
     public WireType Type => WireType.BlockAnswer;

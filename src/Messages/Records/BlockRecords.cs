@@ -34,7 +34,7 @@ public readonly record struct BlockClaim(SpaceId Space, Block Block, ulong Versi
 }
 
 /// <summary>A block given up by its donor and not yet taken (R2). Grants to one recipient are numbered and taken in order.</summary>
-/// <param name="AskId">The ask that it answers; a repeated ask gets the same grant.</param>
+/// <param name="AskId">The request that it answers; a retry gets the same grant.</param>
 public sealed record GrantRecord(SpaceId Space, Block Block, ulong Version, ulong AskId)
 {
     public byte[] Encode()

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace MeshNet.Messages;
 
-/// <summary>A bridge of a host's own, such as docker0, whose containers the other hosts reach by their addresses.</summary>
-/// <param name="Name">The interface's.</param>
+/// <summary>A host-local bridge, such as docker0, whose containers other hosts can reach by address.</summary>
+/// <param name="Name">The interface name.</param>
 public readonly record struct ExportedBridge(string Name, Block Subnet);
 
 /// <summary>The bridges that a host has exported.</summary>

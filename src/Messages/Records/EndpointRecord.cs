@@ -1,14 +1,14 @@
 namespace MeshNet.Messages;
 
 /// <summary>A container's attachment to a network.</summary>
-/// <param name="Name">The container's name; empty until Docker has told it.</param>
-/// <param name="Lamport">The owner's clock, for <see cref="Stamp"/>: of two equal names the one with the smaller stamp stays.</param>
+/// <param name="Name">The container's name; empty until Docker reports it.</param>
+/// <param name="Lamport">The owner's clock, for <see cref="Stamp"/>: in a name conflict the smaller stamp wins.</param>
 /// <param name="Address">Its IPv4 address within the network's subnet.</param>
 /// <param name="Mac">Unique in its network: derived from network and address, or chosen by the user.</param>
 /// <param name="BlockVersion">The version of the ownership block that the address came from: between two claims the higher wins (R10).</param>
 /// <param name="Allocation">A counter of the owner's allocations, which orders two claims out of one block (R10).</param>
 /// <param name="ContainerId">Docker's id of the container, 64 hexadecimal digits; empty until known.</param>
-/// <param name="Aliases">Further names within the network (<c>--network-alias</c>).</param>
+/// <param name="Aliases">Additional names within the network (<c>--network-alias</c>).</param>
 public sealed record EndpointRecord(
     string Name,
     ulong Lamport,
@@ -25,13 +25,13 @@ public sealed record EndpointRecord(
     /// <summary>The ports that it serves; an earlier version does not write them.</summary>
     public ImmutableArray<PortRange> Ports { get; init; } = [];
 
-    /// <summary>What it lets in; null where its container says nothing about it. Earlier versions let everything in.</summary>
+    /// <summary>Its allow rules; null if the container has no policy. Earlier versions allow everything.</summary>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
-    /// <summary>The ports by which every host leads to it; an earlier version does not write them.</summary>
+    /// <summary>Its ingress ports, published on every host; an earlier version does not write them.</summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 
-    /// <summary>The short form of a container's id, which Docker answers to as well as to its names.</summary>
+    /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
     public static string ShortId(string containerId) => containerId[..Math.Min(ShortIdLength, containerId.Length)];
 
     public byte[] Encode()
@@ -93,13 +93,13 @@ public sealed record EndpointRecord(
         };
     }
 
-    /// <summary>The name alone, without the rest being decoded.</summary>
+    /// <summary>Decodes only the name.</summary>
     public static string NameOf(ReadOnlySpan<byte> bytes) => new WireReader(bytes).Text();
 
-    /// <summary>The address alone.</summary>
+    /// <summary>Decodes only the address.</summary>
     public static uint AddressOf(ReadOnlySpan<byte> bytes) => AtAddress(bytes).UInt32();
 
-    /// <summary>The MAC alone.</summary>
+    /// <summary>Decodes only the MAC.</summary>
     public static MacAddress MacOf(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = AtAddress(bytes);
@@ -151,10 +151,10 @@ public enum EndpointHealth : byte
     Healthy = 2,
     Unhealthy = 3,
 
-    /// <summary>It was told to end.</summary>
+    /// <summary>It was signalled to stop.</summary>
     Stopping = 4,
 
-    /// <summary>Docker has yet to start it: what is sent to it may be lost (ADR 80).</summary>
+    /// <summary>Docker has not started it yet, so packets sent to it may be lost (ADR 80).</summary>
     Joining = 5,
 
     /// <summary>Its processes are frozen (<c>docker pause</c>). Earlier versions treat a value that they do not know as not healthy.</summary>

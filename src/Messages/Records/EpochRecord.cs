@@ -1,14 +1,14 @@
 namespace MeshNet.Messages;
 
-/// <summary>A decided epoch (R19): who votes on the next, and every node ever removed, so that the newest is enough.</summary>
+/// <summary>A decided epoch (R19): the voters for the next one, and every node ever removed, so that only the newest epoch is needed.</summary>
 /// <param name="Number">1 is the founder's; each is decided by a majority of the voters of the one before.</param>
-/// <param name="Voters">In the order of their ids.</param>
-/// <param name="Removals">In the order of the removed nodes' ids; never shortened.</param>
+/// <param name="Voters">Sorted by id.</param>
+/// <param name="Removals">Sorted by node id; entries are never dropped.</param>
 public sealed record EpochRecord(ulong Number, ImmutableArray<NodeId> Voters, ImmutableArray<Removal> Removals) : IComparable<EpochRecord>
 {
     private const int RemovalBytesMin = 16 + 1 + 16 + 1 + 1;
 
-    /// <summary>Part of the decision, even where they cannot be read: whoever keeps an epoch keeps them.</summary>
+    /// <summary>Fields of a later version. They are part of the decision, so they are stored even if not understood.</summary>
     public LaterFields Later { get; init; }
 
     public byte[] Encode()
@@ -50,7 +50,7 @@ public sealed record EpochRecord(ulong Number, ImmutableArray<NodeId> Voters, Im
         return new(number, [.. voters], [.. removals]) { Later = LaterFields.Read(ref reader) };
     }
 
-    /// <summary>By number. Two decisions with one number mean that a host was wrongly asserted off; then their content decides.</summary>
+    /// <summary>Orders by number, then by content. Two decisions share a number only if a host was wrongly asserted off.</summary>
     public int CompareTo(EpochRecord? other) =>
         other is null ? 1
         : Number != other.Number ? Number.CompareTo(other.Number)
@@ -70,10 +70,10 @@ public sealed record EpochRecord(ulong Number, ImmutableArray<NodeId> Voters, Im
 }
 
 /// <summary>One node's removal, as an epoch decided it.</summary>
-/// <param name="Name">The removed host's name, for people: its own record is not shown any more.</param>
-/// <param name="Successor">The node that gets its blocks and networks; if that one is removed too, its own heir does (R20).</param>
+/// <param name="Name">The removed host's name, for display: its node record is no longer visible.</param>
+/// <param name="Successor">The node that gets its blocks and networks; if that one is removed too, its own successor does (R20).</param>
 /// <param name="Epoch">The number of the epoch that decided it.</param>
-/// <param name="By">The name of the host on which the removal was asked for.</param>
+/// <param name="By">The name of the host on which the removal was requested.</param>
 public sealed record Removal(NodeId Node, string Name, NodeId Successor, ulong Epoch, string By)
 {
     public void Write(WireWriter writer)

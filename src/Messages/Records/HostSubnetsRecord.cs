@@ -4,10 +4,10 @@ using System.Text;
 namespace MeshNet.Messages;
 
 /// <summary>A subnet that is already in use on a host, so that no network of the mesh can have it.</summary>
-/// <param name="Holder">What uses it, for people: <c>interface wg0</c>.</param>
+/// <param name="Holder">What uses it, for display: <c>interface wg0</c>.</param>
 public readonly record struct TakenSubnet(Block Subnet, string Holder);
 
-/// <summary>The same of IPv6.</summary>
+/// <summary>An IPv6 subnet that is already in use on a host.</summary>
 public readonly record struct TakenIpv6Subnet(Ipv6Subnet Subnet, string Holder);
 
 /// <summary>The subnets that a host has routes to, and those of its engine's other networks.</summary>
@@ -20,7 +20,7 @@ public sealed record HostSubnetsRecord(ImmutableArray<TakenSubnet> Subnets)
     private const int BytesEach = 6;
     private const int Ipv6BytesEach = 18;
 
-    /// <summary>Those of IPv6, as many at most. An earlier version does not write them; they are then read as none.</summary>
+    /// <summary>The IPv6 subnets, with the same limit. An earlier version does not write them; they are then read as none.</summary>
     public ImmutableArray<TakenIpv6Subnet> Ipv6 { get; init; } = [];
 
     public byte[] Encode()
@@ -62,7 +62,7 @@ public sealed record HostSubnetsRecord(ImmutableArray<TakenSubnet> Subnets)
         return new(ImmutableCollectionsMarshal.AsImmutableArray(subnets)) { Ipv6 = ImmutableCollectionsMarshal.AsImmutableArray(ipv6) };
     }
 
-    /// <summary>Docker bounds no network's name, and one that is too long would make the whole record unreadable.</summary>
+    /// <summary>Truncates: Docker does not limit network names, and an overlong one would make the whole record unreadable.</summary>
     private static string Cut(string holder)
     {
         int length = 0;

@@ -1,16 +1,16 @@
 namespace MeshNet.Messages;
 
-/// <summary>A port that a container wants to be reached by on every host, as its label <c>meshnet.ingress</c> says.</summary>
+/// <summary>A port that a container publishes on every host with its label <c>meshnet.ingress</c>.</summary>
 /// <param name="Protocol"><c>tcp</c> or <c>udp</c>.</param>
-/// <param name="Port">On the hosts.</param>
+/// <param name="Port">The port on the hosts.</param>
 /// <param name="ContainerPort">Where the container listens.</param>
 /// <param name="Since">
-/// The owner's clock when its service first asked for the port: of two services the one with the smaller stamp has it. Containers that come
-/// later take it over, so that a service keeps its port while its containers are replaced.
+/// The owner's clock when the service first claimed the port: in a conflict the smaller stamp wins. Later containers inherit the value, so that a service keeps its
+/// port while its containers are replaced.
 /// </param>
 public readonly record struct IngressPort(string Protocol, ushort Port, ushort ContainerPort, ulong Since = 0)
 {
-    /// <summary>What one takes at least on the wire.</summary>
+    /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 4;
 
     /// <summary>The port on the hosts as Docker writes it: "80/tcp".</summary>

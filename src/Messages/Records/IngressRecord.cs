@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>The ports that a host has opened for services: only there may others send what they cannot serve themselves.</summary>
+/// <summary>The ingress ports that a host has opened. Other hosts forward traffic that they cannot serve only to these.</summary>
 public sealed record IngressRecord(ImmutableArray<PortRange> Open)
 {
     public byte[] Encode()

@@ -1,9 +1,9 @@
 namespace MeshNet.Messages;
 
-/// <summary>How far a host is with the mesh's key, and how to write to it.</summary>
-/// <param name="Own">The public half of the host's own key pair, which never changes.</param>
+/// <summary>A host's progress in key rotation, and the public key that new keys are wrapped for.</summary>
+/// <param name="Own">The host's public key, which never changes.</param>
 /// <param name="Newest">The newest of the mesh's keys that it has.</param>
-/// <param name="Spoken">The one that it seals with.</param>
+/// <param name="Spoken">The key that it encrypts with.</param>
 public sealed record KeyRecord(PublicKey Own, KeyId Newest, KeyId Spoken)
 {
     public byte[] Encode()

@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
 /// <summary>The multicast groups of one network that containers of a host listen to: only these hosts get a group's packets.</summary>
-/// <param name="Groups">The MACs of the groups, in their order, <see cref="GroupsMax"/> at most.</param>
+/// <param name="Groups">The MACs of the groups, sorted, <see cref="GroupsMax"/> at most.</param>
 public sealed record ListeningRecord(ImmutableArray<MacAddress> Groups)
 {
     public const int GroupsMax = 1024;

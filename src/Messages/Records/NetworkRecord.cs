@@ -1,15 +1,15 @@
 namespace MeshNet.Messages;
 
-/// <summary>A network's specification. It never changes: a network is made, and later closed (R12).</summary>
+/// <summary>A network's specification. It is immutable: a network is created, and later closed (R12).</summary>
 /// <param name="Name">What <c>docker network ls</c> shows.</param>
 /// <param name="Lamport">The creator's clock, for <see cref="Stamp"/>.</param>
 /// <param name="Subnet">
 /// The IPv4 subnet of its containers, the lowest if it has several; on a network without IPv4, the <see cref="Ipv6Subnet.ConcurrencyLimit"/> of its addresses.
 /// </param>
-/// <param name="Gateway">The subnet's gateway address: reserved on every host. Each answers there to its own containers.</param>
+/// <param name="Gateway">The subnet's gateway address: reserved on every host. Each host answers on it for its own containers.</param>
 /// <param name="Vni">The VXLAN network identifier, 1 … 2^24 − 1.</param>
 /// <param name="Mtu">The MTU of containers' interfaces in bytes; 0: the underlay's less the encapsulation.</param>
-/// <param name="Internal">Without a way to the outside.</param>
+/// <param name="Internal">The network has no egress.</param>
 /// <param name="FromPool">The subnet came from the automatic pool and goes back there.</param>
 /// <param name="Labels">Docker's labels, mirrored to every engine.</param>
 /// <param name="Options">Docker's driver options (<c>-o</c>), mirrored to every engine.</param>
@@ -28,16 +28,13 @@ public sealed record NetworkRecord(
     /// <summary>An earlier version does not write them; they are then read as none.</summary>
     public NetworkTraits Traits { get; init; }
 
-    /// <summary>Docker's auxiliary addresses (<c>--aux-address</c>) by name: used outside Docker; no container gets them.</summary>
+    /// <summary>Docker's auxiliary addresses (<c>--aux-address</c>) by name: in use outside Docker; no container gets them.</summary>
     public ImmutableSortedDictionary<string, string> Auxiliary { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>Null for a network that carries only IPv4. An earlier version does not write it, and gives containers only IPv4.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
-    /// <summary>
-    /// Docker's <c>--ip-range</c>: containers that ask for no address get one out of it. Null: any of <see cref="Subnet"/>, as on hosts of an
-    /// earlier version.
-    /// </summary>
+    /// <summary>Docker's <c>--ip-range</c>, the range for automatic addresses. Null: all of <see cref="Subnet"/>, as on hosts of an earlier version.</summary>
     public Block? Range { get; init; }
 
     /// <summary>
@@ -48,13 +45,13 @@ public sealed record NetworkRecord(
 
     public NetworkSubnets Ipv4Subnets => new(Subnet, Further);
 
-    /// <summary>All IPv4 subnets with what is typed for each.</summary>
+    /// <summary>All IPv4 subnets, each with its gateway and range.</summary>
     public IEnumerable<NetworkSubnet> Parts => Further.Prepend(new(Subnet, Gateway, Range));
 
     /// <summary>False for a network that carries only IPv6. No IPv4 subnet begins with 0 (RFC 6890).</summary>
     public bool HasIpv4 => !Ipv6Subnet.AllPlaces.Contains(Subnet);
 
-    /// <summary>All that it has, for people.</summary>
+    /// <summary>All subnets, for display.</summary>
     public string Subnets => string.Join(", ", Ipv4Texts.Concat(Ipv6 is { } ipv6 ? [ipv6.ToString()] : []));
 
     /// <summary>The IPv4 subnets in CIDR notation; none on a network without IPv4.</summary>
@@ -68,10 +65,10 @@ public sealed record NetworkRecord(
     /// <summary>The IPv6 address of the container that has this IPv4 address; null where the network carries only IPv4.</summary>
     public IPAddress? Ipv6Of(uint address) => Ipv6?.Counterpart(address, Ipv4Subnets);
 
-    /// <summary>What people call the container's address: the IPv4 one if there is one.</summary>
+    /// <summary>The container's address for display: IPv4 if it has one.</summary>
     public string TextOf(uint address) => HasIpv4 || !Subnet.Contains(address) ? Ipv4.ToText(address) : $"{Ipv6Of(address)}";
 
-    /// <summary>Which container's an address of either family is: its IPv4 address or its place; null for one that is not on the network.</summary>
+    /// <summary>Maps an address of either family to the endpoint's IPv4 address or offset; null if it is outside the network.</summary>
     public uint? HolderOf(IPAddress address) =>
         (HasIpv4 || address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6)
             && Ipv6Subnet.HolderOf(address, Ipv4Subnets, Ipv6) is { } holder && Ipv4Subnets.Holding(holder) is not null ? holder : null;
@@ -87,7 +84,7 @@ public sealed record NetworkRecord(
         orderby address
         select (address.Value, entry.Key);
 
-    /// <summary>Those that are in one of the subnets, as they were typed.</summary>
+    /// <summary>The auxiliary addresses within one subnet, as the user wrote them.</summary>
     public ImmutableSortedDictionary<string, string> AuxiliaryIn(Block subnet) =>
         Auxiliary.RemoveRange(Excluded.Where(auxiliary => !subnet.Contains(auxiliary.Address)).Select(auxiliary => auxiliary.Name));
 
@@ -147,7 +144,7 @@ public sealed record NetworkRecord(
     }
 }
 
-/// <summary>What else was typed when a network was made, so that each host's engine shows the same.</summary>
+/// <summary>Further flags given at a network's creation, so that every host's engine shows the same.</summary>
 [Flags]
 public enum NetworkTraits : ulong
 {
@@ -160,8 +157,8 @@ public enum NetworkTraits : ulong
     GatewayLeftOut = 2,
 
     /// <summary>
-    /// Stands for the addresses of another driver's networks with this subnet, on any host: it has no name and no overlay, and each host
-    /// with such a network holds the record in its own log.
+    /// An IPAM-only network: the address space of another driver's networks with this subnet, on any host. It has no name and no overlay, and each host with such a
+    /// network holds the record in its own log.
     /// </summary>
     IpamOnly = 4,
 
@@ -182,7 +179,7 @@ public sealed record NetworkClosing(bool Drained)
     }
 }
 
-/// <summary>A Lamport stamp and a random id: of equal names, MACs or overlapping subnets it decides which stays (R16).</summary>
+/// <summary>A Lamport stamp and a random id: decides conflicts over names, MACs and overlapping subnets (R16).</summary>
 public readonly record struct Stamp(ulong Lamport, UInt128 Id) : IComparable<Stamp>
 {
     public int CompareTo(Stamp other) => Lamport != other.Lamport ? Lamport.CompareTo(other.Lamport) : Id.CompareTo(other.Id);

@@ -1,25 +1,22 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// Containers of one host that refer to a network, whether they run or not: as long as there are any, nobody removes it (R13). Few are
-/// named, so that a host with hundreds of them seldom writes when one comes or goes.
+/// One host's containers, running or not, that refer to a network and so block its removal (R13). Only a few are named, so that a host with hundreds rarely rewrites
+/// the record when one comes or goes.
 /// </summary>
-/// <param name="Containers">Names in their order, at most <see cref="NamesMax"/>.</param>
+/// <param name="Containers">Sorted names, at most <see cref="NamesMax"/>.</param>
 /// <param name="More">There are more than those named.</param>
 public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
 {
     public const int NamesMax = 5;
 
-    /// <summary>Docker bounds a container's name by what a file name may be.</summary>
+    /// <summary>Docker limits a container's name to the length of a file name.</summary>
     private const int NameLengthMax = 255;
 
-    /// <summary>Of more than this the lowest are kept.</summary>
+    /// <summary>The limit for <see cref="Fixed"/>; beyond it the lowest addresses are kept.</summary>
     public const int FixedMax = 4096;
 
-    /// <summary>
-    /// What they ask for with <c>--ip</c> or by label, ascending: no host gives these out automatically. An earlier version neither writes nor
-    /// reads them.
-    /// </summary>
+    /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically. An earlier version neither writes nor reads them.</summary>
     public ImmutableArray<uint> Fixed { get; init; } = [];
 
     public static NetworkUse Of(IEnumerable<string> containers)

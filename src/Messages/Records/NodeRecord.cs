@@ -1,16 +1,16 @@
 namespace MeshNet.Messages;
 
-/// <summary>A node as the others need to know it.</summary>
-/// <param name="Name">The host's name, for people.</param>
+/// <summary>What a node publishes about itself.</summary>
+/// <param name="Name">The host's name, for display.</param>
 /// <param name="Vtep">Where VXLAN packets for it go.</param>
-/// <param name="UnderlayMtu">Bytes that the underlay interface carries, 576 … 65535.</param>
-/// <param name="Version">The product's version that runs there.</param>
+/// <param name="UnderlayMtu">The underlay interface's MTU, 576 … 65535.</param>
+/// <param name="Version">The MeshNet version that it runs.</param>
 public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, string Version)
 {
-    /// <summary>Of the interface that has <see cref="Vtep"/>; null where that is not Ethernet. An earlier version does not write it.</summary>
+    /// <summary>The MAC of the interface that has <see cref="Vtep"/>; null where that is not Ethernet. An earlier version does not write it.</summary>
     public MacAddress? Mac { get; init; }
 
-    /// <summary>What the program that wrote it can do. Every version rewrites this record at its start, but leaves records that it does not know.</summary>
+    /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
     public ProtocolRevision Revision { get; init; } = ProtocolRevision.SyntheticNonces;
 
     public byte[] Encode()
@@ -46,16 +46,16 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     }
 }
 
-/// <summary>What a host's program can do; each includes those before it. The first two are known by where the node record ends.</summary>
+/// <summary>A daemon's capabilities; each revision includes those before it. The first two are inferred from the node record's length.</summary>
 public enum ProtocolRevision : byte
 {
-    /// <summary>It knows no encrypted networks.</summary>
+    /// <summary>It does not support encrypted networks.</summary>
     First = 0,
 
-    /// <summary>It knows encrypted networks if it keeps a <see cref="TunnelRecord"/>.</summary>
+    /// <summary>It supports encrypted networks if it keeps a <see cref="TunnelRecord"/>.</summary>
     HostMac = 1,
 
-    /// <summary>It knows encrypted networks, and opens packets with synthetic nonces.</summary>
+    /// <summary>It supports encrypted networks, and decrypts packets with synthetic nonces.</summary>
     SyntheticNonces = 2,
 }
 

@@ -1,10 +1,10 @@
 namespace MeshNet.Messages;
 
-/// <summary>Ports in a row that a container listens on, as its image or whoever started it says (EXPOSE, <c>--expose</c>, <c>-p</c>).</summary>
+/// <summary>A range of ports that a container declares (EXPOSE, <c>--expose</c>, <c>-p</c>).</summary>
 /// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>.</param>
 public readonly record struct PortRange(string Protocol, ushort First, ushort Last)
 {
-    /// <summary>What one takes at least on the wire.</summary>
+    /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 3;
 
     public bool Contains(string protocol, ushort port) => protocol == Protocol && port >= First && port <= Last;

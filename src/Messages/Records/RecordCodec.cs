@@ -1,9 +1,9 @@
 namespace MeshNet.Messages;
 
-/// <summary>The one place that knows which decoder a <see cref="RecordKind"/> has.</summary>
+/// <summary>Maps each <see cref="RecordKind"/> to its decoder.</summary>
 public static class RecordCodec
 {
-    /// <summary>Why a record cannot be read; null where it can, or is of a kind that this version only passes on.</summary>
+    /// <summary>Why a record cannot be decoded; null if it can, or if its kind is unknown to this version and only relayed.</summary>
     public static string? FindDamage(RecordKind kind, ReadOnlySpan<byte> value)
     {
         try

@@ -116,19 +116,19 @@ public enum RecordKind : byte
     /// <summary>A block of a space that this node owns.</summary>
     Block = 5,
 
-    /// <summary>A block on its way from this node to another (R2).</summary>
+    /// <summary>A block in transit from this node to another (R2).</summary>
     Grant = 6,
 
     /// <summary>The last grant that this node has taken from another (R2).</summary>
     GrantTaken = 7,
 
-    /// <summary>This node is leaving, and who inherits from it (R21).</summary>
+    /// <summary>This node is leaving, and names its successor (R21).</summary>
     Leaving = 8,
 
     /// <summary>The subnets that are already in use on this host.</summary>
     HostSubnets = 9,
 
-    /// <summary>This host's public key, and how far it is with the mesh's key.</summary>
+    /// <summary>This host's public key, and its progress in key rotation.</summary>
     Key = 10,
 
     /// <summary>The ports that this host has opened for services.</summary>
@@ -149,10 +149,10 @@ public enum RecordKind : byte
     /// <summary>In a removed node's log: it has ended its endpoints and uses none of its blocks any more (R20).</summary>
     Withdrawn = 18,
 
-    /// <summary>An operator's word that a removed node is off (R19).</summary>
+    /// <summary>An operator's assertion that a removed node is off (R19).</summary>
     AssertedOff = 19,
 
-    /// <summary>In an heir's log: the removed node's blocks and networks are the heir's now (R20).</summary>
+    /// <summary>In a successor's log: it has adopted the removed node's blocks and networks (R20).</summary>
     OrphansAdopted = 20,
 
     /// <summary>Containers of this host that refer to a network, running or not (R13).</summary>

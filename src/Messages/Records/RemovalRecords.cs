@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
 /// <summary>Acknowledges a removal (R20): no more grants of that node are taken, and those taken before are named here.</summary>
-/// <param name="Watermark">How much of the removed node's log this member has.</param>
+/// <param name="Watermark">This member's watermark of the removed node's log.</param>
 /// <param name="Owned">All blocks that this member owns.</param>
 /// <param name="Granted">Blocks that this member has given to others, without knowing yet that they were taken.</param>
 public sealed record RemovalSeen(LogVersion Watermark, ImmutableArray<BlockClaim> Owned, ImmutableArray<BlockClaim> Granted)
@@ -42,8 +42,8 @@ public sealed record RemovalSeen(LogVersion Watermark, ImmutableArray<BlockClaim
     }
 }
 
-/// <summary>An operator's word that a removed node is off for good, kept to explain why its addresses were used again (R19).</summary>
-/// <param name="By">The name of the host on which it was said.</param>
+/// <summary>An operator's assertion that a removed node is permanently off, kept to explain why its addresses were reused (R19).</summary>
+/// <param name="By">The name of the host on which it was asserted.</param>
 public sealed record AssertedOff(string By)
 {
     public byte[] Encode()
@@ -62,8 +62,8 @@ public sealed record AssertedOff(string By)
 
 /// <summary>A node's statement that it leaves, and who gets its blocks and its networks (R21).</summary>
 /// <param name="InheritedAt">
-/// Zero until it has left; then how far the heir's log was when it held everything. A replica that ended the leaver's records before it
-/// had that much would for a while lack networks that live on.
+/// Zero until it has left; then the version of the successor's log at which it held everything. A replica that dropped the leaver's records before reaching that
+/// version would briefly lose networks that still exist.
 /// </param>
 public sealed record LeavingRecord(NodeId Successor, LogVersion InheritedAt)
 {

@@ -1,16 +1,14 @@
 namespace MeshNet.Messages;
 
-/// <summary>
-/// How a host takes part in encrypted networks. A host whose version knows none has no such record, or one that a later version left behind.
-/// </summary>
-/// <param name="Key">Of its WireGuard device; null while the mesh has no encrypted network, or there is an obstacle.</param>
+/// <summary>A host's WireGuard parameters for encrypted networks. A version without encryption has no such record, or a stale one from before a downgrade.</summary>
+/// <param name="Key">Its WireGuard public key; null while the mesh has no encrypted network, or after an error.</param>
 /// <param name="Port">The UDP port of that device.</param>
-/// <param name="Error">Why the host can have no such network, and what to do about it; empty where it can.</param>
+/// <param name="Error">Why the host cannot use encrypted networks, and the remedy; empty if it can.</param>
 public sealed record TunnelRecord(WireGuardKey? Key, ushort Port, string Error)
 {
     /// <summary>
-    /// Stands where earlier versions expect the obstacle, which they read only of their own host. One that knows encryption therefore replaces the
-    /// record at its start, and one that does not leaves it: so the others can tell which kind a host has gone back to.
+    /// Written where earlier versions expect the error, which they read only for their own host. A version with encryption therefore replaces the record at startup
+    /// and one without leaves it, so peers can tell which kind a host was downgraded to.
     /// </summary>
     private const string Marker = "its version has just changed: try again in a second";
 

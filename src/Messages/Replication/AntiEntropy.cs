@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>Opens an anti-entropy round: a hash over the content of all logs. Where it is equal nothing more is said.</summary>
+/// <summary>Opens an anti-entropy round: a hash over the content of all logs. If it matches, the round ends.</summary>
 public sealed record RootHash(ulong Hash) : IWireMessage
 {
     public WireType Type => WireType.RootHash;
@@ -75,7 +75,7 @@ public sealed record Digest(ulong Buckets, bool Reply, ImmutableArray<LogState> 
     }
 }
 
-/// <summary>How far a replica of one log has come, and the hash of what it holds.</summary>
+/// <summary>A replica's watermark for one log, and the hash of its content.</summary>
 public readonly record struct LogState(NodeId Owner, LogVersion Watermark, ulong ContentHash);
 
 /// <summary>Asks for a log above a version; with <paramref name="Whole"/> for all of it, because the content differs at an equal version (R11).</summary>

@@ -1,9 +1,8 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// A change on its way to everyone at once. The receiver passes it on to the members whose keys under <paramref name="Seed"/> lie in
-/// [<paramref name="From"/>, <paramref name="To"/>]: a tree that is random per message, and needs no agreed list of members (R23).
-/// An empty range (From above To) asks for no relay.
+/// A change broadcast to all members. The receiver relays it to the members whose keys under <paramref name="Seed"/> lie in [<paramref name="From"/>,
+/// <paramref name="To"/>]: a tree that is random per message, and needs no agreed member list (R23). An empty range (From above To) means no relay.
 /// </summary>
 public sealed record Push(LogDelta Delta, ulong Seed, ulong From, ulong To) : IWireMessage
 {
@@ -32,7 +31,7 @@ public sealed record Push(LogDelta Delta, ulong Seed, ulong From, ulong To) : IW
 
 /// <summary>
 /// Everything in <paramref name="Owner"/>'s log with a version in (<paramref name="Base"/>, <paramref name="To"/>] (R8). A replica
-/// applies it only if it has all up to <paramref name="Base"/>; with <paramref name="Reset"/> it takes the place of the whole
+/// applies it only if it has all up to <paramref name="Base"/>; with <paramref name="Reset"/> it replaces the whole
 /// replica, since tombstones that the replica would need are collected already.
 /// </summary>
 public sealed record LogDelta(NodeId Owner, LogVersion Base, LogVersion To, bool Reset, ImmutableArray<LogEntry> Entries)
@@ -73,7 +72,7 @@ public sealed record LogDelta(NodeId Owner, LogVersion Base, LogVersion To, bool
 /// <summary>One record at one version; a null value is a tombstone. Values are opaque and relayed as they came (R11).</summary>
 public sealed record LogEntry(RecordKey Key, LogVersion Version, byte[]? Value)
 {
-    /// <summary>An entry's approximate size on the wire, in bytes, by which deltas are cut.</summary>
+    /// <summary>An entry's approximate size on the wire, in bytes, used to split deltas.</summary>
     public int EncodedBytes => RecordKey.EncodedBytes + 8 + (Value?.Length ?? 0);
 
     public void Write(WireWriter writer)

@@ -5,7 +5,7 @@ namespace MeshNet.Messages;
 /// </summary>
 /// <param name="Pool">A subnet in CIDR notation, or empty for one of the automatic pool.</param>
 /// <param name="SubPool">Docker's <c>--ip-range</c>, or empty.</param>
-/// <param name="Options">Docker's <c>--ipam-opt</c>, of which we have none.</param>
+/// <param name="Options">Docker's <c>--ipam-opt</c>, of which we support none.</param>
 public sealed record RequestPool(string Pool, string SubPool, ImmutableSortedDictionary<string, string> Options, bool V6) : IMeshRequest
 {
     /// <summary>The IPAM option by which earlier versions marked a mirror with its <see cref="NetworkId"/>: some remain.</summary>
@@ -16,7 +16,7 @@ public sealed record RequestPool(string Pool, string SubPool, ImmutableSortedDic
 /// <param name="Gateway">One address for the gateway on all hosts, so that no host asks for one of its own.</param>
 public sealed record PoolGranted(string PoolId, Block Subnet, uint Gateway);
 
-/// <summary>The answer where an IPv6 subnet was asked for. Nothing of it is kept, so it need not be released.</summary>
+/// <summary>The answer to a request for an IPv6 subnet. No state is kept, so it need not be released.</summary>
 public sealed record Ipv6PoolGranted(Ipv6Subnet Subnet);
 
 /// <summary>IpamDriver.ReleasePool. Frees a provisional pool; never touches a network of the mesh (R14). Answer: <see cref="Acknowledged"/>.</summary>
@@ -25,16 +25,16 @@ public sealed record ReleasePool(string PoolId) : IMeshRequest;
 /// <summary>IpamDriver.RequestAddress. May wait for a block from another host. Answer: <see cref="AddressGranted"/>.</summary>
 /// <param name="Address">The wanted address (<c>--ip</c>), or null for any.</param>
 /// <param name="ForGateway">Docker asks for the network's gateway, which all hosts share.</param>
-/// <param name="Container">The engine's id of the container that it is for; empty when that cannot be told.</param>
+/// <param name="Container">The engine's id of the container that it is for; empty if unknown.</param>
 public sealed record RequestAddress(string PoolId, uint? Address, bool ForGateway, string Container = "") : IMeshRequest
 {
-    /// <summary>The container's name, which Docker tells from version 29 on; else empty.</summary>
+    /// <summary>The container's name, which Docker sends since version 29; else empty.</summary>
     public string Name { get; init; } = "";
 }
 
 public sealed record AddressGranted(uint Address, Block Subnet)
 {
-    /// <summary>It is for a container on another driver's network, where there may be machines that MeshNet does not know.</summary>
+    /// <summary>It is for a container on another driver's network, which may hold machines unknown to MeshNet.</summary>
     public bool IsIpamOnly { get; init; }
 }
 
@@ -44,27 +44,27 @@ public sealed record RequestIpv6Address(Ipv6Subnet Subnet, IPAddress? Address) :
 
 public sealed record Ipv6AddressGranted(IPAddress Address);
 
-/// <summary>Where the addresses of a network that carries only IPv6 come from. Answer: <see cref="Ipv6Places"/>.</summary>
+/// <summary>Gets the pool that an IPv6-only network allocates from. Answer: <see cref="Ipv6Places"/>.</summary>
 public sealed record GetIpv6Places(Ipv6Subnet Subnet) : IMeshRequest;
 
-/// <param name="PoolId">For <see cref="RequestAddress"/>, which gives a place; empty where each IPv6 address goes with an IPv4 address.</param>
+/// <param name="PoolId">For <see cref="RequestAddress"/>, which returns an offset; empty if each IPv6 address is paired with an IPv4 address.</param>
 public sealed record Ipv6Places(string PoolId);
 
-/// <summary>Which containers of this host have had an address of the pool that nobody has taken since. Answer: <see cref="FormerContainers"/>.</summary>
-/// <param name="Name">Of the container that asks for an address; empty when the engine does not tell it.</param>
+/// <summary>Gets this host's containers whose former address in the pool has not been reused. Answer: <see cref="FormerContainers"/>.</summary>
+/// <param name="Name">The name of the requesting container; empty if the engine does not send it.</param>
 public sealed record GetFormerContainers(string PoolId, string Name = "") : IMeshRequest;
 
-/// <param name="Containers">Their ids: first those whose addresses still rest, in the order of their release.</param>
+/// <param name="Containers">Their ids: first those whose addresses are still in the hold time, in order of release.</param>
 public sealed record FormerContainers(ImmutableArray<string> Containers)
 {
-    /// <summary>The one that had the name in the question; empty for none.</summary>
+    /// <summary>The container that had the requested name; empty if none did.</summary>
     public string Named { get; init; } = "";
 
     /// <summary>The engine's id of the pool's network; empty when it has none yet.</summary>
     public string EngineNetworkId { get; init; } = "";
 }
 
-/// <summary>A container is gone for good, and its former addresses are like any other. Answer: <see cref="Acknowledged"/>.</summary>
+/// <summary>A container was removed, so its former addresses are no longer kept for it. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record ForgetContainer(string Container) : IMeshRequest;
 
 /// <summary>IpamDriver.ReleaseAddress. Frees a reserved address, not an endpoint's (R4). Answer: <see cref="Acknowledged"/>.</summary>

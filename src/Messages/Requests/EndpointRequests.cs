@@ -16,7 +16,7 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
     /// <summary>Its IPv6 address with the prefix length; empty where the network carries only IPv4.</summary>
     public string Ipv6 { get; init; } = "";
 
-    /// <summary>What people call its address: the IPv4 one if there is one.</summary>
+    /// <summary>Its address for display: IPv4 if it has one.</summary>
     public string AddressText => Ipv6Subnet.AllPlaces.Contains(Address) ? Ipv6.Split('/')[0] : Ipv4.ToText(Address);
 }
 
@@ -24,11 +24,11 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
 /// NetworkDriver.Join: from here on the endpoint is replicated. Refused when its name is taken on the network:
 /// <c>endpoint with name test1 already exists in network demo</c>. Answer: <see cref="EndpointBound"/>.
 /// </summary>
-/// <param name="Name">The container's name, or empty when the engine did not tell it in time.</param>
+/// <param name="Name">The container's name, or empty when the engine did not report it in time.</param>
 /// <param name="ContainerId">64 hexadecimal digits, or empty when not known yet.</param>
 public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string ContainerId) : IMeshRequest;
 
-/// <summary>What the engine's events and inspections tell of an endpoint after it joined. Answer: <see cref="Acknowledged"/>.</summary>
+/// <summary>Details of a joined endpoint, from the engine's events and inspections. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeEndpoint(
     EndpointId Endpoint,
     string Name,
@@ -42,7 +42,7 @@ public sealed record DescribeEndpoint(
     /// <inheritdoc cref="EndpointRecord.Allow"/>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
-    /// <summary>The ports by which every host is to lead to it; since when, the mesh knows.</summary>
+    /// <summary>Its ingress ports; the mesh state machine fills in <see cref="IngressPort.Since"/>.</summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 }
 
@@ -50,7 +50,7 @@ public sealed record DescribeEndpoint(
 public sealed record DeleteEndpoint(EndpointId Endpoint) : IMeshRequest;
 
 /// <summary>A container labelled <c>meshnet.network=NAME</c>: address and endpoint at once. Answer: <see cref="EndpointBound"/>.</summary>
-/// <param name="Endpoint">Derived from the container's id and network, so that a repeat finds the same endpoint.</param>
+/// <param name="Endpoint">Derived from the container's id and network, so that a retry finds the same endpoint.</param>
 /// <param name="Address">The address that the label <c>meshnet.ip</c> asks for, or null.</param>
 public sealed record AttachContainer(
     string NetworkName,

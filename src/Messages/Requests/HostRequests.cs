@@ -9,7 +9,7 @@ public sealed record DescribeListening(NetworkId Network, ImmutableArray<MacAddr
 /// <summary>Lets the other hosts reach the containers of one of this host's bridges. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record ExportBridge(string Name, Block Subnet) : IMeshRequest;
 
-/// <summary>Ends that. Answer: <see cref="Acknowledged"/>.</summary>
+/// <summary>Stops exporting a bridge. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record WithdrawBridge(string Name) : IMeshRequest;
 
 /// <summary>All ports that this host has opened for services. Answer: <see cref="Acknowledged"/>.</summary>

@@ -1,18 +1,17 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// What this host's edges (plugin, Docker's events, CLI) ask of the replicated state. Every request is answered once: with the
-/// answer its documentation names, or with <see cref="Refused"/>. All are idempotent, since dockerd repeats calls whose
-/// reply it lost.
+/// A request from this host's adapters (plugin, Docker events, CLI) to the replicated state. Every request is answered once: with the answer its documentation
+/// names, or with <see cref="Refused"/>. All are idempotent, since dockerd retries calls whose reply it lost.
 /// </summary>
 public interface IMeshRequest;
 
-/// <summary>Done, and kept on disk.</summary>
+/// <summary>The request succeeded and is persisted.</summary>
 public sealed record Acknowledged
 {
     public static readonly Acknowledged Instance = new();
 }
 
-/// <summary>No, and nothing was changed. The reason is a sentence for the person who typed the command.</summary>
-/// <param name="IsAbsent">Because there is nothing of the name that was given.</param>
+/// <summary>The request was rejected and nothing changed. The reason is a message for the user.</summary>
+/// <param name="IsAbsent">The named object does not exist.</param>
 public sealed record Refused(string Reason, bool IsAbsent = false);

@@ -12,7 +12,7 @@ public sealed record GetKeyReport : IMeshRequest
     public static readonly GetKeyReport Instance = new();
 }
 
-/// <summary>With what another host can join now. Answer: <see cref="JoinSecret"/>; refused while the key is being changed.</summary>
+/// <summary>Gets the current secret for a join token. Answer: <see cref="JoinSecret"/>; refused during a key rotation.</summary>
 public sealed record GetJoinSecret : IMeshRequest
 {
     public static readonly GetJoinSecret Instance = new();
@@ -20,27 +20,27 @@ public sealed record GetJoinSecret : IMeshRequest
 
 public sealed record JoinSecret(ClusterSecret Secret);
 
-/// <summary>The mesh's newest key that this host knows of, and how far each member is with it.</summary>
+/// <summary>The newest mesh key known to this host, and each member's progress in adopting it.</summary>
 /// <param name="MadeBy">The name of the host that made it; empty for the one that the mesh was founded with.</param>
-/// <param name="Since">How long this host has had it, in this start.</param>
-/// <param name="Error">Why this host has no newer key although there is one, or null.</param>
+/// <param name="Since">How long this host has had it since the daemon started.</param>
+/// <param name="Error">Why this host lacks a newer key that exists, or null.</param>
 public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, string? Error, ImmutableArray<HostKey> Hosts);
 
-/// <param name="Reachable">Only those who can be reached are waited for.</param>
+/// <param name="Reachable">A rotation waits only for reachable hosts.</param>
 public sealed record HostKey(NodeId Node, string Name, bool Reachable, KeyProgress Progress);
 
-/// <summary>How far a host is with the mesh's newest key.</summary>
+/// <summary>A host's progress in adopting the newest mesh key.</summary>
 public enum KeyProgress
 {
-    /// <summary>It has not said that it has the key.</summary>
+    /// <summary>It has not confirmed that it has the key.</summary>
     Lacking,
 
-    /// <summary>It has the key and still seals with the old one.</summary>
+    /// <summary>It has the key and still encrypts with the old one.</summary>
     Installed,
 
-    /// <summary>It seals with the key.</summary>
+    /// <summary>It encrypts with the key.</summary>
     Switched,
 
-    /// <summary>It lacks the key and gets none: it joined with an older token while the key was being changed.</summary>
+    /// <summary>It will not get the key: it joined with an older token during the rotation.</summary>
     LeftOut,
 }

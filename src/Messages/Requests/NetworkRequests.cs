@@ -15,22 +15,22 @@ public sealed record CreateNetwork(
     /// <summary>The network carries only IPv6, and <see cref="Subnet"/> is empty.</summary>
     public bool LeavesOutIpv4 { get; init; }
 
-    /// <summary>Further subnets of IPv4, in CIDR notation and any order.</summary>
+    /// <summary>Additional IPv4 subnets, in CIDR notation and any order.</summary>
     public ImmutableArray<string> Further { get; init; } = [];
 
-    /// <summary>Containers that ask for no address of a subnet get one out of this part of it, in CIDR notation; empty: out of all.</summary>
+    /// <summary>The range for automatic addresses (<c>--ip-range</c>), in CIDR notation; empty: the whole subnet.</summary>
     public string Range { get; init; } = "";
 
-    /// <summary>Addresses by name that no container gets.</summary>
+    /// <summary>Reserved addresses (<c>--aux-address</c>) by name.</summary>
     public ImmutableSortedDictionary<string, string> Auxiliary { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }
 
 /// <summary>
 /// NetworkDriver.CreateNetwork: ties the engine's network id to the pool's network. A new network becomes visible to the mesh with
-/// <see cref="NameNetwork"/>, because the engine tells its name only afterwards. Answer: <see cref="NetworkBound"/>.
+/// <see cref="NameNetwork"/>, because the engine reports its name only afterwards. Answer: <see cref="NetworkBound"/>.
 /// </summary>
 /// <param name="EngineNetworkId">This engine's id of the network, 64 hexadecimal digits.</param>
-/// <param name="Subnet">The pool's subnet as Docker repeats it, of several the lowest; null: the network carries only IPv6.</param>
+/// <param name="Subnet">The pool's subnet as Docker repeats it, the lowest if there are several; null: the network carries only IPv6.</param>
 /// <param name="Gateway">The gateway that Docker settled on.</param>
 /// <param name="Options">Docker's driver options.</param>
 public sealed record BindNetwork(
@@ -43,7 +43,7 @@ public sealed record BindNetwork(
     /// <summary>Docker's auxiliary addresses by name, without prefix length.</summary>
     public ImmutableSortedDictionary<string, string> Auxiliary { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>The subnets of the other pools, ascending. Each has the range that its pool was asked for with.</summary>
+    /// <summary>The subnets of the other pools, ascending. Each has the range that its pool was requested with.</summary>
     public ImmutableArray<NetworkSubnet> Further { get; init; } = [];
 
     /// <summary>CIDR notation, or empty for an automatic one; null: the network carries only IPv4.</summary>
@@ -54,7 +54,7 @@ public sealed record BindNetwork(
 }
 
 /// <summary>
-/// The name of a bound network and what else Docker tells no driver, read from the engine after it was created. From here on it is replicated.
+/// The name of a bound network and other details that Docker hides from drivers, read from the engine after it was created. From here on it is replicated.
 /// Answer: <see cref="NetworkBound"/>; <see cref="Refused"/> when another network of the mesh has the name.
 /// </summary>
 public sealed record NameNetwork(
@@ -66,9 +66,9 @@ public sealed record NameNetwork(
 public sealed record NetworkBound(NetworkId Network);
 
 /// <summary>
-/// This host is about to make the mesh's network in its engine. The engine's calls for it carry what the network's maker typed and nothing
-/// else, so they are recognised by the subnet: until the network is bound here, a pool with just its subnet is its own (R15). Kept on disk,
-/// because the engine may go on with the creation when the daemon has died over it. Answer: <see cref="Acknowledged"/>.
+/// This host is about to mirror a mesh network into its engine. The engine's calls carry only what the creator specified, so they are recognised by subnet: until
+/// the network is bound here, a pool with exactly that subnet belongs to it (R15). Persisted, because the engine may finish the creation after a daemon crash.
+/// Answer: <see cref="Acknowledged"/>.
 /// </summary>
 public sealed record ExpectMirror(NetworkId Network) : IMeshRequest;
 
@@ -82,8 +82,8 @@ public sealed record AdoptNetwork(string EngineNetworkId, NetworkId Network) : I
 /// The engine has a network of another driver whose addresses come from us: from here on its subnet is one space in the whole mesh.
 /// Answer: <see cref="NetworkBound"/>.
 /// </summary>
-/// <param name="Auxiliary">Addresses that no container may have, by name; those of the first host with this subnet count.</param>
-/// <param name="Gateway">As the engine has it, null where it has none; that of the first host with this subnet counts.</param>
+/// <param name="Auxiliary">Reserved addresses by name; the first host with this subnet decides them.</param>
+/// <param name="Gateway">The engine's gateway, or null; the first host with this subnet decides it.</param>
 public sealed record AdoptIpamOnlyNetwork(
     string EngineNetworkId, Block Subnet, ImmutableArray<KeyValuePair<string, string>> Auxiliary, uint? Gateway = null) : IMeshRequest
 {

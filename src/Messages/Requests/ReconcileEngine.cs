@@ -1,14 +1,14 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// What the engine has, listed by the Docker edge at start, after a reconnect and periodically. Endpoints, addresses, pools and
+/// The engine's state, listed by the Docker adapter at startup, after a reconnect and periodically. Endpoints, addresses, pools and
 /// bindings that the engine no longer knows are released (R4, R15), except those younger than the listing.
 /// Answer: <see cref="Acknowledged"/>.
 /// </summary>
 /// <param name="Networks">The engine's ids of its networks of our driver or our IPAM.</param>
 /// <param name="Endpoints">Endpoints of running containers, those attached by label included.</param>
 /// <param name="Addresses">Per subnet: addresses that containers of other drivers hold through our IPAM.</param>
-/// <param name="ListedAt">The kernel's monotonic clock before the listing began: what was made later is not judged by it.</param>
+/// <param name="ListedAt">The kernel's monotonic clock before the listing began: anything created later is exempt.</param>
 public sealed record ReconcileEngine(
     ImmutableSortedSet<string> Networks,
     ImmutableSortedSet<EndpointId> Endpoints,
@@ -19,7 +19,5 @@ public sealed record ReconcileEngine(
     public ImmutableSortedSet<string>? Containers { get; init; }
 }
 
-/// <summary>
-/// All that this engine's containers refer to, running or not: what is not in here is no longer referred to. Answer: <see cref="Acknowledged"/>.
-/// </summary>
+/// <summary>The complete set of networks that this engine's containers refer to, running or not. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record ReportNetworkUses(ImmutableSortedDictionary<NetworkId, NetworkUse> Uses) : IMeshRequest;

@@ -13,15 +13,15 @@ public sealed record GetAddressSpace(string NetworkName) : IMeshRequest;
 /// <summary>A space and its blocks in the order of their addresses.</summary>
 public sealed record AddressSpaceReport(string Space, Block Root, ImmutableArray<OwnedBlock> Blocks)
 {
-    /// <summary>Where the blocks are places in a subnet of IPv6: that subnet.</summary>
+    /// <summary>The IPv6 subnet, if the blocks are offsets into one.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 }
 
-/// <param name="Used">How many units of the block are in use or rest, as far as this node's replica knows.</param>
-/// <param name="RecentlyReleased">How many of them rest: they were released a moment ago and are used last.</param>
+/// <param name="Used">How many units of the block are in use or recently released, as far as this node's replica knows.</param>
+/// <param name="RecentlyReleased">How many of them were recently released and are reused last.</param>
 public sealed record OwnedBlock(Block Block, NodeId Owner, string OwnerName, ulong Version, ulong Used, ulong RecentlyReleased)
 {
-    /// <summary>Addresses in it that no container gets, each with what it is: <c>10.50.0.1 gateway</c>.</summary>
+    /// <summary>Its reserved addresses, each with its purpose: <c>10.50.0.1 gateway</c>.</summary>
     public ImmutableArray<string> Reserved { get; init; } = [];
 }
 
@@ -35,8 +35,8 @@ public sealed record GetEpoch : IMeshRequest
 /// <param name="Number">0 while this node has not heard of any.</param>
 public sealed record EpochReport(ulong Number, ImmutableSortedSet<NodeId> Voters, ImmutableArray<RemovalReport> Removals);
 
-/// <summary>How far a removal has come.</summary>
+/// <summary>The progress of a removal.</summary>
 /// <param name="Successor">The name of the host that takes the blocks and networks over, or has done so.</param>
-/// <param name="Settled">The heir has taken them.</param>
+/// <param name="Settled">The successor has taken them.</param>
 /// <param name="WaitsFor">What is missing until then, each as a phrase.</param>
 public sealed record RemovalReport(NodeId Node, string Name, ulong Epoch, string By, string Successor, bool Settled, ImmutableArray<string> WaitsFor);

@@ -16,7 +16,7 @@ public readonly struct ShellCommand(int literalLength, int formattedCount)
 
     public static string Of(ShellCommand command) => command._text.ToString();
 
-    /// <summary>One word for the shell. Control characters are spelt out: no pasted command should hold them.</summary>
+    /// <summary>One word for the shell. Control characters are escaped: no pasted command should contain them.</summary>
     public static string Word(string value) => value.Length == 0
         ? "\"\""
         : string.Concat(Printable.Of(value).Select(character => IsPlain(character) ? $"{character}" : $"\\{character}"));

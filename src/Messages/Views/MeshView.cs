@@ -1,9 +1,9 @@
 namespace MeshNet.Messages;
 
-/// <summary>Everything that this node's replica knows, at one moment. Published on the event stream after each change.</summary>
-/// <param name="Bindings">This engine's network ids and the mesh's networks that they stand for.</param>
-/// <param name="Conflicts">Sentences about names, MACs and subnets that two hosts took at once: who lost, and what to do (R16).</param>
-/// <param name="Revision">Rises with each published view of one daemon's life.</param>
+/// <summary>A snapshot of this node's replica. Published on the event stream after each change.</summary>
+/// <param name="Bindings">This engine's network ids and the mesh's networks that they are bound to.</param>
+/// <param name="Conflicts">Messages about names, MACs and subnets that two hosts claimed concurrently: which lost, and the remedy (R16).</param>
+/// <param name="Revision">Rises with each view published since the daemon started.</param>
 public sealed record MeshView(
     ulong Revision,
     NodeId Self,
@@ -12,7 +12,7 @@ public sealed record MeshView(
     ImmutableSortedDictionary<string, NetworkId> Bindings,
     ImmutableArray<string> Conflicts)
 {
-    /// <summary>Since its start this daemon has had all that another host had, or is alone; before that the view may lack some.</summary>
+    /// <summary>Since startup this daemon has fully synced with a peer, or it has none. Until then the view may be incomplete.</summary>
     public bool IsSynced { get; init; } = true;
 
     /// <summary>The subnets that are already in use on a host, by host.</summary>
@@ -30,13 +30,13 @@ public sealed record MeshView(
     /// <summary>How each host takes part in encrypted networks.</summary>
     public ImmutableSortedDictionary<NodeId, TunnelRecord> Tunnels { get; init; } = ImmutableSortedDictionary<NodeId, TunnelRecord>.Empty;
 
-    /// <summary>What the mesh seals with now: two hosts of encrypted networks prove to each other that they have it.</summary>
+    /// <summary>The current mesh key. Hosts of encrypted networks prove to each other that they have it.</summary>
     public ClusterSecret? Secret { get; init; }
 }
 
 /// <summary>One network as this replica has it. Kernel, DNS and engine follow the whole of it, never deltas (R10).</summary>
 /// <param name="Closing">It is being deleted: no new endpoints; the ones that live stay until they end (R13).</param>
-/// <param name="NameLoses">Another network of this name has the better claim: this one takes no new endpoints (R16).</param>
+/// <param name="NameLoses">It lost a name conflict with another network and takes no new endpoints (R16).</param>
 public sealed record NetworkView(
     NetworkId Id,
     NetworkRecord Record,
@@ -50,7 +50,7 @@ public sealed record NetworkView(
 
     public bool IsEncrypted => Record.Traits.HasFlag(NetworkTraits.Encrypted);
 
-    /// <summary>What sentences call it.</summary>
+    /// <summary>Its name in messages.</summary>
     public string Title => IsIpamOnly ? $"another driver's network ({Record.Subnet})" : $"network {Record.Name} ({Record.Subnets})";
 
     /// <summary>The containers that refer to it, running or not, by host (R13).</summary>
@@ -60,14 +60,14 @@ public sealed record NetworkView(
     public ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>> Listening { get; init; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty;
 
-    /// <summary>What became of a network's endpoints between two views. Null is a view without the network.</summary>
+    /// <summary>The changes to a network's endpoints between two views. Null means a view without the network.</summary>
     public static IReadOnlyList<ItemChange<EndpointId, EndpointView>> EndpointChanges(NetworkView? former, NetworkView? now) =>
         ReferenceEquals(former?.Endpoints, now?.Endpoints) ? [] : (now?.Endpoints ?? EndpointView.None).ChangesSince(former?.Endpoints ?? EndpointView.None);
 }
 
-/// <summary>An endpoint as the replica has it: whose it is, and its record.</summary>
+/// <summary>An endpoint as the replica has it: its owner and its record.</summary>
 /// <param name="Owner">The node on whose host the container runs.</param>
-/// <param name="Encoded">The record as it is in the log: a mesh has very many of them, and a host looks at few.</param>
+/// <param name="Encoded">The encoded record from the log: a mesh has very many, and a host decodes few.</param>
 public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
 {
     public static readonly SharedDictionary<EndpointId, EndpointView> None = new(endpoint => endpoint.Id);
@@ -77,7 +77,7 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     {
     }
 
-    /// <summary>Decoded anew for each who asks.</summary>
+    /// <summary>Decoded on every access.</summary>
     public EndpointRecord Record
     {
         get => EndpointRecord.Decode(Encoded);
@@ -93,19 +93,19 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     /// <inheritdoc cref="EndpointRecord.Mac"/>
     public MacAddress Mac => EndpointRecord.MacOf(Encoded);
 
-    /// <summary>Another endpoint of this name has the smaller stamp: this one does not answer to it (R16).</summary>
+    /// <summary>It lost a name conflict to an endpoint with a smaller stamp, so the name does not resolve to it (R16).</summary>
     public bool NameLoses { get; init; }
 
     /// <summary>Membership has declared its host dead. It keeps its address and its FDB entries, because only the daemon may be down (I2).</summary>
     public bool IsOnDeadHost { get; init; }
 
-    /// <summary>Who has its address or its MAC, and so gets its packets; null where it has both itself.</summary>
+    /// <summary>The endpoint that won its address or MAC, and so gets its packets; null if it lost neither.</summary>
     public Rival? Rival { get; init; }
 
-    /// <summary>Of those that claim its address it is the one that has it (R10).</summary>
+    /// <summary>No other endpoint has won its address (R10).</summary>
     public bool HasAddress => Rival is not { HasAddress: true };
 
-    /// <summary>What sentences call it.</summary>
+    /// <summary>Its name in messages.</summary>
     public string Title => Name is { Length: > 0 } name ? name : Id.ToString()[..12];
 
     public bool Equals(EndpointView? other) =>
@@ -115,7 +115,7 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     public override int GetHashCode() => Id.GetHashCode();
 }
 
-/// <summary>An endpoint that has what another claims too.</summary>
-/// <param name="Title">What sentences call it.</param>
-/// <param name="HasAddress">It has the other's address; else only the MAC (R16).</param>
+/// <summary>The endpoint that won an address or MAC conflict.</summary>
+/// <param name="Title">Its name in messages.</param>
+/// <param name="HasAddress">It won the address; otherwise only the MAC (R16).</param>
 public sealed record Rival(string Title, bool HasAddress);

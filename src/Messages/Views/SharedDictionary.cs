@@ -4,11 +4,10 @@ using System.Diagnostics.CodeAnalysis;
 namespace MeshNet.Messages;
 
 /// <summary>
-/// An immutable dictionary in the order of its keys, which its values know: it takes hardly more memory than a list of them. Its versions share
-/// what they have in common, and what two of them differ in is found with hardly a look at the rest. So whoever follows a large one pays for its
-/// changes, not for its size.
+/// An immutable sorted dictionary whose keys are derived from its values, so it takes hardly more memory than a list. Versions share structure and a diff skips the
+/// shared parts, so following a large dictionary costs in proportion to its changes, not its size.
 /// </summary>
-/// <remarks>The values lie in runs, one after the other. A change copies the run that it is in, and the list of runs.</remarks>
+/// <remarks>Values are stored in sorted chunks ("runs"). A change copies one run and the list of runs.</remarks>
 public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     where TKey : struct, IComparable<TKey>
     where TValue : class
@@ -18,10 +17,10 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
 
     private readonly Func<TValue, TKey> _keyOf;
 
-    /// <summary>None is empty.</summary>
+    /// <summary>No run is empty.</summary>
     private readonly TValue[][] _runs;
 
-    /// <summary>An empty one.</summary>
+    /// <summary>Creates an empty dictionary.</summary>
     public SharedDictionary(Func<TValue, TKey> keyOf)
         : this(keyOf, [], 0)
     {
@@ -57,7 +56,7 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
         }
     }
 
-    /// <summary>Adds a value, or puts it in the place of the one with its key. The same instance where it is there already.</summary>
+    /// <summary>Adds or replaces a value. Returns this instance if the value is already present.</summary>
     public SharedDictionary<TKey, TValue> Put(TValue value)
     {
         (int run, int place, TValue? former) = Find(_keyOf(value));
@@ -74,7 +73,7 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
             : With(run, 1, count, changed[..(RunMax / 2)], changed[(RunMax / 2)..]);
     }
 
-    /// <summary>The same instance where there is no such key.</summary>
+    /// <summary>Returns this instance if the key is absent.</summary>
     public SharedDictionary<TKey, TValue> Remove(TKey key)
     {
         (int run, int place, TValue? former) = Find(key);
@@ -86,13 +85,13 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
         ReadOnlySpan<TValue> values = _runs[run];
         ReadOnlySpan<TValue> next = run + 1 < _runs.Length ? _runs[run + 1] : [];
         TValue[] rest = [.. values[..place], .. values[(place + 1)..]];
-        // Short runs become one, so that there are never many for few values.
+        // Merge short runs, so that the number of runs stays proportional to the number of values.
         return rest.Length == 0 ? With(run, 1, Count - 1)
             : rest.Length + next.Length > RunMax / 2 ? With(run, 1, Count - 1, rest)
             : With(run, 2, Count - 1, [.. rest, .. next]);
     }
 
-    /// <summary>Every key that has another instance for its value than it had in an earlier version, in order.</summary>
+    /// <summary>The keys whose values differ by reference from an earlier version, in order.</summary>
     public IReadOnlyList<ItemChange<TKey, TValue>> ChangesSince(SharedDictionary<TKey, TValue> former)
     {
         ArgumentNullException.ThrowIfNull(former);
@@ -126,7 +125,7 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>Where a key is, or belongs.</summary>
+    /// <summary>The position of a key, or its insertion point.</summary>
     private (int Run, int Place, TValue? Value) Find(TKey key)
     {
         int run = 0;
@@ -156,7 +155,7 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     private SharedDictionary<TKey, TValue> With(int run, int replaced, int count, params ReadOnlySpan<TValue[]> runs) =>
         new(_keyOf, [.. _runs.AsSpan(0, run), .. runs, .. _runs.AsSpan(Math.Min(run + replaced, _runs.Length))], count);
 
-    /// <summary>A place in some runs.</summary>
+    /// <summary>A position in a list of runs.</summary>
     private struct Cursor(TValue[][] runs)
     {
         private int _run;
@@ -172,7 +171,7 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
             return value;
         }
 
-        /// <summary>Goes past a run, if another cursor is at the beginning of the same.</summary>
+        /// <summary>Skips a run if both cursors are at the start of the same shared run.</summary>
         public bool SkipsWith(ref Cursor other)
         {
             bool isSame = _place == 0 && other._place == 0 && Run is { } run && ReferenceEquals(run, other.Run);
@@ -185,6 +184,6 @@ public sealed class SharedDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     }
 }
 
-/// <summary>What became of one key between two versions: it came (no old value), went (no new one), or has another value.</summary>
+/// <summary>A change to one key between two versions: added (no old value), removed (no new one), or replaced.</summary>
 public readonly record struct ItemChange<TKey, TValue>(TKey Key, TValue? Old, TValue? New)
     where TValue : class;

@@ -3,7 +3,7 @@ namespace MeshNet.Messages;
 /// <summary>Compares two versions of a dictionary in one pass through both, without a look-up or an allocation for what they share.</summary>
 public static class SortedChanges
 {
-    /// <summary>The keys that came, went or have another value, in order.</summary>
+    /// <summary>The keys that were added, removed or changed, in order.</summary>
     /// <param name="former">With the same comparer; null: an empty one.</param>
     public static IReadOnlyList<TKey> KeysChangedSince<TKey, TValue>(
         this ImmutableSortedDictionary<TKey, TValue> now, ImmutableSortedDictionary<TKey, TValue>? former, Func<TValue, TValue, bool> isSame)

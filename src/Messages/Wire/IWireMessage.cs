@@ -1,11 +1,11 @@
 namespace MeshNet.Messages;
 
-/// <summary>A message between two nodes. It travels inside a sealed datagram or, when it is too large for one, a sealed stream.</summary>
+/// <summary>A message between two nodes. It travels in an encrypted datagram or, if it is too large for one, over an encrypted stream.</summary>
 public interface IWireMessage
 {
     WireType Type { get; }
 
-    /// <summary>It takes a stream however small it is, because it must not overtake another.</summary>
+    /// <summary>It is sent over a stream regardless of size, because order matters.</summary>
     bool NeedsStream => false;
 
     void Write(WireWriter writer);

@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>The fields that a later version appended behind those this version knows: passed on as they came.</summary>
+/// <summary>Unknown trailing fields appended by a later version; relayed unchanged.</summary>
 public readonly struct LaterFields : IEquatable<LaterFields>
 {
     private readonly byte[]? _bytes;

@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>The one place that knows which decoder a <see cref="WireType"/> has.</summary>
+/// <summary>Encodes messages, and maps each <see cref="WireType"/> to its decoder.</summary>
 public static class MessageCodec
 {
     public static byte[] Encode(IWireMessage message)
@@ -16,7 +16,7 @@ public static class MessageCodec
         message.Write(writer);
     }
 
-    /// <summary>Reads one message. Bytes behind the known fields belong to a later version and are left unread.</summary>
+    /// <summary>Reads one message. Bytes after the known fields belong to a later version and are left unread.</summary>
     /// <exception cref="WireFormatException">The bytes are not a message of this version; the caller counts and drops them.</exception>
     public static IWireMessage Decode(ReadOnlySpan<byte> bytes)
     {

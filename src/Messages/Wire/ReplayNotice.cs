@@ -1,11 +1,11 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// From one transport to another: a packet of yours was dropped as a replay, and this is the highest counter that I have from you. Mostly the packet
-/// was a duplicate. A sender that has not reached that counter yet was reverted to a snapshot with its memory.
+/// Tells a peer's transport that its packet was dropped as a replay, with the highest counter seen from it. Usually the packet was a duplicate. A sender that has
+/// not reached that counter yet was restored from a memory snapshot.
 /// </summary>
-/// <param name="StartNonce">Of the start that is meant.</param>
-/// <param name="OfStreams">Streams and datagrams are counted apart.</param>
+/// <param name="StartNonce">Identifies the run of the peer's daemon.</param>
+/// <param name="OfStreams">Streams and datagrams are counted separately.</param>
 public sealed record ReplayNotice(ulong StartNonce, bool OfStreams, ulong Highest) : IWireMessage
 {
     public WireType Type => WireType.ReplayNotice;

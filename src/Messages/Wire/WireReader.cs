@@ -5,7 +5,7 @@ namespace MeshNet.Messages;
 
 /// <summary>
 /// Reads what <see cref="WireWriter"/> wrote. Never reads or allocates beyond the bytes it was given: a length or a count is
-/// checked against what remains before anything is made of it.
+/// checked against what remains before it is used.
 /// </summary>
 /// <exception cref="WireFormatException">From every method: the bytes end too early or a value is out of its range.</exception>
 public ref struct WireReader(ReadOnlySpan<byte> bytes)
@@ -117,7 +117,7 @@ public ref struct WireReader(ReadOnlySpan<byte> bytes)
 
     public ReadOnlySpan<byte> Raw(int count) => Take(count);
 
-    /// <summary>Without a limit of its own, whatever was written can be read: limits belong where the text comes in.</summary>
+    /// <summary>Unlimited by default, so that whatever was written can be read: limits belong at the input.</summary>
     public string Text(int bytesMax = int.MaxValue)
     {
         ReadOnlySpan<byte> span = Bytes();
@@ -159,7 +159,7 @@ public ref struct WireReader(ReadOnlySpan<byte> bytes)
             : throw new WireFormatException($"an address of {span.Length} bytes is neither IPv4 nor IPv6");
     }
 
-    /// <summary>An address with a port that somebody can be reached at: 1 … 65535.</summary>
+    /// <summary>An address with a valid port: 1 … 65535.</summary>
     public IPEndPoint SocketAddress()
     {
         IPAddress address = Address();

@@ -3,7 +3,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet address-space [NETWORK]</c>: who owns which block.</summary>
+/// <summary><c>meshnet address-space [NETWORK]</c>: which host owns which block.</summary>
 public static class AddressSpaceCommand
 {
     public static Command Create(CliContext context)
@@ -17,7 +17,7 @@ public static class AddressSpaceCommand
             BlockRow[] blocks = await daemon.GetAsync(path, ModelJson.Default.BlockRowArray, cancellation).ConfigureAwait(false);
             context.Show(parsed, blocks, ModelJson.Default.BlockRowArray, output => Table.Print(
                 output,
-                ["BLOCK", "NODE", "ADDRESSES", "USED", "RESTING", "VERSION", "RESERVED"],
+                ["BLOCK", "HOST", "ADDRESSES", "USED", "RELEASED", "VERSION", "RESERVED"],
                 blocks.Select(block => new[]
                 {
                     block.Block,

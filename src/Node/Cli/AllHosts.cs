@@ -5,15 +5,15 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>The options <c>--all</c> and <c>--patience</c> of commands that may ask every host of the mesh, and what such a command shows.</summary>
+/// <summary>The <c>--all</c> and <c>--patience</c> options of commands that can query every host, and the output of such commands.</summary>
 internal sealed class AllHosts
 {
-    private readonly Option<bool> _all = new("--all") { Description = "Ask every host of the mesh; exit code 1 if one is unreachable or unhealthy" };
+    private readonly Option<bool> _all = new("--all") { Description = "Query every host of the mesh; exit code 1 if one is unreachable or unhealthy" };
     private readonly Option<string> _timeout;
 
     private AllHosts(string timeout) => _timeout = HostReplies.Timeout(timeout, "With --all: timeout for each host, up to 1m");
 
-    /// <param name="timeout">By default; more where an answer takes its time.</param>
+    /// <param name="timeout">The default timeout; slow commands need a longer one.</param>
     public static AllHosts AddTo(Command command, string timeout = "2s")
     {
         AllHosts all = new(timeout);
@@ -22,18 +22,18 @@ internal sealed class AllHosts
         return all;
     }
 
-    /// <exception cref="CliException">There is a time to wait for other hosts, but they are not to be asked.</exception>
+    /// <exception cref="CliException">A timeout was given without <c>--all</c>.</exception>
     public bool AreAsked(ParseResult parsed) => parsed.GetValue(_all)
         || (parsed.GetResult(_timeout) is { Implicit: false }
-            ? throw new CliException("--patience says how long to wait for other hosts: add --all to ask them, or leave it out")
+            ? throw new CliException("--patience is the timeout for other hosts: add --all to query them, or leave it out")
             : false);
 
     /// <summary>Shows the rows of this host, or with <c>--all</c> those of every host below its name.</summary>
-    /// <param name="question">The route that a host answers, without <c>/meshnet/</c>.</param>
+    /// <param name="route">The API route, without <c>/meshnet/</c>.</param>
     public async Task ListAsync<T>(
         CliContext context,
         ParseResult parsed,
-        string question,
+        string route,
         JsonTypeInfo<T[]> type,
         Action<TextWriter, T[]> print,
         CancellationToken cancellation)
@@ -41,12 +41,12 @@ internal sealed class AllHosts
         if (!AreAsked(parsed))
         {
             using DaemonClient daemon = context.Connect(parsed);
-            T[] own = await daemon.GetAsync($"/meshnet/{question}", type, cancellation).ConfigureAwait(false);
+            T[] own = await daemon.GetAsync($"/meshnet/{route}", type, cancellation).ConfigureAwait(false);
             context.Show(parsed, own, type, output => print(output, own));
             return;
         }
 
-        ImmutableArray<HostReply<T[]>> replies = await ShowAsync(context, parsed, question, null, type, PrintNamed, cancellation).ConfigureAwait(false);
+        ImmutableArray<HostReply<T[]>> replies = await ShowAsync(context, parsed, route, null, type, PrintNamed, cancellation).ConfigureAwait(false);
         Evaluate(replies, _ => true);
 
         void PrintNamed(TextWriter output, string host, T[] rows)
@@ -56,13 +56,13 @@ internal sealed class AllHosts
         }
     }
 
-    /// <summary>Asks all hosts, and shows each answer as it comes: as a line of JSON if that was asked for, else by <paramref name="print"/>.</summary>
-    /// <param name="question">The route that each host answers, without <c>/meshnet/</c>.</param>
-    /// <param name="body">What is posted there; null to read.</param>
+    /// <summary>Queries all hosts and prints each reply as it arrives: as a JSON line with <c>--json</c>, else by <paramref name="print"/>.</summary>
+    /// <param name="route">The API route, without <c>/meshnet/</c>.</param>
+    /// <param name="body">The POST body; null for GET.</param>
     public async Task<ImmutableArray<HostReply<T>>> ShowAsync<T>(
         CliContext context,
         ParseResult parsed,
-        string question,
+        string route,
         HttpContent? body,
         JsonTypeInfo<T> type,
         Action<TextWriter, string, T> print,
@@ -73,7 +73,7 @@ internal sealed class AllHosts
         ImmutableArray<HostReply<T>>.Builder replies = ImmutableArray.CreateBuilder<HostReply<T>>();
         TimeSpan timeout = HostReplies.ReadTimeout(parsed.GetValue(_timeout)!);
         using DaemonClient daemon = context.Connect(parsed);
-        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, question, body, type, timeout, cancellation).ConfigureAwait(false))
+        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, route, body, type, timeout, cancellation).ConfigureAwait(false))
         {
             replies.Add(reply);
             if (parsed.GetValue(context.Json))
@@ -93,7 +93,7 @@ internal sealed class AllHosts
         return replies.ToImmutable();
     }
 
-    /// <exception cref="CliException">A host did not answer, refused, or is not well: its name.</exception>
+    /// <exception cref="CliException">A host is unreachable or unhealthy, or refused; the message names it.</exception>
     public static void Evaluate<T>(ImmutableArray<HostReply<T>> replies, Func<T, bool> isHealthy)
         where T : class
     {
@@ -108,9 +108,9 @@ internal sealed class AllHosts
             throw new CliException(string.Join("; ", faults));
         }
 
-        IEnumerable<string> Named(string what, Func<HostReply<T>, bool> isMeant)
+        IEnumerable<string> Named(string what, Func<HostReply<T>, bool> matches)
         {
-            string[] hosts = [.. replies.Where(isMeant).Select(reply => reply.Host).Order(StringComparer.Ordinal)];
+            string[] hosts = [.. replies.Where(matches).Select(reply => reply.Host).Order(StringComparer.Ordinal)];
             return hosts.Length > 0 ? [$"{what} {string.Join(", ", hosts)}"] : [];
         }
     }

@@ -3,10 +3,10 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet bridge export|withdraw|ls</c>: bridges of single hosts, such as docker0, whose containers all hosts reach.</summary>
+/// <summary><c>meshnet bridge export|withdraw|ls</c>: makes host-local bridges, such as docker0, reachable from all hosts.</summary>
 public static class BridgeCommands
 {
-    public static Command Create(CliContext context) => new("bridge", "Join the hosts' own bridges, such as docker0, by routes")
+    public static Command Create(CliContext context) => new("bridge", "Route between the hosts' own bridges, such as docker0")
     {
         Export(context),
         Withdraw(context),
@@ -15,7 +15,7 @@ public static class BridgeCommands
 
     private static Command Export(CliContext context)
     {
-        Argument<string> name = new("name") { Description = "A bridge of this host: docker0, or the interface of another network of Docker's" };
+        Argument<string> name = new("name") { Description = "A bridge of this host: docker0, or the interface of another Docker network" };
         Command command = new("export", "Let the other hosts, and their exported bridges, reach the containers of a bridge of this host") { name };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {

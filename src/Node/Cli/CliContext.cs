@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>What every command shares: the daemon's socket, and whether to print for people or for programs.</summary>
+/// <summary>What every command shares: the daemon's socket, and the output format.</summary>
 public sealed class CliContext
 {
     public const string SocketName = "meshnet.sock";
@@ -55,7 +55,7 @@ public sealed class CliContext
             }
             catch (Exception error) when (cancellation.IsCancellationRequested && error is OperationCanceledException)
             {
-                return await FailAsync(parsed, "interrupted: 'meshnet status' shows what has come of it", Interrupted).ConfigureAwait(false);
+                return await FailAsync(parsed, "interrupted: 'meshnet status' shows whether the command took effect", Interrupted).ConfigureAwait(false);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

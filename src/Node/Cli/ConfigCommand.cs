@@ -5,12 +5,12 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet config</c>: the settings that the daemons work with, and whether a file of settings can be used.</summary>
+/// <summary><c>meshnet config</c>: shows the effective settings, or validates a settings file.</summary>
 public static class ConfigCommand
 {
     public static Command Create(CliContext context)
     {
-        const string Description = "Show the settings in force on this host, and where each was set; with --all, those in which hosts differ";
+        const string Description = "Show this host's effective settings, and where each was set; with --all, those that differ between hosts";
         Command command = Showing(context, "config", Description);
         command.Add(Showing(context, "show", Description));
         command.Add(Checking());
@@ -30,10 +30,10 @@ public static class ConfigCommand
     {
         Argument<string> file = new("file")
         {
-            Description = "The file with settings in HOCON",
+            Description = "The settings file, in HOCON",
             DefaultValueFactory = _ => SettingsLoader.DefaultFile,
         };
-        Command command = new("check", "Say whether a file of settings can be used, and what it changes; no daemon is asked") { file };
+        Command command = new("check", "Validate a settings file and show what it changes; needs no daemon") { file };
         command.SetAction(CliContext.Run((parsed, _) =>
         {
             Check(parsed.GetValue(file)!, parsed.InvocationConfiguration.Output);

@@ -7,20 +7,20 @@ using MeshNet.Node.Storage;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet confirm-machine</c>: lets a host go on whose daemon takes its state for a copy from another machine.</summary>
+/// <summary><c>meshnet confirm-machine</c>: unblocks a daemon that mistakes its state for a copy from another machine.</summary>
 public static class ConfirmMachineCommand
 {
     private const string Name = "confirm-machine";
 
     public static Command Create()
     {
-        Command command = new(Name, "Say that this is still the same machine, after a new board, a new machine-id or a move of its disk. Never run it on a clone");
+        Command command = new(Name, "Confirm that this is the same machine after a new board, a new machine-id or a moved disk. Never run it on a clone");
         SettingsOptions settings = SettingsOptions.AddTo(command);
         command.SetAction(CliContext.Run((parsed, _) =>
         {
             RootUser.Require("it changes the daemon's state", Name);
             NodeIdentity node = Confirm(settings.Load(parsed).StateDirectory);
-            return parsed.InvocationConfiguration.Output.WriteLineAsync($"this machine is node {node.Name} ({node.Id.ToShortString()}): start the daemon");
+            return parsed.InvocationConfiguration.Output.WriteLineAsync($"this machine is host {node.Name} ({node.Id.ToShortString()}): start the daemon");
         }));
         return command;
     }

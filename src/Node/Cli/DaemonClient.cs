@@ -9,7 +9,7 @@ namespace MeshNet.Node.Cli;
 /// <summary>Talks to the daemon of this host over its unix socket.</summary>
 public sealed class DaemonClient : IDisposable
 {
-    /// <summary>Longer than the daemon takes for anything, so that the daemon says what took too long.</summary>
+    /// <summary>Longer than any of the daemon's own timeouts, so that the daemon reports what timed out.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(150);
 
     private readonly HttpClient _http;
@@ -33,7 +33,7 @@ public sealed class DaemonClient : IDisposable
     public Task<Answer> DeleteAsync(string path, CancellationToken cancellation) =>
         SendAsync(new HttpRequestMessage(HttpMethod.Delete, path), ModelJson.Default.Answer, cancellation);
 
-    /// <summary>An answer that is read while it comes. Its end is the caller's to judge.</summary>
+    /// <summary>Opens a streaming response. The caller decides what its end means.</summary>
     public Task<Stream> OpenAsync(HttpRequestMessage request, CancellationToken cancellation) => ExplainedAsync(
         async () =>
         {
@@ -66,12 +66,12 @@ public sealed class DaemonClient : IDisposable
         }
         catch (HttpRequestException error)
         {
-            throw new CliException(Unreached(error));
+            throw new CliException(DescribeFailure(error));
         }
         catch (JsonException error)
         {
             throw new CliException(
-                $"the daemon at {_socketPath} does not speak this meshnet's language ({error.Message}): if it is another version, restart it");
+                $"the daemon at {_socketPath} sent a response that this meshnet cannot parse ({error.Message}): if it is another version, restart it");
         }
         catch (TaskCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -79,16 +79,16 @@ public sealed class DaemonClient : IDisposable
         }
     }
 
-    private string Unreached(HttpRequestException error) => error.InnerException switch
+    private string DescribeFailure(HttpRequestException error) => error.InnerException switch
     {
-        // .NET knows no name for ENOENT at a socket and says "cannot assign requested address".
+        // .NET reports ENOENT on a socket as "cannot assign requested address".
         SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.AddressNotAvailable } =>
-            $"the meshnet daemon is not running on this host, or is still starting (nobody listens at {_socketPath}): "
+            $"the meshnet daemon is not running on this host, or is still starting (nothing is listening on {_socketPath}): "
             + "start it with 'systemctl start meshnet', or with 'meshnet node' as root",
-        ArgumentException => $"{_socketPath} cannot be a socket's path, which has 107 bytes at most: correct --socket",
+        ArgumentException => $"{_socketPath} is too long for a socket path (107 bytes at most): correct --socket",
         SocketException { SocketErrorCode: SocketError.AccessDenied } =>
             $"only root may use the daemon's socket {_socketPath}: put 'sudo' before the command",
-        _ => $"the daemon at {_socketPath} broke off before it answered ({error.InnerException?.Message ?? error.Message}): "
+        _ => $"the daemon at {_socketPath} closed the connection before it answered ({error.InnerException?.Message ?? error.Message}): "
             + "see its log, and check with 'meshnet status' whether the command took effect",
     };
 

@@ -27,21 +27,21 @@ public static class DoctorCommand
 
     private static async Task ExamineAsync(CliContext context, SettingsOptions settings, ParseResult parsed, CancellationToken cancellation)
     {
-        RootUser.Require("the doctor tests what the kernel can do", "doctor");
+        RootUser.Require("doctor tests kernel features", "doctor");
         MeshNetSettings used = settings.Load(parsed);
         using DaemonClient daemon = context.Connect(parsed);
         using DockerClient docker = EngineClient.Open(used.DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
         Diagnosis[] all = [.. await new DoctorRun(used, daemon, engine).RunAsync(cancellation).ConfigureAwait(false)];
         context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(output, all));
-        string[] ill = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
-        if (ill.Length > 0)
+        string[] failed = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
+        if (failed.Length > 0)
         {
-            throw new CliException($"something is wrong with: {string.Join(", ", ill)}");
+            throw new CliException($"something is wrong with: {string.Join(", ", failed)}");
         }
     }
 
-    /// <summary>Each daemon examines its host, with the settings that it works with.</summary>
+    /// <summary>Each daemon checks its own host, using its effective settings.</summary>
     private static async Task ExamineAllAsync(
         CliContext context, AllHosts hosts, SettingsOptions settings, ParseResult parsed, CancellationToken cancellation)
     {

@@ -15,7 +15,7 @@ public static class EndpointCommands
             EndpointRow[] endpoints = await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, cancellation).ConfigureAwait(false);
             context.Show(parsed, endpoints, ModelJson.Default.EndpointRowArray, output => Table.Print(
                 output,
-                ["NETWORK", "NAME", "ADDRESS", "MAC", "NODE", "CONTAINER", "HEALTH"],
+                ["NETWORK", "NAME", "ADDRESS", "MAC", "HOST", "CONTAINER", "HEALTH"],
                 endpoints.Select(endpoint => new[]
                 {
                     endpoint.Network,

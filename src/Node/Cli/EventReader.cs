@@ -6,10 +6,10 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>Reads the daemon's events, and when the daemon ends goes on behind the last one as soon as it is back.</summary>
-/// <param name="all">The events of all hosts.</param>
-/// <param name="since">Where to begin, as the daemon reads it; null for now.</param>
-/// <param name="error">Is told of interruptions.</param>
+/// <summary>Streams the daemon's events, and resumes after the last one when the daemon restarts.</summary>
+/// <param name="all">Whether to read the events of all hosts.</param>
+/// <param name="since">The start time, in the daemon's syntax; null for now.</param>
+/// <param name="error">Receives warnings about interruptions.</param>
 internal sealed class EventReader(DaemonClient daemon, bool all, string? since, TextWriter error)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -20,26 +20,26 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
     private long? _connected;
     private string _lastId = "";
 
-    /// <summary>Hands over one event after the other until it is cancelled.</summary>
-    /// <exception cref="CliException">The daemon does not run at the start, or refuses.</exception>
+    /// <summary>Passes each event to <paramref name="take"/> until cancelled.</summary>
+    /// <exception cref="CliException">The daemon is not running at first, or rejects the request.</exception>
     public async Task ReadAsync(Func<EventRow, Task> take, CancellationToken cancellation)
     {
-        string told = "";
+        string lastWarning = "";
         while (true)
         {
             try
             {
                 await ReadToEndAsync(take, cancellation).ConfigureAwait(false);
-                told = "";
+                lastWarning = "";
             }
-            catch (CliException away) when (_connected is not null)
+            catch (CliException failure) when (_connected is not null)
             {
-                if (away.Message != told)
+                if (failure.Message != lastWarning)
                 {
-                    await error.WriteLineAsync($"meshnet: events go on when the daemon answers again: {away.Message}").ConfigureAwait(false);
+                    await error.WriteLineAsync($"meshnet: events will resume when the daemon is reachable again: {failure.Message}").ConfigureAwait(false);
                 }
 
-                told = away.Message;
+                lastWarning = failure.Message;
             }
 
             await Task.Delay(RetryInterval, cancellation).ConfigureAwait(false);
@@ -70,7 +70,7 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
         }
         catch (HttpIOException)
         {
-            // The daemon was killed, which ends its answer like any other end.
+            // The daemon was killed; treat it as a normal end of the stream.
         }
         finally
         {
@@ -78,14 +78,14 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
         }
     }
 
-    /// <summary>A stream of one host goes on behind the last event by itself; one of all hosts is asked for everything since the beginning again.</summary>
+    /// <summary>A single host's stream resumes by Last-Event-ID; the all-hosts stream is replayed from the first connection.</summary>
     private string? Start() => all && _connected is { } connected
         ? string.Create(CultureInfo.InvariantCulture, $"{Math.Ceiling(Stopwatch.GetElapsedTime(connected).TotalSeconds) + 1}s")
         : since;
 
     private bool IsNew(EventRow row)
     {
-        // What is said about a journal has no number, and after a gap the numbers may begin anew.
+        // Notices about a journal have no number, and numbers may restart after a gap.
         bool isOld = all && row.Number > 0 && row.Kind != EventJson.NameOf(EventKind.EventsMissing)
             && _seen.TryGetValue(row.Host, out ulong last) && row.Number <= last;
         if (!isOld && row.Number > 0)

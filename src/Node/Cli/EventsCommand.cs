@@ -4,14 +4,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet events</c>: what happens, as it happens.</summary>
+/// <summary><c>meshnet events</c>: streams events.</summary>
 public static class EventsCommand
 {
     public static Command Create(CliContext context)
     {
-        Option<bool> all = new("--all") { Description = "On all hosts of the mesh" };
-        Option<string?> since = new("--since") { Description = "Begin with what happened since then: 90s, 10m, 2h or 1d ago, or at 2026-12-18T15:04:05Z" };
-        Command command = new("events", "Show what happens on this host and in its mesh, until Ctrl-C") { all, since, context.Json };
+        Option<bool> all = new("--all") { Description = "Show the events of all hosts" };
+        Option<string?> since = new("--since") { Description = "Start with past events since this time: 90s, 10m, 2h or 1d ago, or at 2026-12-18T15:04:05Z" };
+        Command command = new("events", "Stream the events of this host and its mesh, until Ctrl-C") { all, since, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
@@ -30,7 +30,7 @@ public static class EventsCommand
         return command;
     }
 
-    /// <summary>The console's own writer takes no notice when nobody reads its pipe any more, and this command would go on for ever.</summary>
+    /// <summary>Console.Out ignores a broken pipe, so this command would never exit.</summary>
     private static TextWriter Output(TextWriter given)
     {
         const int StandardOutput = 1;
@@ -39,7 +39,7 @@ public static class EventsCommand
             return given;
         }
 
-        // A file may be standard error's too, and a stream of its own would write over what stands there.
+        // A file may be shared with standard error, and a separate stream would overwrite its content.
         FileStream output = new(new SafeFileHandle(StandardOutput, ownsHandle: false), FileAccess.Write);
         return output.CanSeek ? given : new TerminalWriter(new StreamWriter(output) { AutoFlush = true });
     }

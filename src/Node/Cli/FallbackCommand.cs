@@ -15,7 +15,7 @@ public static class FallbackCommand
             using Signals signals = new();
             TextWriter log = parsed.InvocationConfiguration.Error;
             int descriptor = InheritedSockets.First()
-                ?? throw new CliException("no socket was passed in: this command is for meshnet-fallback.service, which gets that of meshnet.socket");
+                ?? throw new CliException("no socket was passed in: this command is for meshnet-fallback.service, which inherits it from meshnet.socket");
             PluginServer server = await FallbackPlugin.StartAsync(
                 new() { InheritedDescriptor = descriptor },
                 (method, defect) => log.WriteLine($"the call {method} failed because of a bug: {defect}"),

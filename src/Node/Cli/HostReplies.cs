@@ -9,18 +9,18 @@ using MeshNet.Node.Daemon;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>Asks every host of the mesh through the daemon of this one.</summary>
+/// <summary>Queries every host of the mesh through the local daemon.</summary>
 internal static class HostReplies
 {
-    /// <summary>For the daemon of this host to say who was silent.</summary>
+    /// <summary>Extra time for the local daemon to report which hosts timed out.</summary>
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
 
-    public static Option<string> Timeout(string usual, string description) =>
-        new("--patience") { Description = description, DefaultValueFactory = _ => usual };
+    public static Option<string> Timeout(string defaultValue, string description) =>
+        new("--patience") { Description = description, DefaultValueFactory = _ => defaultValue };
 
-    /// <exception cref="CliException">It is not a time that can be waited for.</exception>
+    /// <exception cref="CliException">The text is not a valid timeout.</exception>
     public static TimeSpan ReadTimeout(string text)
     {
         TimeSpan timeout;
@@ -38,11 +38,11 @@ internal static class HostReplies
             : throw new CliException($"--patience is '{text}': give a time up to 1m, for example 500ms or 2s");
     }
 
-    /// <returns>One reply for each host, in the order in which they come.</returns>
-    /// <exception cref="CliException">The daemon of this host cannot ask, or does not answer itself.</exception>
+    /// <returns>One reply for each host, in order of arrival.</returns>
+    /// <exception cref="CliException">The local daemon cannot query other hosts, or does not respond.</exception>
     public static async IAsyncEnumerable<HostReply<T>> AskAsync<T>(
         DaemonClient daemon,
-        string question,
+        string route,
         HttpContent? body,
         JsonTypeInfo<T> type,
         TimeSpan timeout,
@@ -50,7 +50,7 @@ internal static class HostReplies
         where T : class
     {
         NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
-        string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{question}?patience={timeout.TotalMilliseconds:0}ms");
+        string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{route}?patience={timeout.TotalMilliseconds:0}ms");
         long began = Stopwatch.GetTimestamp();
         using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, path) { Content = body };
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -73,13 +73,13 @@ internal static class HostReplies
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new CliException("the daemon of this host does not say who else answers: see 'meshnet status' and its log");
+            throw new CliException("the daemon of this host timed out while querying the other hosts: see 'meshnet status' and its log");
         }
     }
 }
 
 /// <summary>What one host answered.</summary>
-/// <param name="Line">As the daemon of this host passed it on.</param>
+/// <param name="Line">The reply as the local daemon relayed it.</param>
 /// <param name="Answer">Null where there is none.</param>
 internal sealed record HostReply<T>(HostLine Line, T? Answer)
     where T : class
@@ -92,12 +92,12 @@ internal sealed record HostReply<T>(HostLine Line, T? Answer)
     /// <summary>Why there is no answer, as a sentence with the host's name.</summary>
     public string Silence => Line.Error is { } error && error.StartsWith(Host, StringComparison.Ordinal) ? error : $"{Host}: {Line.Error}";
 
-    /// <param name="node">What the mesh knows of the host.</param>
+    /// <param name="node">The host's membership row.</param>
     public static HostReply<T> Read(HostLine line, NodeRow? node, JsonTypeInfo<T> type)
     {
         bool isOther = node is { Status: not "dead", Version.Length: > 0 } && node.Version != ProductVersion.Text;
-        string other = $"{line.Host} runs meshnet {node?.Version}, which does not know this question of meshnet {ProductVersion.Text}: "
-            + "bring both to one version";
+        string other = $"{line.Host} runs meshnet {node?.Version}, which does not support this request from meshnet {ProductVersion.Text}: "
+            + "run the same version on both";
         if (line is { Status: (int)HttpStatusCode.OK, Answer: { } answer })
         {
             try

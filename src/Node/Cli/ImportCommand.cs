@@ -6,7 +6,7 @@ using MeshNet.Node.Import;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet import</c>: moves this host's containers from another network that all hosts share to a new one of the mesh.</summary>
+/// <summary><c>meshnet import</c>: migrates this host's containers from another multi-host network to a new mesh network.</summary>
 public static class ImportCommand
 {
     public static Command Create()
@@ -34,20 +34,20 @@ public static class ImportCommand
         {
             ImportSource source = ImportSource.All.Single(known => known.Word == parsed.GetValue(from));
             string old = parsed.GetValue(network)!;
-            Wish wish = new(source, old, parsed.GetValue(name) ?? source.NewName(old), parsed.GetValue(subnet)!, parsed.GetValue(disconnect));
+            ImportRequest request = new(source, old, parsed.GetValue(name) ?? source.NewName(old), parsed.GetValue(subnet)!, parsed.GetValue(disconnect));
             using DockerClient docker = EngineClient.Open(settings.Load(parsed).DockerSocket);
             EngineAdapter engine = new(docker, TimeProvider.System);
-            await RunAsync(engine, wish, parsed.GetValue(apply), parsed.InvocationConfiguration.Output, cancellation).ConfigureAwait(false);
+            await RunAsync(engine, request, parsed.GetValue(apply), parsed.InvocationConfiguration.Output, cancellation).ConfigureAwait(false);
         }));
         return command;
     }
 
-    private static async Task RunAsync(EngineAdapter engine, Wish wish, bool apply, TextWriter output, CancellationToken cancellation)
+    private static async Task RunAsync(EngineAdapter engine, ImportRequest request, bool apply, TextWriter output, CancellationToken cancellation)
     {
-        ImportPlan plan = await PlanAsync(engine, wish, cancellation).ConfigureAwait(false);
+        ImportPlan plan = await PlanAsync(engine, request, cancellation).ConfigureAwait(false);
         foreach (string remark in plan.Remarks)
         {
-            output.WriteLine($"# not taken over: {remark}");
+            output.WriteLine($"# not migrated: {remark}");
         }
 
         for (int done = 0; done < plan.Steps.Length; done++)
@@ -59,15 +59,15 @@ public static class ImportCommand
             }
         }
 
-        output.WriteLine(apply || plan.Steps.IsEmpty ? $"# {Next(wish)}" : "# nothing was changed: add --apply to do it");
+        output.WriteLine(apply || plan.Steps.IsEmpty ? $"# {Next(request)}" : "# nothing was changed: add --apply to do it");
     }
 
-    private static async Task<ImportPlan> PlanAsync(EngineAdapter engine, Wish wish, CancellationToken cancellation)
+    private static async Task<ImportPlan> PlanAsync(EngineAdapter engine, ImportRequest request, CancellationToken cancellation)
     {
         try
         {
-            (OldOverlay old, bool exists) = await new OldOverlays(engine).ReadAsync(wish.Source, wish.Old, wish.New, cancellation).ConfigureAwait(false);
-            return wish.Disconnect ? ImportPlan.ToDisconnect(old, wish.New) : ImportPlan.ToConnect(old, wish.New, wish.Subnet, exists);
+            (OldOverlay old, bool exists) = await new OldOverlays(engine).ReadAsync(request.Source, request.Old, request.New, cancellation).ConfigureAwait(false);
+            return request.Disconnect ? ImportPlan.ToDisconnect(old, request.New) : ImportPlan.ToConnect(old, request.New, request.Subnet, exists);
         }
         catch (EngineException failure)
         {
@@ -84,23 +84,24 @@ public static class ImportCommand
         catch (EngineException failure)
         {
             throw new CliException($"the last command failed, {done} of {plan.Steps.Length} are done: {failure.Message}. "
-                + "Mend that, then run 'meshnet import' again: it goes on from there");
+                + "Fix that, then run 'meshnet import' again: it resumes from there");
         }
     }
 
-    private static string Next(Wish wish)
+    private static string Next(ImportRequest request)
     {
-        if (!wish.Disconnect)
+        if (!request.Disconnect)
         {
-            return $"the containers of this host are on {wish.New}. Do the same on the other hosts, then take them off {wish.Old} on each, with --disconnect";
+            return $"the containers of this host are on {request.New}. Do the same on the other hosts, then take them off {request.Old} on each, with --disconnect";
         }
 
-        string remove = $"when no host uses {wish.Old} any more{(wish.Source == ImportSource.Swarm ? ", on a manager" : "")}: docker network rm {ShellCommand.Word(wish.Old)}";
-        return wish.Source == ImportSource.Mesh
+        string remove =
+            $"when no host uses {request.Old} any more{(request.Source == ImportSource.Swarm ? ", on a manager" : "")}: docker network rm {ShellCommand.Word(request.Old)}";
+        return request.Source == ImportSource.Mesh
             ? remove
-            : $"{remove}. Then give {wish.New} the old name, without which the containers may not start again: "
-                + ShellCommand.Of($"meshnet import --from mesh {wish.New} --as {wish.Old}");
+            : $"{remove}. Then give {request.New} the old name, without which the containers may not start again: "
+                + ShellCommand.Of($"meshnet import --from mesh {request.New} --as {request.Old}");
     }
 
-    private sealed record Wish(ImportSource Source, string Old, string New, string Subnet, bool Disconnect);
+    private sealed record ImportRequest(ImportSource Source, string Old, string New, string Subnet, bool Disconnect);
 }

@@ -3,7 +3,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet ingress</c>: the ports by which every host leads to services.</summary>
+/// <summary><c>meshnet ingress</c>: the service ports published on every host.</summary>
 public static class IngressCommand
 {
     public static Command Create(CliContext context)
@@ -12,7 +12,7 @@ public static class IngressCommand
         AllHosts hosts = AllHosts.AddTo(listing);
         listing.SetAction(CliContext.Run((parsed, cancellation) =>
             hosts.ListAsync(context, parsed, "ingress", ModelJson.Default.IngressRowArray, Print, cancellation)));
-        return new("ingress", "Show the ports by which every host leads to services") { listing };
+        return new("ingress", "Show the service ports published on every host") { listing };
     }
 
     private static void Print(TextWriter output, IngressRow[] rows) => Table.Print(

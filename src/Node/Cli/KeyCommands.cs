@@ -3,11 +3,11 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet key rotate</c> and <c>key status</c>: the secret that makes a host a member.</summary>
+/// <summary><c>meshnet key rotate</c> and <c>key status</c>: the mesh's shared secret.</summary>
 public static class KeyCommands
 {
     public static Command Create(CliContext context) =>
-        new("key", "Change the mesh's key, which is in every token, while the mesh runs") { Rotate(context), Status(context) };
+        new("key", "Manage the mesh key, which is part of every join token, without downtime") { Rotate(context), Status(context) };
 
     private static Command Rotate(CliContext context)
     {

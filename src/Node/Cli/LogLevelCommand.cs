@@ -5,14 +5,14 @@ using MeshNet.Node.Logging;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet log-level</c>: how much the daemons log, from now on.</summary>
+/// <summary><c>meshnet log-level</c>: changes the log level at run time.</summary>
 public static class LogLevelCommand
 {
     public static Command Create(CliContext context)
     {
         Argument<string> level = new("level") { Description = "debug, info, warning or error" };
         level.CompletionSources.Add([.. LogLevels.All.Select(known => known.Name)]);
-        Command command = new("log-level", "Change how much the daemon logs, until it restarts or its settings are reloaded") { level, context.Json };
+        Command command = new("log-level", "Change the daemon's log level, until it restarts or its settings are reloaded") { level, context.Json };
         AllHosts hosts = AllHosts.AddTo(command);
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {

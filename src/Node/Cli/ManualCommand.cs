@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet manual</c>, for whoever makes packages: prints the manual page meshnet(8).</summary>
+/// <summary><c>meshnet manual</c>, for packagers: prints the manual page meshnet(8).</summary>
 public static class ManualCommand
 {
     public static Command Create()

@@ -32,10 +32,10 @@ internal static class ManualPage
         .IR /usr/share/doc/meshnet/reference.conf .
         .TP
         .I /var/lib/meshnet
-        What the host must not forget, with the secret of the mesh. Do not restore it from a backup.
+        Persistent state, including the mesh's secret. Do not restore it from a backup.
         .TP
         .I /run/meshnet
-        The socket of the command line and the network namespaces of the overlays.
+        The CLI's socket and the network namespaces of the overlays.
         .SH EXIT STATUS
         0 on success, 1 on an error, which is one line on standard error, and 130 after Ctrl\-C.
         .SH SEE ALSO
@@ -59,7 +59,7 @@ internal static class ManualPage
         output.WriteLine(Conclusion);
     }
 
-    /// <summary>Those that do something. What only groups others has no section of its own.</summary>
+    /// <summary>Writes a section for each runnable command; a command that only groups others gets none.</summary>
     private static void WriteCommand(Command command, string parent, TextWriter output)
     {
         if (command.Hidden)

@@ -3,7 +3,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet init</c>, <c>join</c>, <c>leave</c>, <c>token</c>: this host's place in a mesh.</summary>
+/// <summary><c>meshnet init</c>, <c>join</c>, <c>leave</c>, <c>token</c>: this host's mesh membership.</summary>
 public static class MeshCommands
 {
     public static IEnumerable<Command> Create(CliContext context) => [Init(context), Join(context), Leave(context), Token(context)];
@@ -33,7 +33,7 @@ public static class MeshCommands
         Option<string> advertise = Advertise();
         Option<string> replace = new("--replace")
         {
-            Description = "What this machine was called in the mesh before it was reinstalled: that member is removed, as with 'node rm --assert-off'",
+            Description = "This host's name in the mesh before it was reinstalled: that member is removed, as with 'node rm --assert-off'",
             DefaultValueFactory = _ => "",
         };
         Argument<string> address = new("address") { Description = "The address of any host of the mesh" };

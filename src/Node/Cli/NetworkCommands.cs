@@ -24,7 +24,7 @@ public static class NetworkCommands
             NetworkRow[] networks = await daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation).ConfigureAwait(false);
             context.Show(parsed, networks, ModelJson.Default.NetworkRowArray, output => Table.Print(
                 output,
-                ["ID", "NAME", "SUBNET", "VNI", "ENDPOINTS", "STATE", "MADE ON"],
+                ["ID", "NAME", "SUBNET", "VNI", "ENDPOINTS", "STATE", "CREATED ON"],
                 networks.Select(network => new[]
                 {
                     network.Id[..12],
@@ -58,7 +58,7 @@ public static class NetworkCommands
         Argument<string> name = new("name");
         Option<string[]> subnets = new("--subnet")
         {
-            Description = "In CIDR notation; several of IPv4, and one of IPv6; default: automatic ones",
+            Description = "In CIDR notation; several IPv4 subnets and one IPv6 subnet are allowed; default: automatic",
             AllowMultipleArgumentsPerToken = false,
         };
         Option<string> range = new("--ip-range") { Description = "The part of an IPv4 subnet that containers get addresses from", DefaultValueFactory = _ => "" };
@@ -79,7 +79,7 @@ public static class NetworkCommands
             ILookup<bool, string> given = (parsed.GetValue(subnets) ?? []).ToLookup(text => text.Contains(':', StringComparison.Ordinal));
             if (given[true].Skip(1).Any())
             {
-                throw new CliException($"a network has one subnet of IPv6, not {string.Join(" and ", given[true])}: leave one out");
+                throw new CliException($"a network can have only one IPv6 subnet, not {string.Join(" and ", given[true])}: leave one out");
             }
 
             NetworkRequest request = new(

@@ -22,13 +22,13 @@ public static class NodeCommand
     }
 
     /// <summary>
-    /// How whatever was asked for is run. A command ends at most two seconds after SIGTERM, even if it is not done. The daemon has to close its
-    /// store and may need longer on a busy host; whoever ended it decides how long to wait.
+    /// The invocation settings for a command. Commands exit at most two seconds after SIGTERM, even if not done. The daemon must close its store, which may take
+    /// longer on a busy host, so the sender of the signal decides how long to wait.
     /// </summary>
-    public static InvocationConfiguration Invocation(ParseResult asked)
+    public static InvocationConfiguration Invocation(ParseResult parsed)
     {
         InvocationConfiguration configuration = new();
-        if (asked.CommandResult.Command.Name == Name)
+        if (parsed.CommandResult.Command.Name == Name)
         {
             configuration.ProcessTerminationTimeout = Timeout.InfiniteTimeSpan;
         }

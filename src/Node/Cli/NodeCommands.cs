@@ -21,9 +21,9 @@ public static class NodeListCommand
             {
                 nodes = await WithVitalsAsync(daemon, nodes, limit, cancellation).ConfigureAwait(false);
             }
-            catch (CliException silence)
+            catch (CliException failure)
             {
-                error = $"uptime, memory and clocks are not known: {silence.Message}";
+                error = $"uptime, memory and clocks are not known: {failure.Message}";
             }
 
             context.Show(parsed, nodes, ModelJson.Default.NodeRowArray, output => Print(output, nodes, epoch, error));
@@ -44,7 +44,7 @@ public static class NodeListCommand
         return [.. nodes.Select(node => node with { Vitals = Evaluate(replies.Find(reply => reply.Line.Node == node.Id), own) })];
     }
 
-    /// <summary>Both clocks were read between the question and the later answer, so a smaller difference says nothing.</summary>
+    /// <summary>Both clocks were read between the request and the later reply, so a skew below that interval is noise.</summary>
     private static NodeVitals? Evaluate(HostReply<VitalsRow>? reply, HostReply<VitalsRow>? own)
     {
         if (reply?.Answer is not { } vitals)
@@ -113,9 +113,9 @@ public static class NodeRemoveCommand
         };
         Option<bool> force = new("--force")
         {
-            Description = "Remove them although they answer: their containers are cut off from the mesh. Better run 'meshnet leave' there",
+            Description = "Remove them even if they are reachable, which cuts their containers off from the mesh. Prefer 'meshnet leave' there",
         };
-        Command command = new("rm", "Remove hosts that are gone for good; needs a majority of the voters, and is refused while they answer")
+        Command command = new("rm", "Remove hosts that are gone for good; needs a majority of the voters, and is refused while they are reachable")
         {
             nodes, assertOff, force,
         };

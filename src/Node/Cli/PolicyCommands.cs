@@ -3,10 +3,10 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet policy</c>: what containers let in, what they have refused, and why.</summary>
+/// <summary><c>meshnet policy</c>: containers' allow rules, denied packets, and why a connection is allowed or denied.</summary>
 public static class PolicyCommands
 {
-    public static Command Create(CliContext context) => new("policy", "Show what containers let in from others, and what they have refused")
+    public static Command Create(CliContext context) => new("policy", "Show containers' network policies and the packets that they denied")
     {
         Listing(context),
         Explaining(context),
@@ -24,8 +24,8 @@ public static class PolicyCommands
     private static Command Explaining(CliContext context)
     {
         Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
-        Argument<string> to = new("TO") { Description = "Another one on the same network" };
-        Argument<string> port = new("PORT") { Description = "A port of the other one, such as 5432 or 53/udp" };
+        Argument<string> to = new("TO") { Description = "Another container on the same network" };
+        Argument<string> port = new("PORT") { Description = "The destination port, such as 5432 or 53/udp" };
         Command command = new("explain", "Say whether one container may connect to another, and why; exit code 1 if not") { from, to, port, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
@@ -53,7 +53,7 @@ public static class PolicyCommands
     {
         Table.Print(
             output,
-            ["NETWORK", "CONTAINER", "LETS IN", "REFUSED WITHIN THE LAST HOUR"],
+            ["NETWORK", "CONTAINER", "ALLOWS", "DENIED IN THE LAST HOUR"],
             rows.Select(row => new[]
             {
                 row.Network,
@@ -63,7 +63,7 @@ public static class PolicyCommands
             }));
         if (rows.Any(row => row.DryRun))
         {
-            output.WriteLine("This is a dry run (meshnet.driver.policy): what is refused comes in all the same.");
+            output.WriteLine("This is a dry run (meshnet.driver.policy): denied packets are counted but not dropped.");
         }
     }
 }

@@ -4,7 +4,7 @@ using MeshNet.Node.Configuration;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>The options of the commands that work on this host by its settings, instead of asking the daemon.</summary>
+/// <summary>The options of commands that read this host's settings instead of querying the daemon.</summary>
 public sealed class SettingsOptions
 {
     private static readonly (string Option, string Key, string Description)[] Overrides =
@@ -19,7 +19,7 @@ public sealed class SettingsOptions
         ("--log-format", "log-format", "text, or json: one object for each line"),
     ];
 
-    private readonly Option<string?> _config = new("--config") { Description = $"File with settings in HOCON; default: {SettingsLoader.DefaultFile}, if it exists" };
+    private readonly Option<string?> _config = new("--config") { Description = $"Settings file in HOCON; default: {SettingsLoader.DefaultFile}, if it exists" };
     private readonly List<(Option<string?> Option, string Key)> _overrides = [];
 
     public static SettingsOptions AddTo(Command command)
@@ -36,15 +36,15 @@ public sealed class SettingsOptions
         return options;
     }
 
-    /// <summary>One of these options that stands in the command; null for none.</summary>
+    /// <summary>The name of one of these options that was given; null if none was.</summary>
     public string? Given(ParseResult parsed) =>
         _overrides.Select(pair => pair.Option).Prepend(_config).FirstOrDefault(option => parsed.GetValue(option) is not null)?.Name;
 
-    /// <exception cref="CliException">A setting is not one that can be used.</exception>
+    /// <exception cref="CliException">A setting is invalid.</exception>
     public MeshNetSettings Load(ParseResult parsed) => LoadOrExplain(parsed).Settings;
 
-    /// <summary>The settings, and a way to read them again later.</summary>
-    /// <exception cref="CliException">A setting is not one that can be used.</exception>
+    /// <summary>The settings, and a function that reloads them.</summary>
+    /// <exception cref="CliException">A setting is invalid.</exception>
     public (LoadedSettings Now, Func<LoadedSettings> Again) LoadForDaemon(ParseResult parsed) => (LoadOrExplain(parsed), () => LoadAll(parsed));
 
     private LoadedSettings LoadOrExplain(ParseResult parsed)

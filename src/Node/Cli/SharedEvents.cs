@@ -2,18 +2,15 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>
-/// Networks, members and removals are everybody's, and so every host's journal has them. For people one host's word is enough; the others follow it
-/// within seconds.
-/// </summary>
+/// <summary>Deduplicates network, member and removal events for display: every host journals them, within seconds of each other.</summary>
 internal sealed class SharedEvents
 {
     private static readonly string[] s_kinds = ["network-", "member-", "removal-"];
-    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
-    private readonly Queue<EventRow> _told = [];
+    private readonly Queue<EventRow> _recent = [];
 
-    /// <summary>Whether no other host has lately said the same.</summary>
+    /// <summary>True unless another host recently reported the same event.</summary>
     public bool IsNews(EventRow row)
     {
         if (!s_kinds.Any(kind => row.Kind.StartsWith(kind, StringComparison.Ordinal)))
@@ -21,17 +18,17 @@ internal sealed class SharedEvents
             return true;
         }
 
-        while (_told.TryPeek(out EventRow? oldest) && row.Time - oldest.Time > Memory)
+        while (_recent.TryPeek(out EventRow? oldest) && row.Time - oldest.Time > Window)
         {
-            _told.Dequeue();
+            _recent.Dequeue();
         }
 
-        if (_told.Any(other => other.Text == row.Text && other.Host != row.Host))
+        if (_recent.Any(other => other.Text == row.Text && other.Host != row.Host))
         {
             return false;
         }
 
-        _told.Enqueue(row);
+        _recent.Enqueue(row);
         return true;
     }
 }

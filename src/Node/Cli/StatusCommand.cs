@@ -42,7 +42,7 @@ public static class StatusCommand
         $"{host}: {status.State}; hosts alive: {status.NodesAlive} of {status.NodesKnown}, networks: {status.Networks}, endpoints: {status.Endpoints}, "
         + $"docker: {status.Docker}"));
 
-    /// <summary>What many hosts say is said once.</summary>
+    /// <summary>Prints each problem once, with all hosts that report it.</summary>
     private static void PrintProblems(TextWriter output, ImmutableArray<HostReply<StatusReport>> replies)
     {
         foreach (IGrouping<string, string> problem in replies

@@ -1,11 +1,11 @@
 namespace MeshNet.Node.Cli;
 
-/// <summary>Rows for people: columns as wide as their widest cell, three spaces between, as Docker's CLI prints.</summary>
+/// <summary>Text tables: columns as wide as their widest cell, three spaces between, as Docker's CLI prints.</summary>
 public static class Table
 {
     private const string Gap = "   ";
 
-    /// <summary>One cell for what there is of both families.</summary>
+    /// <summary>Joins the IPv4 and IPv6 values into one cell, skipping empty ones.</summary>
     public static string Both(string ipv4, string ipv6) => string.Join(", ", new[] { ipv4, ipv6 }.Where(text => text.Length > 0));
 
     public static void Print(TextWriter output, string[] header, IEnumerable<string[]> rows)

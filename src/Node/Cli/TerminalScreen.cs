@@ -3,8 +3,8 @@ using System.Text;
 namespace MeshNet.Node.Cli;
 
 /// <summary>
-/// A terminal's second screen (xterm's control sequences, which all terminals of today know): when it is disposed of, the first one is there again as
-/// it was. What does not fit is cut off, whatever the size is at that moment.
+/// The terminal's alternate screen (xterm control sequences, supported by all current terminals). Disposing restores the main screen. Output is clipped to the
+/// current window size.
 /// </summary>
 internal sealed class TerminalScreen : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class TerminalScreen : IDisposable
     private const string ClearBelow = "\e[J";
     private const char Quit = 'q';
 
-    /// <summary>Between two looks at the keyboard.</summary>
+    /// <summary>How often the keyboard is polled.</summary>
     private static readonly TimeSpan KeyInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly TextWriter _terminal;
@@ -28,7 +28,7 @@ internal sealed class TerminalScreen : IDisposable
 
     public void Dispose() => _terminal.Write(Leave);
 
-    /// <summary>In one piece, so that nothing flickers.</summary>
+    /// <summary>Draws the screen in one write, to avoid flicker.</summary>
     public void Show(ImmutableArray<string> lines)
     {
         int width = Console.WindowWidth;
@@ -38,8 +38,8 @@ internal sealed class TerminalScreen : IDisposable
         _terminal.Flush();
     }
 
-    /// <summary>Whether the key that ends it was pressed in that time.</summary>
-    public static async Task<bool> IsLeftAsync(TimeSpan within, CancellationToken cancellation)
+    /// <summary>Whether the quit key was pressed within the given time.</summary>
+    public static async Task<bool> WaitForQuitAsync(TimeSpan within, CancellationToken cancellation)
     {
         for (TimeSpan waited = TimeSpan.Zero; waited < within; waited += KeyInterval)
         {

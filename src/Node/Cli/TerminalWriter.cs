@@ -3,14 +3,14 @@ using System.Text;
 namespace MeshNet.Node.Cli;
 
 /// <summary>
-/// What commands print to. Names, labels and aliases come from users and from other hosts, so nothing that is written can move the cursor or begin a line:
-/// only <see cref="WriteLine()"/> ends one.
+/// The writer for command output. Names, labels and aliases come from users and other hosts, so control characters are escaped: only <see cref="WriteLine()"/> ends
+/// a line.
 /// </summary>
 internal sealed class TerminalWriter(TextWriter terminal) : TextWriter(CultureInfo.InvariantCulture)
 {
     public override Encoding Encoding => terminal.Encoding;
 
-    /// <summary>The writer behind it, for text that is safe as it is and has control characters of its own: JSON, a manual page, a whole screen.</summary>
+    /// <summary>The underlying writer, for text that is safe as it is and has control characters of its own: JSON, a manual page, a whole screen.</summary>
     public static TextWriter Unfiltered(TextWriter writer) => writer is TerminalWriter filtered ? filtered.Terminal : writer;
 
     private TextWriter Terminal => terminal;

@@ -5,8 +5,8 @@ using OwnCommandLine = MeshNet.Linux.Processes.OwnCommandLine;
 namespace MeshNet.Node.Cli;
 
 /// <summary>
-/// Where <c>meshnet join</c> gets its token: from standard input or a file. Whoever has it can read and send everything in the mesh, and
-/// every argument of a process stands in the process list for all users of the host to read.
+/// How <c>meshnet join</c> gets its token: from standard input or a file. The token gives full access to the mesh, and process arguments are visible to all users of
+/// the host.
 /// </summary>
 public sealed class TokenOptions
 {
@@ -32,8 +32,8 @@ public sealed class TokenOptions
     }
 
     /// <summary>
-    /// Takes a token that was given as an argument out of the process list, as early as a program can. Until then everybody could read it,
-    /// so the command warns whoever typed it, also where the kernel does not let a program do this.
+    /// Erases a token argument from the process list as early as possible. Any user could read it until then, so the command prints a warning, whether or not the
+    /// kernel allows the erasure.
     /// </summary>
     public static void HideFromProcessList(IReadOnlyList<string> arguments)
     {
@@ -67,7 +67,7 @@ public sealed class TokenOptions
             case (null, { } file):
                 return await ReadFileAsync(file, cancellation).ConfigureAwait(false);
             case ({ } token, _):
-                string since = OwnCommandLine.Shows(token) ? "stands in the process list until this command ends" : "stood in the process list for a moment";
+                string since = OwnCommandLine.Shows(token) ? "is visible in the process list until this command ends" : "was visible in the process list for a moment";
                 await error.WriteLineAsync(
                     $"meshnet: the token {since}, where every user of this host can read it: "
                     + "next time use '--token -' and give it on standard input, or --token-file FILE").ConfigureAwait(false);
@@ -83,7 +83,7 @@ public sealed class TokenOptions
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            // The command works without; its warning looks what stands in the list.
+            // Not fatal: the warning checks whether the token is still visible.
         }
     }
 
@@ -94,7 +94,7 @@ public sealed class TokenOptions
             await error.WriteAsync("token: ").ConfigureAwait(false);
         }
 
-        // A terminal gives a line when it is complete and its end only on Ctrl-D: the first line that holds something is the token.
+        // A terminal sends EOF only on Ctrl-D, so take the first non-blank line as the token.
         StringBuilder line = new();
         char[] next = new char[1];
         for (int read = 0; read < CharactersMax; read++)

@@ -9,7 +9,7 @@ public static class TopCommand
 
     public static Command Create(CliContext context)
     {
-        Command command = new("top", "Watch hosts, networks and the rates of gossip and DNS; q ends it");
+        Command command = new("top", "Watch hosts, networks and the rates of gossip and DNS; q quits");
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
@@ -37,7 +37,7 @@ public static class TopCommand
             try
             {
                 screen.Show(TopScreen.Lines(before, before));
-                while (!await TerminalScreen.IsLeftAsync(RefreshInterval, cancellation).ConfigureAwait(false))
+                while (!await TerminalScreen.WaitForQuitAsync(RefreshInterval, cancellation).ConfigureAwait(false))
                 {
                     try
                     {
@@ -45,10 +45,10 @@ public static class TopCommand
                         screen.Show(TopScreen.Lines(before, now));
                         before = now;
                     }
-                    catch (CliException away)
+                    catch (CliException failure)
                     {
-                        // It may just be restarting.
-                        screen.Show([Printable.Of(away.Message)]);
+                        // The daemon may just be restarting.
+                        screen.Show([Printable.Of(failure.Message)]);
                     }
                 }
             }

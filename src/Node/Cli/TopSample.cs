@@ -3,13 +3,13 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>What the daemon and the other hosts said at one moment. Rates come from two of these.</summary>
-/// <param name="Timestamp">Of <see cref="Stopwatch"/>.</param>
-/// <param name="Reports">By the id of the node. Who did not answer is not in it.</param>
+/// <summary>A snapshot of the status of all hosts. Rates are computed from two samples.</summary>
+/// <param name="Timestamp">A <see cref="Stopwatch"/> timestamp.</param>
+/// <param name="Reports">By node id. Hosts that did not answer are missing.</param>
 internal sealed record TopSample(
     long Timestamp, StatusReport Status, NodeRow[] Nodes, NetworkRow[] Networks, ImmutableSortedDictionary<string, StatusReport> Reports)
 {
-    /// <summary>A host that is slower than this has no rates for once.</summary>
+    /// <summary>A slower host shows no rates for that refresh.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     public static async Task<TopSample> TakeAsync(DaemonClient daemon, CancellationToken cancellation)

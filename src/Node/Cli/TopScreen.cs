@@ -3,13 +3,13 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>What <c>meshnet top</c> shows, as lines of text for any screen or none.</summary>
+/// <summary>What <c>meshnet top</c> shows, as plain lines of text.</summary>
 internal static class TopScreen
 {
     private static readonly string[] s_hosts = ["HOST", "STATUS", "ENDPOINTS", "GOSSIP OUT/s", "GOSSIP IN/s", "DNS/s"];
     private static readonly string[] s_networks = ["NETWORK", "SUBNET", "ENDPOINTS", "STATE"];
 
-    /// <summary>What is wrong, the hosts, and the networks, those with the most containers first.</summary>
+    /// <summary>Problems, hosts, and networks sorted by container count.</summary>
     public static ImmutableArray<string> Lines(TopSample before, TopSample now)
     {
         StatusReport status = now.Status;
@@ -17,7 +17,7 @@ internal static class TopScreen
         using TerminalWriter text = new(lines);
         text.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{status.Node}: {status.State}, hosts: {status.NodesAlive} of {status.NodesKnown} answer, networks: {status.Networks}, "
+            $"{status.Node}: {status.State}, hosts: {status.NodesAlive} of {status.NodesKnown} reachable, networks: {status.Networks}, "
             + $"endpoints: {status.Endpoints}"));
         foreach (string problem in status.Problems)
         {
@@ -42,7 +42,7 @@ internal static class TopScreen
             long sum = 0;
             foreach (string counter in counters)
             {
-                // Who is silent or stuck tells no counters, and a daemon that was restarted counts from zero.
+                // An unreachable or stuck host reports no counters, and a restarted daemon counts from zero.
                 if (Count(before, counter) is not { } first || Count(now, counter) is not { } last || last < first || now.Timestamp == before.Timestamp)
                 {
                     return "-";

@@ -4,13 +4,13 @@ using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet trace A B</c>: the way between two containers, and the first thing on it that is wrong.</summary>
+/// <summary><c>meshnet trace A B</c>: the path between two containers, and its first fault.</summary>
 public static class TraceCommand
 {
     public static Command Create(CliContext context)
     {
         Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
-        Argument<string> to = new("TO") { Description = "Another one on the same network" };
+        Argument<string> to = new("TO") { Description = "Another container on the same network" };
         Command command = new("trace", "Trace the path between two containers and name the first fault; exit code 1 if there is one")
         {
             from,
@@ -32,7 +32,7 @@ public static class TraceCommand
             context.Show(parsed, report, ModelJson.Sentences.TraceReport, output => Print(output, report));
             if (report.Fault is { } fault)
             {
-                throw new CliException($"{fault.What}. To mend it, on {fault.Node}: {fault.Repair}");
+                throw new CliException($"{fault.What}. To fix it, on {fault.Node}: {fault.Repair}");
             }
         }));
         return command;
@@ -46,9 +46,9 @@ public static class TraceCommand
         {
             return new(own.Node, await daemon.GetAsync(path, ModelJson.Default.TraceHalf, cancellation).ConfigureAwait(false));
         }
-        catch (CliException silence)
+        catch (CliException failure)
         {
-            return new(own.Node, Half: null, silence.Message);
+            return new(own.Node, Half: null, failure.Message);
         }
     }
 
@@ -67,7 +67,7 @@ public static class TraceCommand
 
         Table.Print(output, ["CONTAINER", "HOST", "ADDRESS", "MAC", "INTERFACE", "MTU", "NAMES"], containers);
         output.WriteLine();
-        // What comes after the first fault follows from it, most of the time.
+        // Steps after the first fault usually fail because of it.
         Table.Print(
             output,
             ["HOST", "PART", "SEEN"],
@@ -78,15 +78,15 @@ public static class TraceCommand
         }
     }
 
-    /// <param name="container">Null where its host said nothing.</param>
-    private static string[] Row(TraceNetwork network, TraceStation station, TraceContainer? container) =>
+    /// <param name="container">Null if its host did not answer.</param>
+    private static string[] Row(TraceNetwork network, TraceStation endpoint, TraceContainer? container) =>
     [
-        $"{station.Name}.{network.Name}",
-        station.Node,
-        station.Address,
-        station.Mac,
+        $"{endpoint.Name}.{network.Name}",
+        endpoint.Node,
+        endpoint.Address,
+        endpoint.Mac,
         container?.Interface ?? "",
         container?.Mtu.ToString(CultureInfo.InvariantCulture) ?? "",
-        string.Join(", ", station.Names),
+        string.Join(", ", endpoint.Names),
     ];
 }

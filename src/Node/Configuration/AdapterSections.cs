@@ -3,7 +3,7 @@ using MeshNet.Hocon;
 
 namespace MeshNet.Node.Configuration;
 
-/// <summary>Reads the sections of the edges: <c>driver</c>, <c>overlay</c>, <c>dns</c>, <c>egress</c> and <c>management</c>.</summary>
+/// <summary>Reads the adapters' sections: <c>driver</c>, <c>overlay</c>, <c>dns</c>, <c>egress</c> and <c>management</c>.</summary>
 internal static class AdapterSections
 {
     private const int TokenLengthMin = 16;
@@ -30,7 +30,7 @@ internal static class AdapterSections
         };
     }
 
-    /// <summary>Null for automatic; else at least what IPv6 asks of a link, plus what VXLAN over IPv6 adds.</summary>
+    /// <summary>Null for automatic; else at least IPv6's minimum MTU plus the overhead of VXLAN over IPv6.</summary>
     public static int? ReadUnderlayMtu(SettingsReader section) =>
         section.Number("underlay-mtu", 0, ushort.MaxValue) switch
         {
@@ -43,7 +43,7 @@ internal static class AdapterSections
     {
         int port = section.Port("wireguard-port");
         return port == gossipPort || port == vxlanPort
-            ? throw section.RefuseBeside("wireguard-port", "another port than", port == gossipPort ? "gossip-port" : "vxlan-port")
+            ? throw section.RefuseBeside("wireguard-port", "different from", port == gossipPort ? "gossip-port" : "vxlan-port")
             : new(port, section.Choice("wireguard", ("kernel", false), ("go", true)));
     }
 
@@ -97,7 +97,7 @@ internal static class AdapterSections
         int port = section.Port("port");
         if (port == gossipPort)
         {
-            throw section.RefuseBeside("port", "another port than", "gossip-port");
+            throw section.RefuseBeside("port", "different from", "gossip-port");
         }
 
         return new(new IPEndPoint(host, port), isReadOnly, token.Length > 0 ? token : null)
@@ -125,7 +125,7 @@ internal static class AdapterSections
         _ => new(section.AbsolutePath("certificate"), section.AbsolutePath("key")),
     };
 
-    /// <summary>Its IPv6 addresses are at the places of its IPv4 addresses, of which a /8 has 2^24.</summary>
+    /// <summary>The bridge's IPv6 addresses use the offsets of its IPv4 addresses, up to 2^24 for a /8.</summary>
     private static Ipv6Subnet? ReadOwnIpv6Subnet(SettingsReader section)
     {
         const string Key = "meshnet-gwbridge-ipv6-subnet";

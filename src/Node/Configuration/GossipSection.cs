@@ -3,7 +3,7 @@ using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Configuration;
 
-/// <summary>Reads <c>meshnet.gossip</c> and <c>meshnet.address-space</c>, which together are the brain's constants, and the sockets' bounds.</summary>
+/// <summary>Reads <c>meshnet.gossip</c> and <c>meshnet.address-space</c>, which configure the mesh state machine and the sockets' limits.</summary>
 internal static class GossipSection
 {
     private const int SmallestSubnetPrefix = 29;
@@ -47,7 +47,7 @@ internal static class GossipSection
     /// <summary>The IPv6 minimum MTU less its headers at least, so that a datagram of half the size never needs a stream.</summary>
     public static int ReadDatagramBytes(SettingsReader gossip, int newsBytes)
     {
-        // A datagram's header, its seal and the other parts of a membership message around the news.
+        // The header, the AEAD overhead and the other fields around the updates in a membership message.
         const int AroundNews = 200;
         const int LargestDatagram = 65_000;
         int bytes = gossip.Number("datagram-bytes", 512, LargestDatagram);

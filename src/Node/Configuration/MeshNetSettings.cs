@@ -8,16 +8,13 @@ using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Configuration;
 
-/// <summary>
-/// Everything that can be set on a node, checked. <c>hocon/reference.conf</c> says of each what it is for; made by
-/// <see cref="SettingsLoader"/>.
-/// </summary>
+/// <summary>All settings of a node, validated. Documented in <c>hocon/reference.conf</c> and built by <see cref="SettingsLoader"/>.</summary>
 public sealed record MeshNetSettings
 {
     /// <summary>Where other nodes reach this one; null: chosen by route.</summary>
     public required IPAddress? Advertise { get; init; }
 
-    /// <summary>Where the others reach this host, if something on the way translates its own address; else null.</summary>
+    /// <summary>The public address of a host behind 1:1 NAT; else null.</summary>
     public required IPAddress? AdvertiseExternal { get; init; }
 
     public required int GossipPort { get; init; }
@@ -36,17 +33,17 @@ public sealed record MeshNetSettings
 
     public required LogFormat LogFormat { get; init; }
 
-    /// <summary>In bytes; null: that of the link which carries the advertised address.</summary>
+    /// <summary>In bytes; null: the MTU of the link that carries the advertised address.</summary>
     public required int? UnderlayMtu { get; init; }
 
-    /// <summary>The largest datagram, in bytes, seal included.</summary>
+    /// <summary>The largest datagram, in bytes, including AEAD overhead.</summary>
     public required int DatagramBytesMax { get; init; }
 
     public required PacketNetworkOptions Packets { get; init; }
 
     public required SwimOptions Membership { get; init; }
 
-    /// <summary>Without the VNI's start, which the cluster's id decides.</summary>
+    /// <summary>Excludes the first VNI, which is derived from the mesh's id.</summary>
     public required MeshSettings Mesh { get; init; }
 
     public required DriverSettings Driver { get; init; }
@@ -65,23 +62,23 @@ public sealed record MeshNetSettings
 
 /// <summary>The tunnels of encrypted networks: <c>meshnet.overlay</c>.</summary>
 /// <param name="Port">Their UDP port on this host.</param>
-/// <param name="UsesProgram">They are made by the program wireguard-go instead of the kernel.</param>
+/// <param name="UsesProgram">Use wireguard-go instead of in-kernel WireGuard.</param>
 public sealed record TunnelSettings(int Port, bool UsesProgram);
 
-/// <summary>Names of containers: <c>meshnet.dns</c>.</summary>
-/// <param name="Upstreams">Who resolves outside names; empty: the servers in the host's resolver file.</param>
-/// <param name="AliveInterval">How often a sandbox is told that we answer.</param>
-/// <param name="FailOpen">How long after the last such message a sandbox uses Docker's resolver again.</param>
-/// <param name="TimeToLive">How long an answer may be remembered.</param>
+/// <summary>DNS for containers: <c>meshnet.dns</c>.</summary>
+/// <param name="Upstreams">The DNS servers for external names; empty: the servers in the host's resolver file.</param>
+/// <param name="AliveInterval">The interval of the heartbeat that keeps a sandbox's DNS redirected to us.</param>
+/// <param name="FailOpen">How long after the last heartbeat a sandbox uses Docker's resolver again.</param>
+/// <param name="TimeToLive">How long an answer may be cached.</param>
 public sealed record DnsSettings(
     IReadOnlyList<IPEndPoint> Upstreams, TimeSpan AliveInterval, TimeSpan FailOpen, TimeSpan TimeToLive);
 
-/// <summary>The containers' way to the outside world: <c>meshnet.egress</c>.</summary>
-/// <param name="Gateway">Whose bridge plugin containers use.</param>
-/// <param name="Bridges">How the bridges are kept.</param>
+/// <summary>The containers' egress: <c>meshnet.egress</c>.</summary>
+/// <param name="Gateway">Which bridge plugin containers use.</param>
+/// <param name="Bridges">The bridges' subnets and timers.</param>
 public sealed record GatewayBridgeSettings(GatewayKind Gateway, GatewaySettings Bridges);
 
-/// <summary>Whose bridge gives plugin containers their way out.</summary>
+/// <summary>The bridge that provides egress for plugin containers.</summary>
 public enum GatewayKind
 {
     /// <summary>Docker's docker_gwbridge.</summary>
@@ -94,7 +91,7 @@ public enum GatewayKind
 /// <summary>The HTTP interface: <c>meshnet.management</c>.</summary>
 /// <param name="Listen">Where it listens.</param>
 /// <param name="IsReadOnly">Every method that changes something is refused.</param>
-/// <param name="Token">What a changing request must carry; null when none may.</param>
+/// <param name="Token">The bearer token for write requests; null if none are allowed.</param>
 public sealed record ManagementSettings(IPEndPoint Listen, bool IsReadOnly, string? Token)
 {
     /// <summary>What every path begins with, such as <c>/meshnet-one</c>; empty for nothing.</summary>
@@ -103,13 +100,13 @@ public sealed record ManagementSettings(IPEndPoint Listen, bool IsReadOnly, stri
     /// <summary>For TLS; null: without.</summary>
     public CertificateFiles? Certificate { get; init; }
 
-    /// <summary>From one client, on average; twice as many may come at once.</summary>
+    /// <summary>The rate limit per client, with bursts of twice as many.</summary>
     public int RequestsPerSecond { get; init; } = 100;
 
-    /// <summary>How many answers that never end may be under way.</summary>
+    /// <summary>The limit on open event streams.</summary>
     public int StreamsMax { get; init; } = 64;
 
-    /// <summary>Without the token: settings get printed.</summary>
+    /// <summary>Omits the token: settings get printed.</summary>
     public override string ToString() => $"{Listen}, {(IsReadOnly ? "read-only" : "writable with a token")}";
 }
 

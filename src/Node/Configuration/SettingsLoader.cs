@@ -44,7 +44,7 @@ public static class SettingsLoader
 
     internal static HoconConfig LoadReference() => HoconReader.FromResource(Reference, typeof(SettingsLoader).Assembly);
 
-    /// <summary>Nobody has set it.</summary>
+    /// <summary>Whether the value still comes from reference.conf.</summary>
     internal static bool IsDefault(HoconValue value) => value.Origin.Source == Reference;
 
     internal static MeshNetSettings Read(HoconConfig config) => Check(config, new SettingsReader(config, Root));
@@ -73,7 +73,7 @@ public static class SettingsLoader
         int vxlanPort = root.Port("vxlan-port");
         if (vxlanPort == gossipPort)
         {
-            throw root.RefuseBeside("vxlan-port", "another port than", "gossip-port");
+            throw root.RefuseBeside("vxlan-port", "different from", "gossip-port");
         }
 
         IPAddress? advertise = root.Address("advertise");
@@ -106,7 +106,7 @@ public static class SettingsLoader
     private static IPAddress? ReadExternal(SettingsReader root) =>
         root.Address("advertise-external") is not { } external ? null
         : external.AddressFamily == AddressFamily.InterNetwork ? external
-        : throw root.Refuse("advertise-external", "an IPv4 address: nothing has to translate IPv6");
+        : throw root.Refuse("advertise-external", "an IPv4 address: IPv6 needs no NAT");
 
     /// <summary>All addresses of the family in which the node is reached; IPv4 when that is left to the routes.</summary>
     private static IPAddress ReadListenAddress(SettingsReader root, IPAddress? advertise)
@@ -122,13 +122,13 @@ public static class SettingsLoader
     }
 }
 
-/// <summary>Settings, and by its path what was written for each.</summary>
+/// <summary>The settings, and the source text of each by path.</summary>
 public sealed record LoadedSettings(MeshNetSettings Settings, ImmutableSortedDictionary<string, WrittenSetting> Texts);
 
 /// <summary>One setting as it was written.</summary>
 /// <param name="Value">A text without quotes; a list in HOCON's notation.</param>
 /// <param name="From">"default", a file with line and column, or what else set it.</param>
-/// <param name="IsSecret">The value is to be shown to nobody.</param>
+/// <param name="IsSecret">The value must never be displayed.</param>
 public sealed record WrittenSetting(string Value, string From, bool IsSecret = false)
 {
     public const string Default = "default";
@@ -139,6 +139,6 @@ public sealed record WrittenSetting(string Value, string From, bool IsSecret = f
 
 /// <summary>One setting from the command line.</summary>
 /// <param name="Key">Below <c>meshnet</c>, for example <c>state-dir</c>.</param>
-/// <param name="Value">As it would stand in a file, without quotes.</param>
+/// <param name="Value">As it would be written in a file, without quotes.</param>
 /// <param name="Source">What error messages call it, for example <c>--state-dir</c>.</param>
 public sealed record SettingOverride(string Key, string Value, string Source);

@@ -4,7 +4,7 @@ namespace MeshNet.Node.Configuration;
 
 /// <summary>
 /// Reads typed values below one path, within ranges, and keeps track of which keys were read. A value that is not allowed
-/// throws <see cref="HoconException"/> with the place it was written at, its key, itself, and what is allowed.
+/// throws <see cref="HoconException"/> with its location, key and value, and what is allowed.
 /// </summary>
 internal sealed class SettingsReader
 {
@@ -26,14 +26,14 @@ internal sealed class SettingsReader
     /// <summary>The full paths of all keys that were read, by this reader and those of its sections.</summary>
     public IReadOnlyCollection<string> ReadPaths => _read;
 
-    /// <summary>Those of them whose values are to be shown to nobody.</summary>
+    /// <summary>The paths whose values must never be displayed.</summary>
     public IReadOnlySet<string> SecretPaths => _secret;
 
     public SettingsReader Section(string name) => new(_config, Prefix(_config, _prefix + name), _read, _secret);
 
     public string Text(string key) => _config.GetString(Path(key))!;
 
-    /// <summary>A text that is to be shown to nobody.</summary>
+    /// <summary>Reads a string that must never be displayed.</summary>
     public string Secret(string key)
     {
         _secret.Add(_prefix + key);
@@ -53,7 +53,7 @@ internal sealed class SettingsReader
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         TimeSpan value = _config.GetTimeSpan(Path(key), allowInfinite: false);
-        // HOCON would take 30 for 30 ms, and whoever writes it mostly means seconds.
+        // HOCON reads a bare 30 as 30 ms, but users usually mean seconds.
         if (value != TimeSpan.Zero && char.IsAsciiDigit(Text(key)[^1]))
         {
             throw Refuse(key, "given with its unit, such as 500ms, 2s or 1h");
@@ -87,7 +87,7 @@ internal sealed class SettingsReader
     {
         "" => null,
         var text when Messages.Ipv6Subnet.TryParse(text, out Ipv6Subnet subnet) => subnet,
-        _ => throw Refuse(key, "an IPv6 subnet with only zeros behind the prefix, such as fd12:3456:789a:1::/64"),
+        _ => throw Refuse(key, "an IPv6 subnet without host bits, such as fd12:3456:789a:1::/64"),
     };
 
     public T Choice<T>(string key, params ReadOnlySpan<(string Name, T Value)> choices)
@@ -104,7 +104,7 @@ internal sealed class SettingsReader
         throw Refuse(key, string.Join(" or ", choices.ToArray().Select(choice => choice.Name)));
     }
 
-    /// <summary>Addresses with or without a port; without, that of DNS.</summary>
+    /// <summary>Reads addresses with an optional port, which defaults to 53.</summary>
     public IReadOnlyList<IPEndPoint> Resolvers(string key) =>
     [
         .. _config.GetStringList(Path(key)).Select(text => IPEndPoint.TryParse(text, out IPEndPoint? endPoint) && IsWhole(text, endPoint.Address)
@@ -113,8 +113,8 @@ internal sealed class SettingsReader
     ];
 
     /// <summary>The error for a value that is not allowed.</summary>
-    /// <param name="key">Whose value.</param>
-    /// <param name="allowed">What could be there instead.</param>
+    /// <param name="key">The offending key.</param>
+    /// <param name="allowed">The allowed values, in words.</param>
     public HoconException Refuse(string key, string allowed)
     {
         string path = _prefix + key;
@@ -122,10 +122,10 @@ internal sealed class SettingsReader
         return new(value.Origin, $"{path} is {(value is HoconScalar scalar ? $"'{scalar.Text}'" : value)}; it must be {allowed}");
     }
 
-    /// <summary>The error for a value that does not go with another one; its place is that of the one which somebody set.</summary>
-    /// <param name="key">Whose value.</param>
-    /// <param name="relation">What it has to be in words that the other key follows, such as "less than".</param>
-    /// <param name="other">The other key: of this section, or of another with that one's name.</param>
+    /// <summary>The error for two conflicting values; its location is that of the one that the user set.</summary>
+    /// <param name="key">The offending key.</param>
+    /// <param name="relation">The required relation to the other key, such as "less than".</param>
+    /// <param name="other">The other key: relative to this section, or prefixed with its own section.</param>
     public HoconException RefuseBeside(string key, string relation, string other)
     {
         string path = _prefix + key;
@@ -139,7 +139,7 @@ internal sealed class SettingsReader
     /// <summary>Where the value of a key was written.</summary>
     public HoconOrigin OriginOf(string key) => _config.GetValue(_prefix + key)!.Origin;
 
-    /// <summary>The framework also reads 10.1 as 10.0.0.1 and 5 as 0.0.0.5, which nobody intends.</summary>
+    /// <summary>Rejects short forms: .NET reads 10.1 as 10.0.0.1 and 5 as 0.0.0.5.</summary>
     private static bool IsWhole(string text, IPAddress address) =>
         address.AddressFamily != AddressFamily.InterNetwork || text.Count(character => character == '.') == 3;
 

@@ -3,8 +3,8 @@ using MeshNet.Hocon;
 namespace MeshNet.Node.Configuration;
 
 /// <summary>
-/// Refuses keys that nothing reads: a setting with a typo, or outside of <c>meshnet { }</c>, would otherwise be ignored in silence. Other roots
-/// are nobody's business: a file may hold the settings of several programs, and names to refer to.
+/// Rejects unknown keys: a misspelt setting, or one outside <c>meshnet { }</c>, would otherwise be silently ignored. Other roots are allowed: a file may hold the
+/// settings of several programs, and values for substitutions.
 /// </summary>
 internal static class UnknownKeys
 {
@@ -23,7 +23,7 @@ internal static class UnknownKeys
 
     private static bool IsBelow(string path, string root) => path == root || path.StartsWith(root + ".", StringComparison.Ordinal);
 
-    /// <summary>With the root in front of it, or with one written correctly, it would be a setting but for a typo.</summary>
+    /// <summary>Whether the path is within a typo of a setting, with or without the root prefix.</summary>
     private static bool IsMeantFor(string path, string root, IReadOnlyCollection<string> known)
     {
         const int Typo = 2;

@@ -11,22 +11,22 @@ internal sealed class Exporter : IDisposable
 {
     private const string RuntimeMeter = "System.Runtime";
 
-    /// <summary>What an operator asks of a process. Of the others some have names that Prometheus keeps for histograms.</summary>
+    /// <summary>The runtime metrics that operators need. Some of the others have names that Prometheus reserves for histograms.</summary>
     private static readonly string[] s_ofRuntime =
         ["dotnet.process.memory.working_set", "dotnet.process.cpu.time", "dotnet.gc.last_collection.heap.size", "dotnet.gc.pause.time"];
 
-    /// <summary>Of one instrument; what is beyond is added up in one. OpenTelemetry takes the memory for all of them at once.</summary>
+    /// <summary>Cardinality limit per instrument; the excess is summed into one series. OpenTelemetry preallocates memory for all of them.</summary>
     private const int SeriesMax = 200;
 
-    /// <summary>Of one with labels of networks: three for each.</summary>
+    /// <summary>Cardinality limit for instruments labelled by network, which have three series per network.</summary>
     private const int NetworkSeriesMax = 15_000;
 
     private readonly Meter _meter = new(Instruments.MeterName);
     private readonly MeterProvider _provider;
     private readonly RequestDelegate _serve;
 
-    /// <param name="application">Of which only this is made.</param>
-    /// <param name="latest">The daemon's figures.</param>
+    /// <param name="application">An application builder used only for the scrape endpoint.</param>
+    /// <param name="latest">Returns the daemon's latest statistics.</param>
     public Exporter(IApplicationBuilder application, Func<Figures> latest)
     {
         Instruments.Observe(_meter, latest);
@@ -35,7 +35,7 @@ internal sealed class Exporter : IDisposable
             .AddView(View)
             .AddPrometheusExporter(options =>
             {
-                // What is served is as old as the figures, which are made anew for each request.
+                // No caching: the statistics are collected for each scrape.
                 options.ScrapeResponseCacheDurationMilliseconds = 0;
                 options.ScopeInfoEnabled = false;
                 options.TargetInfoEnabled = false;
@@ -55,5 +55,5 @@ internal sealed class Exporter : IDisposable
 
     private static MetricStreamConfiguration View(Instrument instrument) => instrument.Meter.Name == RuntimeMeter && !s_ofRuntime.Contains(instrument.Name)
         ? MetricStreamConfiguration.Drop
-        : new() { CardinalityLimit = Instruments.AreOfNetworks(instrument) ? NetworkSeriesMax : SeriesMax };
+        : new() { CardinalityLimit = Instruments.IsPerNetwork(instrument) ? NetworkSeriesMax : SeriesMax };
 }

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace MeshNet.Node.Metrics;
 
-/// <summary>Makes instruments whose values are read from the latest figures.</summary>
+/// <summary>Creates observable instruments that read the latest statistics.</summary>
 internal sealed class FigureReader(Meter meter, Func<Figures> latest)
 {
     public void Gauge(string name, string help, Func<Figures, Values> read) =>
@@ -16,7 +16,7 @@ internal sealed class FigureReader(Meter meter, Func<Figures> latest)
 /// <summary>The values of one instrument, each with its labels. What is not known is left out.</summary>
 internal sealed class Values : List<Measurement<long>>
 {
-    /// <summary>Those of all items together.</summary>
+    /// <summary>Concatenates the values of all items.</summary>
     public static Values Of<T>(IEnumerable<T>? items, Func<T, Values> read)
     {
         Values all = new();
@@ -43,7 +43,7 @@ internal sealed class Values : List<Measurement<long>>
 
 internal static class Label
 {
-    /// <summary>The name of an enumeration's value as Prometheus' users write it: "foreign_cluster".</summary>
+    /// <summary>An enum value as a Prometheus label value, in snake_case: "foreign_cluster".</summary>
     public static string Of<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 }

@@ -4,12 +4,12 @@ using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Metrics;
 
-/// <summary>What a daemon says about itself at one moment.</summary>
-/// <param name="Told">By its actors; null while this host is in no mesh.</param>
-/// <param name="Admin">By its admin system; null where that is off.</param>
-/// <param name="Status">What <c>meshnet status</c> makes of it.</param>
+/// <summary>A snapshot of a daemon's statistics.</summary>
+/// <param name="Told">The actors' reports; null while this host is in no mesh.</param>
+/// <param name="Admin">The admin system's report; null if it is disabled.</param>
+/// <param name="Status">The report that <c>meshnet status</c> prints.</param>
 public sealed record Figures(ActorAnswers? Told, AdminStatus? Admin, StatusReport Status)
 {
-    /// <summary>The members of that status; null when they are not known.</summary>
+    /// <summary>The number of members with a status; null if unknown.</summary>
     public long? Count(MemberStatus status) => Told?.Members?.Members.Values.Count(member => member.Status == status);
 }

@@ -6,8 +6,8 @@ using MeshNet.Protocol.AdminCluster;
 namespace MeshNet.Node.Metrics;
 
 /// <summary>
-/// Everything that is measured: each instrument's name, unit and help. What takes time is recorded as it happens, once somebody listens. All
-/// else is read from the daemon's own figures when somebody asks, and counts from the daemon's start.
+/// All metrics, with name, unit and help. Durations are recorded as they occur, once there is a listener. The rest are read from the daemon's statistics at each
+/// scrape, and count from the daemon's start.
 /// </summary>
 public static class Instruments
 {
@@ -34,7 +34,7 @@ public static class Instruments
 
     public static void Converged(TimeSpan after) => s_convergence.Record(after.TotalSeconds);
 
-    /// <param name="since">When it began, by <see cref="Stopwatch.GetTimestamp"/>; so for the others.</param>
+    /// <param name="since">The start time from <see cref="Stopwatch.GetTimestamp"/>, as in the methods below.</param>
     public static void PluginCalled(string method, string result, long since) =>
         s_pluginCalls.Record(Since(since), new("method", method), new("result", result));
 
@@ -42,7 +42,7 @@ public static class Instruments
 
     public static void Committed(string result, long since) => s_commits.Record(Since(since), new KeyValuePair<string, object?>("result", result));
 
-    /// <summary>Makes the instruments that read the latest figures. They end with the meter that they are given.</summary>
+    /// <summary>Creates the observable instruments. They are disposed with the meter.</summary>
     internal static void Observe(Meter meter, Func<Figures> latest)
     {
         FigureReader read = new(meter, latest);
@@ -52,8 +52,8 @@ public static class Instruments
         ObserveHost(read);
     }
 
-    /// <summary>It has values for each network, and not only a few.</summary>
-    internal static bool AreOfNetworks(Instrument instrument) => instrument.Name is Addresses or Endpoints;
+    /// <summary>Whether the instrument has series per network, and so a high cardinality.</summary>
+    internal static bool IsPerNetwork(Instrument instrument) => instrument.Name is Addresses or Endpoints;
 
     private static void ObserveMesh(FigureReader read)
     {
@@ -106,15 +106,15 @@ public static class Instruments
         }), Bytes);
         read.Counter("meshnet.gossip.drops", "Gossip messages dropped, mostly on arrival.", now =>
             Values.Of(now.Told?.Transport?.Dropped, drop => new() { { drop.Value, "reason", Label.Of(drop.Key) } }));
-        read.Gauge("meshnet.records", "Records in this host's copy of the mesh's state.", now => new() { now.Told?.Gossip?.Records });
+        read.Gauge("meshnet.records", "Records in this host's replica of the mesh's state.", now => new() { now.Told?.Gossip?.Records });
     }
 
     private static void ObserveHost(FigureReader read)
     {
         read.Gauge("meshnet.build.info", "Always 1; the version is in the label.", now => new() { { 1, "version", now.Status.Version } });
-        read.Gauge("meshnet.ready", "1 while this host is in a mesh and takes work, else 0.", now => new() { now.Status.State == "ready" });
+        read.Gauge("meshnet.ready", "1 while this host is in a mesh and ready to serve, else 0.", now => new() { now.Status.State == "ready" });
         read.Gauge("meshnet.problems", "Problems that 'meshnet status' lists.", now => new() { now.Status.Problems.Length });
-        read.Gauge("meshnet.docker.up", "1 while this host's Docker engine answers, else 0.", now => new() { now.Told?.Docker?.Reachable });
+        read.Gauge("meshnet.docker.up", "1 while this host's Docker engine is reachable, else 0.", now => new() { now.Told?.Docker?.Reachable });
         read.Counter("meshnet.netlink.requests", "Netlink requests sent to the kernel.", _ => new() { NetlinkCounters.Requests });
         read.Counter("meshnet.netlink.errors", "Netlink requests that failed. ENOENT and EEXIST are often expected.", _ =>
             Values.Of(NetlinkCounters.Refusals, refused => new() { { refused.Value, "error", refused.Key } }));

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace MeshNet.Node.Metrics;
 
-/// <summary>Serves the instruments to Prometheus. The exporter is loaded for the first request: without one nobody pays for it.</summary>
+/// <summary>Serves the instruments to Prometheus. The exporter is loaded on the first scrape, so it costs nothing if unused.</summary>
 internal sealed class MetricsPage(IMeshControl control) : IDisposable
 {
     private readonly Lock _gate = new();

@@ -8,8 +8,8 @@ using Microsoft.Net.Http.Headers;
 namespace MeshNet.Node.WebPage;
 
 /// <summary>
-/// The page of <c>/meshnet/ui</c>, which shows in a browser what the other routes answer. Its files are part of the program and need nothing from
-/// elsewhere; the browser is told to take nothing from elsewhere either, and to run no code but theirs.
+/// Serves the web UI at <c>/meshnet/ui</c>, a view of the other API routes. Its files are embedded and self-contained, and the Content-Security-Policy forbids other
+/// origins and inline code.
 /// </summary>
 internal static class PageRoutes
 {
@@ -35,7 +35,7 @@ internal static class PageRoutes
         routes.MapGet($"{Path}/{{file}}", file);
     }
 
-    /// <summary>The page names its files and its questions relative to its own path, so that both hold behind a proxy.</summary>
+    /// <summary>The page uses relative URLs for its files and API calls, so that it works behind a reverse proxy.</summary>
     private static Task SendStartAsync(HttpContext context)
     {
         if (!context.Request.Path.Value!.EndsWith('/'))

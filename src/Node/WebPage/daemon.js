@@ -6,7 +6,7 @@ const FlockMilliseconds = 300;
 /** What it answers to a route below /meshnet/. A failure is thrown as its sentence. */
 export async function ask(path) {
   const response = await fetch(path).catch(() => {
-    throw new Error('the daemon does not answer');
+    throw new Error('the daemon is unreachable');
   });
   const answer = await response.json();
   if (!response.ok) {

@@ -54,7 +54,7 @@ export class Hosts {
 
   #row(host) {
     const lost = this.#lost.get(host.Id);
-    const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken way') : 'answers') : 'no answer';
+    const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : 'unreachable';
     return {
       key: host.Id,
       cells: [host.Name, state, plural(host.Endpoints, 'container')],
@@ -67,14 +67,14 @@ export class Hosts {
     const hosts = this.answering.length;
     const all = (hosts * (hosts - 1)) / 2;
     const broken = this.ways.broken.length;
-    const tried = this.ways.count < all ? `; ${number(this.ways.count)} of ${number(all)} tried so far` : '';
-    return all === 0 ? '' : broken === 0 && tried === '' ? `All ${number(all)} ways are open` : `${plural(broken, 'broken way')}${tried}`;
+    const tried = this.ways.count < all ? `; ${number(this.ways.count)} of ${number(all)} probed so far` : '';
+    return all === 0 ? '' : broken === 0 && tried === '' ? `All ${number(all)} paths are open` : `${plural(broken, 'broken path')}${tried}`;
   }
 
   #details() {
     const host = this.#hosts.find(known => known.Id === this.#chosen);
     return !host ? [] : [
-      element('p', {}, `${host.Name}: MeshNet ${host.Version || 'of an unknown version'}, gossip at ${host.Address}${host.Voter ? ', votes on members' : ''}`),
+      element('p', {}, `${host.Name}: MeshNet ${host.Version || 'of an unknown version'}, gossip at ${host.Address}${host.Voter ? ', voter' : ''}`),
       element('button', { type: 'button', click: () => this.showContainers(host.Name) }, 'Show its containers'),
     ];
   }

@@ -46,7 +46,7 @@ async function refresh() {
   byId('place').textContent = isInMesh ? `seen from ${status.Node}` : '';
   const [problems, nodes, rows, endpoints] = await Promise.all([findProblems(status), ...(isInMesh ? ['nodes', 'networks', 'endpoints'].map(ask) : [[], [], []])]);
   told = problems;
-  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} answer · ${plural(rows.length, 'network')} · ${plural(endpoints.length, 'container')}`;
+  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(endpoints.length, 'container')}`;
   hosts.show(nodes);
   containers.show(endpoints);
   show();
@@ -57,7 +57,7 @@ async function refresh() {
 
 async function findProblems(status) {
   canAsk = Boolean(status.Admin);
-  byId('survey-trouble').textContent = canAsk || status.Node === '' ? '' : 'Other hosts are not asked, because meshnet.admin.enabled is off here.';
+  byId('survey-trouble').textContent = canAsk || status.Node === '' ? '' : 'Other hosts are not queried, because meshnet.admin.enabled is off here.';
   return canAsk ? ask('survey/problems') : status.Problems.map(Text => ({ Text, Hosts: [status.Node || 'this host'] }));
 }
 

@@ -14,7 +14,7 @@ export function showProblems(problems) {
     return;
   }
 
-  byId('verdict').textContent = problems.length === 0 ? 'All is well' : plural(problems.length, 'problem');
+  byId('verdict').textContent = problems.length === 0 ? 'No problems' : plural(problems.length, 'problem');
   byId('problems').dataset.state = problems.length === 0 ? 'well' : 'broken';
   const shown = problems.slice(0, all ? undefined : ShownAtFirst).map(problem);
   if (shown.length < problems.length) {
@@ -30,6 +30,6 @@ export function showProblems(problems) {
 
 function problem({ Text, Hosts, Command }) {
   const commands = Command ? [Command] : commandsIn(Text);
-  const place = element('p', { class: 'aside' }, Hosts.length > NamedMost ? `${number(Hosts.length)} hosts say so` : `on ${Hosts.join(', ')}`);
+  const place = element('p', { class: 'aside' }, Hosts.length > NamedMost ? `${number(Hosts.length)} hosts report this` : `on ${Hosts.join(', ')}`);
   return element('li', {}, element('p', {}, Text), place, ...commands.map(text => command(text)));
 }

@@ -18,7 +18,7 @@ export function ring(hosts, ways, chosen, choose) {
   const bottom = Math.max(0, ...[...places.values()].map(({ y }) => y)) + 30;
   const picture = shape(
     'svg',
-    { viewBox: isNamed ? `-170 -125 340 ${125 + bottom}` : '-110 -110 220 220', role: 'img', 'aria-label': 'The hosts in a ring, and the ways between them' },
+    { viewBox: isNamed ? `-170 -125 340 ${125 + bottom}` : '-110 -110 220 220', role: 'img', 'aria-label': 'The hosts in a ring, and the paths between them' },
     ...lines(hosts.filter(isUp), ways, chosen, places),
     ...hosts.map(host => dot(host, places.get(host.Id), host.Id === chosen ? size * 1.5 : isUp(host) ? size : Math.max(size, DownLeast))),
     ...(isNamed ? hosts.map(host => label(host, places.get(host.Id))) : []));

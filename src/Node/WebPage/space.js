@@ -11,7 +11,7 @@ const HueStep = 137.5;
 /** What is used of a space, and how the rest is told. */
 const Words = {
   address: ({ Addresses, Used, Resting }) =>
-    `${plural(Addresses, 'address', 'addresses')}, ${number(Used - Resting)} used, ${number(Resting)} resting, ${number(Addresses - Used)} free`,
+    `${plural(Addresses, 'address', 'addresses')}, ${number(Used - Resting)} used, ${number(Resting)} recently released, ${number(Addresses - Used)} free`,
   network: ({ Addresses, Used }) => `${plural(Addresses, 'address', 'addresses')}, ${plural(Used, 'network')}`,
 };
 

@@ -41,7 +41,7 @@ export class Trace {
 
   async #follow(from, to) {
     const pair = this.#chosen;
-    this.#show(element('p', {}, 'Following the way from ', element('strong', {}, from.Name), ' to ', element('strong', {}, to.Name), ' …'));
+    this.#show(element('p', {}, 'Tracing the path from ', element('strong', {}, from.Name), ' to ', element('strong', {}, to.Name), ' …'));
     const result = await ask(`survey/trace/${from.Id}/${to.Id}`).then(report => describe(report, from, to), error => [element('p', { class: 'broken' }, error.message)]);
     if (this.#chosen === pair) {
       this.#show(...result);
