@@ -1,7 +1,7 @@
 namespace MeshNet.Actors;
 
 /// <summary>Base class of reconcilers: applies each mesh view to this host, and resyncs periodically to repair drift.</summary>
-public abstract class KeeperActor : TaskActor, IWithTimers, IBlocks
+public abstract class ReconcilerActor : TaskActor, IWithTimers, IBlocks
 {
     private const string RoundTimer = "round";
 
@@ -9,7 +9,7 @@ public abstract class KeeperActor : TaskActor, IWithTimers, IBlocks
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     /// <param name="round">The resync interval.</param>
-    protected KeeperActor(IActorRef mesh, TimeSpan round)
+    protected ReconcilerActor(IActorRef mesh, TimeSpan round)
     {
         (Mesh, _round) = (mesh, round);
         Receive<MeshView>(view =>

@@ -28,7 +28,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
         Assert.All(files, file => Assert.True(file.Success, "a file is not root's, can be changed by others, or runs with more rights than its caller"));
         Assert.Empty(Needed.Except(files.Select(file => file.Groups["path"].Value)));
         // Debian's places for programs, units, documents and settings; /opt and /usr/local belong to others.
-        Assert.DoesNotContain(files, file => !ConcurrencyLimit().IsMatch(file.Groups["path"].Value));
+        Assert.DoesNotContain(files, file => !AllowedPath().IsMatch(file.Groups["path"].Value));
     }
 
     /// <summary>A root process that parses containers' packets needs ASLR, which Linux gives only to a position-independent executable.</summary>
@@ -100,5 +100,5 @@ public sealed partial class PackageTests(BuiltPackages packages)
     private static partial Regex ListedFile();
 
     [GeneratedRegex("^(/|/etc(/meshnet.*)?|/usr|/usr/(bin|lib|share)|/usr/bin/meshnet|/usr/(lib|share/doc)/meshnet(/.*)?|/usr/lib/systemd.*|/usr/share/(bash-completion|doc|fish|man|zsh).*)$")]
-    private static partial Regex ConcurrencyLimit();
+    private static partial Regex AllowedPath();
 }

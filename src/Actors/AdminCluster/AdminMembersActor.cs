@@ -31,7 +31,7 @@ internal sealed class AdminMembersActor : ReceiveActor
             _quarantined.Add(new UniqueAddress(shut.Address, shut.Uid));
             _cluster.SendCurrentClusterState(Self);
         });
-        Receive<ThisActorSystemQuarantinedEvent>(_ => supervisor.Tell(new AdminShutOut(system), ActorRefs.NoSender));
+        Receive<ThisActorSystemQuarantinedEvent>(_ => supervisor.Tell(new AdminExpelled(system), ActorRefs.NoSender));
     }
 
     protected override void PreStart()

@@ -40,4 +40,4 @@ internal sealed record AdminFailed(Exception Cause);
 internal sealed record AdminMembersSeen(ActorSystem System, IReadOnlyList<AdminMember> Members, bool HasConverged);
 
 /// <summary>An admin system has terminated, or the other members have quarantined it.</summary>
-internal sealed record AdminShutOut(ActorSystem System);
+internal sealed record AdminExpelled(ActorSystem System);

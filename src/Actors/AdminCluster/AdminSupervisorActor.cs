@@ -24,7 +24,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly List<IActorRef> _waiting = [];
     private Task<ActorSystem>? _making;
-    private AdminLife? _life;
+    private AdminSystemRun? _life;
     private MembershipView? _view;
     private string? _error;
     private int _restarts;
@@ -50,7 +50,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
             _life!.See(seen.Members);
             Execute(_supervisor.See(Now, seen.Members, seen.HasConverged));
         });
-        Receive<AdminShutOut>(shut => shut.System == _life?.System, _ =>
+        Receive<AdminExpelled>(shut => shut.System == _life?.System, _ =>
         {
             _expulsions++;
             Execute(_supervisor.ShutOut(Now));
@@ -70,7 +70,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
             EndAsync().PipeTo(Sender, success: () => Akka.Done.Instance);
         });
         Receive<AdminMembersSeen>(_ => { });
-        Receive<AdminShutOut>(_ => { });
+        Receive<AdminExpelled>(_ => { });
     }
 
     /// <param name="membership">Answers <see cref="GetMembershipView"/> and takes <see cref="MoveAdmin"/>.</param>
@@ -166,7 +166,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
 
         _making = null;
         _error = null;
-        _life = new AdminLife(made.System, Self);
+        _life = new AdminSystemRun(made.System, Self);
         _waiting.ForEach(asker => asker.Tell(made.System));
         _waiting.Clear();
         Execute(_supervisor.Started(Now, _life.Start));
@@ -194,7 +194,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
 
     private AdminStatus Status() => new(
         _life?.Members ?? [],
-        _view?.Members.Values.Count(member => member.Status == MemberStatus.Alive && member.Admin != AdminPlace.None) ?? 0,
+        _view?.Members.Values.Count(member => member.Status == MemberStatus.Alive && member.Admin != AdminPosition.None) ?? 0,
         _restarts,
         _expulsions,
         _error);
@@ -208,7 +208,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
     /// <summary>Terminates the running admin system, or a starting one as soon as it is up.</summary>
     private async Task EndAsync()
     {
-        AdminLife? life = _life;
+        AdminSystemRun? life = _life;
         Task<ActorSystem>? making = _making;
         _life = null;
         _making = null;

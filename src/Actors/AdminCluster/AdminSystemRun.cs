@@ -4,7 +4,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>One run of the admin system. It joins at most one Akka cluster.</summary>
-internal sealed class AdminLife
+internal sealed class AdminSystemRun
 {
     /// <summary>A downed member terminates by itself within a second.</summary>
     private static readonly TimeSpan DownTimeout = TimeSpan.FromSeconds(3);
@@ -12,17 +12,17 @@ internal sealed class AdminLife
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
     private readonly AkkaCluster _cluster;
-    private readonly SilentHosts _silent;
+    private readonly UnreachableHosts _silent;
 
     /// <param name="supervisor">Notified of member changes and of termination.</param>
-    public AdminLife(ActorSystem system, IActorRef supervisor)
+    public AdminSystemRun(ActorSystem system, IActorRef supervisor)
     {
         System = system;
         _cluster = AkkaCluster.Get(system);
-        _silent = SilentHosts.Of(system.EventStream);
+        _silent = UnreachableHosts.Of(system.EventStream);
         system.ActorOf(PropsFactory.Create(() => new AdminMembersActor(supervisor)), "island");
         system.WhenTerminated.ContinueWith(
-            _ => supervisor.Tell(new AdminShutOut(system), ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            _ => supervisor.Tell(new AdminExpelled(system), ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
     public ActorSystem System { get; }

@@ -10,19 +10,19 @@ namespace MeshNet.Actors.AdminCluster;
 /// </summary>
 public sealed class MembershipDetector(Config config, EventStream events) : PhiAccrualFailureDetector(config, events)
 {
-    private readonly SilentHosts _silent = SilentHosts.Of(events);
+    private readonly UnreachableHosts _silent = UnreachableHosts.Of(events);
 
     public override bool IsAvailable => !_silent.Contains(Address);
 }
 
 /// <summary>Admin cluster members that are no longer alive. Keyed by event stream, the only shared object that Akka passes to a detector.</summary>
-internal sealed class SilentHosts
+internal sealed class UnreachableHosts
 {
-    private static readonly ConditionalWeakTable<EventStream, SilentHosts> s_ofSystems = [];
+    private static readonly ConditionalWeakTable<EventStream, UnreachableHosts> s_ofSystems = [];
 
     private volatile ImmutableSortedSet<string> _addresses = [];
 
-    public static SilentHosts Of(EventStream events) => s_ofSystems.GetOrCreateValue(events);
+    public static UnreachableHosts Of(EventStream events) => s_ofSystems.GetOrCreateValue(events);
 
     public void Are(IEnumerable<NodeId> hosts) =>
         _addresses = hosts.Select(host => AdminAddress.Of(host).ToString()).ToImmutableSortedSet(StringComparer.Ordinal);

@@ -35,7 +35,7 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
     }
 
     /// <summary>False if the plan cannot have changed: most views change only endpoints of networks that are not routed.</summary>
-    public static bool IsMoved(MeshView last, MeshView view) =>
+    public static bool HasRelevantChange(MeshView last, MeshView view) =>
         last.Self != view.Self || last.IsSynced != view.IsSynced || !ReferenceEquals(last.Nodes, view.Nodes) || !ReferenceEquals(last.Bridges, view.Bridges)
         || view.Networks.ChangedSince(last.Networks).Any(id => RoutedNetwork.IsRouted(view.Networks.GetValueOrDefault(id) ?? last.Networks[id]));
 

@@ -3,7 +3,7 @@ using MeshNet.Actors.GatewayBridge;
 namespace MeshNet.Actors.Bridges;
 
 /// <summary>Reconciles this host's routes and firewall rules for exported bridges and routed networks. Changes nothing until the replica is synced.</summary>
-public sealed class BridgesActor : KeeperActor
+public sealed class BridgesActor : ReconcilerActor
 {
     /// <summary>The resync interval: bounds how long drift or a changed underlay route goes unnoticed.</summary>
     private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10);
@@ -25,7 +25,7 @@ public sealed class BridgesActor : KeeperActor
 
     protected override void OnView(MeshView? former, MeshView view)
     {
-        if (former is null || BridgePlan.IsMoved(former, view))
+        if (former is null || BridgePlan.HasRelevantChange(former, view))
         {
             Follow(resync: false);
         }

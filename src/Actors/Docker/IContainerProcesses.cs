@@ -47,8 +47,8 @@ public interface IContainerProcesses
 /// <param name="Id">0 when none came up in time.</param>
 /// <param name="Error">Why it is not held; empty if it is, or need not be.</param>
 /// <param name="Hold">Resumes the process when disposed; null if it is not held.</param>
-/// <param name="HasGoneOn">Whether the hold timed out and the process resumed; null if it is not held.</param>
-public sealed record StartingProcess(int Id, string Error = "", IDisposable? Hold = null, Func<bool>? HasGoneOn = null) : IDisposable
+/// <param name="HasResumed">Whether the hold timed out and the process resumed; null if it is not held.</param>
+public sealed record StartingProcess(int Id, string Error = "", IDisposable? Hold = null, Func<bool>? HasResumed = null) : IDisposable
 {
     public void Dispose() => Hold?.Dispose();
 }

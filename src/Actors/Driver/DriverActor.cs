@@ -17,9 +17,9 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<NetworkId, DriverChild> _children = [];
     private readonly WaitingRequests _waiting;
-    private readonly GuardKeeper _guard;
+    private readonly GuardReconciler _guard;
     private readonly BackOff _guardBackOff;
-    private readonly LookRound _resyncs;
+    private readonly ResyncQueue _resyncs;
 
     /// <summary>The multicast groups last reported to the mesh, by network.</summary>
     private readonly SortedDictionary<NetworkId, ImmutableArray<MacAddress>> _listening = [];
@@ -335,7 +335,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     private bool ResyncNetwork(NetworkId network)
     {
         DriverChild? child = _children.GetValueOrDefault(network);
-        child?.Actor.Tell(new NetworkLook(IsPeriodic: true));
+        child?.Actor.Tell(new ResyncOverlay(IsPeriodic: true));
         return child is not null;
     }
 

@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>Reconciles the VXLAN port's firewall rules with the members in the replica.</summary>
-internal sealed class GuardKeeper(IOverlayKernel kernel, ILoggingAdapter log)
+internal sealed class GuardReconciler(IOverlayKernel kernel, ILoggingAdapter log)
 {
     private (ImmutableSortedDictionary<NodeId, NodeRecord>? Nodes, bool IsSynced) _seen;
     private UnderlayGuard? _shown;

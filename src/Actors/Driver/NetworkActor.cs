@@ -34,7 +34,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
 
         Receive<MeshView>(OnView);
         Receive<ApplyView>(_ => Step(Apply));
-        Receive<NetworkLook>(resync => Step(() => Resync(resync.IsPeriodic)));
+        Receive<ResyncOverlay>(resync => Step(() => Resync(resync.IsPeriodic)));
         Receive<ObjectsDeleted>(_ => OnObjectsDeleted());
         Receive<PrepareLink>(request => Step(() => MakeLink(
             request.Link, (kernel, plan) => kernel.PrepareLink(plan, request.Link))));
@@ -68,7 +68,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
         action();
         if (_kernel.NeedsRetry && !Timers.IsTimerActive(RetryTimer))
         {
-            Timers.StartSingleTimer(RetryTimer, new NetworkLook(IsPeriodic: false), _kernel.NextRetryDelay());
+            Timers.StartSingleTimer(RetryTimer, new ResyncOverlay(IsPeriodic: false), _kernel.NextRetryDelay());
         }
 
         Context.Parent.Tell(new NetworkSnapshot(
@@ -87,7 +87,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
     {
         if (!Timers.IsTimerActive(ResyncTimer))
         {
-            Timers.StartSingleTimer(ResyncTimer, new NetworkLook(IsPeriodic: false), _settings.LinkEventDelay);
+            Timers.StartSingleTimer(ResyncTimer, new ResyncOverlay(IsPeriodic: false), _settings.LinkEventDelay);
         }
     }
 

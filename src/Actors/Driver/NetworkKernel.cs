@@ -39,7 +39,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
     public ImmutableArray<OverlayPort> Reconcile(NetworkPlan plan)
     {
         bool wasInSync = Plan is { } last && !NeedsRetry && !NetworkChange.IsStructural(last, plan) && NetworkChange.Between(last, plan).IsEmpty
-            && _localLinks.SequenceEqual(plan.Stations);
+            && _localLinks.SequenceEqual(plan.EndpointPorts);
         IsAbsent = false;
         _faults.Clear();
         OverlayReport report = kernel.Reconcile(plan);
@@ -63,7 +63,7 @@ internal sealed class NetworkKernel(NetworkId network, IOverlayKernel kernel, IL
         Plan = plan;
         Groups = report.Groups;
         FastPathError = report.FastPathError;
-        _localLinks = plan.Stations;
+        _localLinks = plan.EndpointPorts;
         if (report.Succeeded)
         {
             backOff.Reset();

@@ -25,7 +25,7 @@ internal sealed record NetworkIdle(NetworkId Network, long Requests);
 
 /// <summary>To a network's actor: run a full reconcile.</summary>
 /// <param name="IsPeriodic">A periodic resync. The age of leftover links is counted in these.</param>
-internal sealed record NetworkLook(bool IsPeriodic);
+internal sealed record ResyncOverlay(bool IsPeriodic);
 
 /// <summary>From the kernel: one of the network's links or entries was deleted or moved, possibly by the driver itself, or a container's multicast groups changed.</summary>
 internal sealed record ObjectsDeleted(NetworkId Network);

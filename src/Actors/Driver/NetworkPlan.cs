@@ -77,7 +77,7 @@ public sealed record NetworkPlan(
         ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty;
 
     /// <summary>The local endpoints whose address and MAC are known.</summary>
-    public ImmutableSortedDictionary<EndpointId, OverlayLink> Stations { get; init; } = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
+    public ImmutableSortedDictionary<EndpointId, OverlayLink> EndpointPorts { get; init; } = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
     /// <summary>The allow rules of the local endpoints that have a policy.</summary>
     public ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>> AllowEntries { get; init; } =
@@ -125,7 +125,7 @@ public sealed record NetworkChange(
         {
             IsPolicyNew = !ReferenceEquals(from.AllowEntries, to.AllowEntries)
                 && (!from.AllowEntries.Keys.SequenceEqual(to.AllowEntries.Keys) || from.AllowEntries.Any(one => !one.Value.SequenceEqual(to.AllowEntries[one.Key]))),
-            IsDirectNew = to.Direct is not null && (!to.Direct.Equals(from.Direct) || !from.Stations.SequenceEqual(to.Stations)),
+            IsDirectNew = to.Direct is not null && (!to.Direct.Equals(from.Direct) || !from.EndpointPorts.SequenceEqual(to.EndpointPorts)),
         };
     }
 }

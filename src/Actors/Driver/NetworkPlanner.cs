@@ -68,7 +68,7 @@ public sealed class NetworkPlanner
             Direct = options.IsDirect && survey is not null ? DirectMode.Of(self, hosts, survey) : null,
             Snoops = options.Multicast,
             Groups = options.Multicast ? Groups(view, network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
-            Stations = _localPorts.Links,
+            EndpointPorts = _localPorts.Links,
             AllowEntries = _localPorts.AllowEntries,
         };
     }

@@ -5,7 +5,7 @@ namespace MeshNet.Actors.Driver;
 /// requests.
 /// </summary>
 /// <param name="resync">Starts a network's resync; false if the network is gone.</param>
-internal sealed class LookRound(Func<NetworkId, bool> resync)
+internal sealed class ResyncQueue(Func<NetworkId, bool> resync)
 {
     private readonly Queue<NetworkId> _due = [];
     private NetworkId? _awaited;

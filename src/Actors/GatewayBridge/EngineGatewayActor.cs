@@ -67,7 +67,7 @@ internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
             return;
         }
 
-        if (gateway.IsPointless)
+        if (gateway.IsUnsupportedByEngine)
         {
             Report(new(NetworkName, ObjectState.Done));
             CheckAfter(_settings.ReconcileInterval);

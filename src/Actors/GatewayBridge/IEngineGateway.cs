@@ -25,7 +25,7 @@ public sealed record EngineGateway(Block? Subnet, bool IsolatesContainers, bool 
     public Ipv6Subnet? Ipv6 { get; init; }
 
     /// <summary>The engine supports no network plugins, so it never uses this bridge.</summary>
-    public bool IsPointless { get; init; }
+    public bool IsUnsupportedByEngine { get; init; }
 
     /// <summary>Docker's name for both the network and its bridge interface.</summary>
     public const string NetworkName = "docker_gwbridge";

@@ -77,11 +77,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         Receive<Received>(
             received => Process(() => _machine.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
         Receive<Received>(received => Process(() => _machine.Receive(received.From, received.Message, Now)));
-        Receive<NewerKeyHeard>(heard => Process(() => _machine.HearKey(heard.Key, Now)));
+        Receive<NewerKeyHeard>(heard => Process(() => _machine.OnNewerKeySeen(heard.Key, Now)));
         Receive<RejectReceived>(_ => Process(() => _machine.Refused(Now)));
         Receive<IMeshRequest>(OnRequest);
         Receive<MembershipView>(OnMembership);
-        Receive<MembershipEvent.RemovedByOthers>(removed => Process(() => _machine.ToldRemoved(removed.ToldBy, Now)));
+        Receive<MembershipEvent.RemovedByOthers>(removed => Process(() => _machine.OnRemovalNotice(removed.ToldBy, Now)));
         Receive<RememberPeers>(peers => Process(() => Remember(peers)));
         Receive<DescribeHost>(OnDescribed);
         Receive<Commit>(_ => Flush());

@@ -8,7 +8,7 @@ public interface IIngressKernel : IBlockingAdapter
 {
     /// <summary>Finds the address at which this host reaches a container, from the route that its replies take.</summary>
     /// <param name="processId">Any process of the container.</param>
-    IngressPlace Locate(int processId);
+    IngressLocation Locate(int processId);
 
     /// <summary>Forwards new connections as planned, assuming that the rules have not drifted. Established ones are unaffected.</summary>
     IngressReport Apply(ImmutableArray<IngressRoute> routes);
@@ -20,7 +20,7 @@ public interface IIngressKernel : IBlockingAdapter
 /// <summary>The address at which this host reaches a container.</summary>
 /// <param name="Address">Null if it is unreachable.</param>
 /// <param name="Error">Why it is unreachable, as the end of a message about the container.</param>
-public sealed record IngressPlace(uint? Address, string Error = "");
+public sealed record IngressLocation(uint? Address, string Error = "");
 
 /// <summary>The result of applying a plan.</summary>
 /// <param name="Open">The ports that now forward to their services.</param>

@@ -8,7 +8,7 @@ namespace MeshNet.Actors.Ingress;
 /// Reconciles this host's ingress ports from the mesh view, member liveness and the local containers' addresses. Rules left by a previous daemon stay until all three are
 /// known.
 /// </summary>
-public sealed class IngressActor : KeeperActor
+public sealed class IngressActor : ReconcilerActor
 {
     /// <summary>The resync interval: repairs drift, and binds a port that another program has freed.</summary>
     private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(5);
@@ -20,7 +20,7 @@ public sealed class IngressActor : KeeperActor
     private readonly RepairLog _repairs;
 
     /// <summary>The addresses of local containers; null during a lookup.</summary>
-    private readonly SortedDictionary<EndpointId, (string Container, IngressPlace? Place)> _locations = [];
+    private readonly SortedDictionary<EndpointId, (string Container, IngressLocation? Place)> _locations = [];
     private ImmutableSortedSet<NodeId>? _unreachable;
     private readonly IngressServices _known = new();
     private ImmutableArray<IngressService> _services = [];
@@ -110,12 +110,12 @@ public sealed class IngressActor : KeeperActor
 
     private void OnFound(Found found)
     {
-        if (!_locations.TryGetValue(found.Endpoint, out (string Container, IngressPlace? Place) known))
+        if (!_locations.TryGetValue(found.Endpoint, out (string Container, IngressLocation? Place) known))
         {
             return;
         }
 
-        IngressPlace place = found.Process != 0 ? _kernel.Locate(found.Process)
+        IngressLocation place = found.Process != 0 ? _kernel.Locate(found.Process)
             : new(null, $"has no process that can be found{(found.Reason.Length > 0 ? $": {found.Reason}" : "")}");
         if (place != known.Place)
         {
@@ -133,7 +133,7 @@ public sealed class IngressActor : KeeperActor
         }
 
         SortedDictionary<string, uint> places = new(StringComparer.Ordinal);
-        foreach ((string container, IngressPlace? place) in _locations.Values.Where(known => known.Place?.Address is not null))
+        foreach ((string container, IngressLocation? place) in _locations.Values.Where(known => known.Place?.Address is not null))
         {
             places[container] = place!.Address!.Value;
         }

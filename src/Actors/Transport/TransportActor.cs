@@ -166,7 +166,7 @@ public sealed class TransportActor : ReceiveActor
 
     private void NoteNewer(KeyId key)
     {
-        if (key > _session.Keys.Spoken && key != _session.NewerKey && _session.Inbox(WireType.KeyNews) is { } inbox)
+        if (key > _session.Keys.Primary && key != _session.NewerKey && _session.Inbox(WireType.KeyNews) is { } inbox)
         {
             _session.NewerKey = key;
             Deliver(inbox, 0, new NewerKeyHeard(key));

@@ -6,7 +6,7 @@ namespace MeshNet.Actors.Tunnel;
 /// Reconciles the WireGuard tunnels to other hosts while the mesh has encrypted networks, and publishes this host's public key. The private key never leaves the device,
 /// which outlives the daemon: a restart keeps the key, and a reboot generates a new one.
 /// </summary>
-public sealed class TunnelActor : KeeperActor
+public sealed class TunnelActor : ReconcilerActor
 {
     /// <summary>The resync interval: repairs drift, and picks up a newly installed WireGuard.</summary>
     private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10);

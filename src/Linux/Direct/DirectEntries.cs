@@ -10,7 +10,7 @@ internal static class DirectEntries
     public static Dictionary<MappedAddress, FrameMac> Own(OverlayPlan plan)
     {
         Dictionary<MappedAddress, FrameMac> entries = [];
-        foreach (EndpointVeth endpoint in plan.Stations)
+        foreach (EndpointVeth endpoint in plan.EndpointPorts)
         {
             foreach (SubnetAddress own in endpoint.Addresses)
             {

@@ -32,7 +32,7 @@ internal static class DirectProgram
     {
         BpfAssembler code = new();
         LoadHeaders(code, "rules");
-        TellIPv6(code, "rules");
+        BranchOnIpVersion(code, "rules");
         code.Jump("addresses");
         code.Mark("IPv4");
         code.Load(Bits32, R8, R10, Header + 12);

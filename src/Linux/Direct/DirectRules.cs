@@ -107,7 +107,7 @@ internal static class DirectRules
     /// <summary>The elements of the guard's sets: the addresses of this host's containers, and their subnets.</summary>
     public static Dictionary<string, ImmutableSortedSet<string>> GuardElements(OverlayPlan plan)
     {
-        ILookup<int, SubnetAddress> own = plan.Stations.SelectMany(endpoint => endpoint.Addresses).ToLookup(own => Family(own.Address));
+        ILookup<int, SubnetAddress> own = plan.EndpointPorts.SelectMany(endpoint => endpoint.Addresses).ToLookup(own => Family(own.Address));
         return s_families
             .SelectMany(family => new[]
             {
@@ -125,7 +125,7 @@ internal static class DirectRules
             .Where(remote => hosts.ContainsKey(remote.Vtep))
             .SelectMany(remote => remote.Addresses, (remote, address) => (address, remote.Mac, hosts[remote.Vtep]))
             .ToLookup(peer => Family(peer.address));
-        ILookup<int, (IPAddress Address, MacAddress Mac)> own = plan.Stations
+        ILookup<int, (IPAddress Address, MacAddress Mac)> own = plan.EndpointPorts
             .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (address.Address, endpoint.Mac))
             .ToLookup(one => Family(one.Address));
         Dictionary<string, ImmutableSortedSet<string>> elements = [];

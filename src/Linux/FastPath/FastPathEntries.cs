@@ -23,7 +23,7 @@ internal sealed class FastPathEntries
         Dictionary<string, int> present = ports.ToDictionary(port => port.Name, port => port.Index);
         _links = [uplinks.Vxlan, uplinks.Direct, .. present.Values];
         _unknownPorts = [.. present.Values];
-        foreach (EndpointVeth endpoint in plan.Stations)
+        foreach (EndpointVeth endpoint in plan.EndpointPorts)
         {
             if (present.TryGetValue(endpoint.LinkName, out int port))
             {
@@ -46,7 +46,7 @@ internal sealed class FastPathEntries
     public Dictionary<FrameMac, FastTarget> Targets { get; } = [];
 
     /// <summary>The allowed sources, and whether each has a network policy.</summary>
-    public Dictionary<AllowedSource, bool> Stations { get; } = [];
+    public Dictionary<AllowedSource, bool> EndpointPorts { get; } = [];
 
     /// <summary>Whether an existing entry stays although the plan differs or lacks it. A new container has its link before it is in the plan.</summary>
     public bool Keeps(FrameMac mac, int port) =>
@@ -66,7 +66,7 @@ internal sealed class FastPathEntries
             Targets[mac] = new(port, isClosed);
             foreach (AllowedSource one in AllowedSource.Of(endpoint, port))
             {
-                Stations[one] = isClosed;
+                EndpointPorts[one] = isClosed;
             }
         }
     }

@@ -58,7 +58,7 @@ internal static class FastPathProgram
         code.Store(Bits32, R10, Source, R8);
         flowCache?.RoundHash(uplinks.Vxlan);
 
-        TellIPv6(code, "bridge");
+        BranchOnIpVersion(code, "bridge");
         ReadIPv6(code);
         code.Mark("IPv4");
         ReadIPv4(code);

@@ -8,7 +8,7 @@ internal sealed class FastPathTables : IDisposable
     private const int CapacityMin = 256;
 
     private FastPathTables(FastPathUplinks uplinks, BpfProgram program, BpfMap<FrameMac, FastTarget> targets, BpfMap<AllowedSource, bool> sources) =>
-        (Uplinks, Program, Targets, Stations) = (uplinks, program, targets, sources);
+        (Uplinks, Program, Targets, EndpointPorts) = (uplinks, program, targets, sources);
 
     public FastPathUplinks Uplinks { get; }
 
@@ -17,7 +17,7 @@ internal sealed class FastPathTables : IDisposable
     public BpfMap<FrameMac, FastTarget> Targets { get; }
 
     /// <summary>The allowed sources, and whether each has a network policy.</summary>
-    public BpfMap<AllowedSource, bool> Stations { get; }
+    public BpfMap<AllowedSource, bool> EndpointPorts { get; }
 
     /// <summary>True for a program of ours, of this version or another.</summary>
     public static bool IsOurs(BpfProgram program) => program.Name.StartsWith("mn_", StringComparison.Ordinal);
@@ -48,13 +48,13 @@ internal sealed class FastPathTables : IDisposable
     /// <summary>Reconciles the maps. Correct entries are not touched.</summary>
     /// <returns>The number of changed entries, not counting those of deleted links; null when a map is too small.</returns>
     public int? Fill(FastPathEntries wanted) =>
-        Stations.Fill(wanted.Stations, (source, _) => wanted.Keeps(source), (source, _) => wanted.HasLink(source.LinkIndex))
+        EndpointPorts.Fill(wanted.EndpointPorts, (source, _) => wanted.Keeps(source), (source, _) => wanted.HasLink(source.LinkIndex))
             + Targets.Fill(wanted.Targets, (mac, target) => wanted.Keeps(mac, target.LinkIndex), (_, target) => wanted.HasLink(target.LinkIndex));
 
     public void Dispose()
     {
         Program.Dispose();
         Targets.Dispose();
-        Stations.Dispose();
+        EndpointPorts.Dispose();
     }
 }

@@ -51,7 +51,7 @@ internal static class FrameCode
     }
 
     /// <summary>Jumps to the label "IPv4" for IPv4. For IPv6, loads the rest of the header and falls through.</summary>
-    public static void TellIPv6(BpfAssembler code, string otherwise)
+    public static void BranchOnIpVersion(BpfAssembler code, string otherwise)
     {
         code.Load(BpfSize.Bits16, R0, R10, EtherType);
         code.JumpIf(R0, IsEqual, IPv4, "IPv4");

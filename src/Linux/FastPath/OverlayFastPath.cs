@@ -56,7 +56,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     {
         Link port = netlink.Links.Get(endpoint.LinkName);
         bool isClosed = endpoint.AllowEntries is not null;
-        if (AllowedSource.Of(endpoint, port.Index).All(one => tables.Stations.TrySet(one, isClosed)))
+        if (AllowedSource.Of(endpoint, port.Index).All(one => tables.EndpointPorts.TrySet(one, isClosed)))
         {
             tables.Targets.TrySet(FrameMac.Of(endpoint.Mac), new(port.Index, isClosed));
         }
@@ -68,9 +68,9 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     public void Remove(IReadOnlyCollection<Link> ports) => Edit(tables =>
     {
         HashSet<int> gone = [.. ports.Select(port => port.Index)];
-        foreach (AllowedSource source in tables.Stations.Read().Keys.Where(source => gone.Contains(source.LinkIndex)))
+        foreach (AllowedSource source in tables.EndpointPorts.Read().Keys.Where(source => gone.Contains(source.LinkIndex)))
         {
-            tables.Stations.Remove(source);
+            tables.EndpointPorts.Remove(source);
             if (tables.Targets.TryGet(source.Mac, out FastTarget target) && target.LinkIndex == source.LinkIndex)
             {
                 tables.Targets.Remove(source.Mac);
@@ -114,7 +114,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(Hook(port), Uplinks(ends)));
             bool isClosed = false;
             if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
-                && AllowedSource.Of(endpoint, port.Index).All(one => tables.Stations.TryGet(one, out isClosed)))
+                && AllowedSource.Of(endpoint, port.Index).All(one => tables.EndpointPorts.TryGet(one, out isClosed)))
             {
                 taken = isClosed || target.IsClosed ? FastPackets.EstablishedTcp : FastPackets.All;
             }
@@ -160,7 +160,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         int? changed = _tables?.GoesWith(flowCache) == true ? _tables.Fill(wanted) : null;
         if (changed is null)
         {
-            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.Stations.Count), flowCache);
+            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.EndpointPorts.Count), flowCache);
             made.Fill(wanted);
             _tables?.Dispose();
             _tables = made;

@@ -24,7 +24,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     {
         NftablesTable table = plan.CountsOnly ? _counting : _enforcing;
         TableContents? present = table.Read();
-        Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.Stations);
+        Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.EndpointPorts);
         _inherited = plan.KeepUnknownEntries
             ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
             : null;
@@ -37,7 +37,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     /// <summary>The plan, with endpoints that <see cref="Ensure"/> has not opened yet marked as closed, so that the fast path cannot bypass their rules.</summary>
     public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
     {
-        Stations = [.. plan.Stations.Select(endpoint => IsInherited(PolicyRules.Closed, endpoint.LinkName) ? endpoint with { AllowEntries = [] } : endpoint)],
+        EndpointPorts = [.. plan.EndpointPorts.Select(endpoint => IsInherited(PolicyRules.Closed, endpoint.LinkName) ? endpoint with { AllowEntries = [] } : endpoint)],
     };
 
     /// <summary>Called before the endpoint's link is created, so that its policy applies from the first packet.</summary>

@@ -40,7 +40,7 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
             return contents is null ? null : _table.Delete();
         }
 
-        return _table.Ensure(contents, SpoofingRules.Elements(plan.Stations), new ForgottenPorts(plan, links).Keep);
+        return _table.Ensure(contents, SpoofingRules.Elements(plan.EndpointPorts), new ForgottenPorts(plan, links).Keep);
     }
 
     /// <summary>Called after their links are gone.</summary>

@@ -100,8 +100,8 @@ public static class NftablesRunner
                 return Marshal.PtrToStringUTF8(nft_ctx_get_output_buffer(context)) ?? "";
             }
 
-            string complaint = Marshal.PtrToStringUTF8(nft_ctx_get_error_buffer(context)) ?? "";
-            throw new NftablesException(FirstSentence(complaint) is { Length: > 0 } reason ? reason : "nftables refused without a reason");
+            string failureMessage = Marshal.PtrToStringUTF8(nft_ctx_get_error_buffer(context)) ?? "";
+            throw new NftablesException(FirstSentence(failureMessage) is { Length: > 0 } reason ? reason : "nftables refused without a reason");
         }
         finally
         {
@@ -118,9 +118,9 @@ public static class NftablesRunner
     }
 
     /// <summary>The error's first line. The rest quotes the command and underlines the mistake, which is readable only on a terminal.</summary>
-    private static string FirstSentence(string complaint)
+    private static string FirstSentence(string failureMessage)
     {
-        string line = complaint.Trim().Split('\n')[0].Trim();
+        string line = failureMessage.Trim().Split('\n')[0].Trim();
         return line.StartsWith(Mark, StringComparison.Ordinal) ? line[Mark.Length..] : line;
     }
 }

@@ -36,7 +36,7 @@ internal static class ContainerEnd
 
         if (plan.IsRouted)
         {
-            plan.Gateway?.LeadOut(inside.Routes, link.Index);
+            plan.Gateway?.AddFallbackRoute(inside.Routes, link.Index);
         }
     }
 }

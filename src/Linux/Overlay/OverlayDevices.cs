@@ -60,7 +60,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         }
 
         // Last, because a bridge FDB entry needs its port to be on the bridge.
-        Pin(plan.Stations.Where(veth => links.ContainsKey(veth.LinkName))
+        Pin(plan.EndpointPorts.Where(veth => links.ContainsKey(veth.LinkName))
             .Select(veth => new PortMac(links[veth.LinkName].Index, veth.Mac)));
     }
 

@@ -41,7 +41,7 @@ public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<Subnet
 
     /// <summary>Gives a container an IPv6 default route, as a fallback for when it has no other.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    internal void LeadOut(RouteOperations routes, int linkIndex)
+    internal void AddFallbackRoute(RouteOperations routes, int linkIndex)
     {
         IPNetwork outside = new(IPAddress.IPv6Any, 0);
         if (Addresses.FirstOrDefault(address => address.Address.AddressFamily == AddressFamily.InterNetworkV6) is { } gateway

@@ -28,7 +28,7 @@ internal sealed class OverlayNamespace : IDisposable
 
     public Announcer Announcer => _announcer ??= Announcer.Open(_namespace);
 
-    public SpoofingTable Stations => _spoofing ??= new(_namespace, Netlink.Links);
+    public SpoofingTable EndpointPorts => _spoofing ??= new(_namespace, Netlink.Links);
 
     public PolicyTable Policy => _policy ??= new(_namespace, Netlink.Links);
 

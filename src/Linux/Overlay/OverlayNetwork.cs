@@ -62,7 +62,7 @@ public sealed class OverlayNetwork : IDisposable
             OverlayEdits edits = OverlayDiff.Full(ReadTables(_hidden!), plan);
             // Without a local veth, no container needs announcements.
             return report.Then(links.Report)
-                .Then(OverlayPeers.Carry(_hidden!, edits, _vxlanIndex, isTold: !plan.Veths.IsEmpty))
+                .Then(OverlayPeers.Carry(_hidden!, edits, _vxlanIndex, shouldAnnounce: !plan.Veths.IsEmpty))
                 .Then(Direct(plan))
                 .Then(EnsureFastPath(plan));
         }
@@ -86,7 +86,7 @@ public sealed class OverlayNetwork : IDisposable
         {
             OverlayNamespace hidden = Created();
             OverlayEdits edits = OverlayDiff.Incremental(_plan!, added, removed);
-            OverlayOutcome outcome = OverlayPeers.Carry(hidden, edits, _vxlanIndex, isTold: true);
+            OverlayOutcome outcome = OverlayPeers.Carry(hidden, edits, _vxlanIndex, shouldAnnounce: true);
             hidden.FastPath.Follow(edits);
             return outcome;
         }
@@ -126,7 +126,7 @@ public sealed class OverlayNetwork : IDisposable
     public string? FastPathError => _hidden?.FastPath.Error;
 
     /// <summary>Frames dropped for a spoofed source address, as of the last reconcile.</summary>
-    public long SpoofedFrames => _hidden?.Stations.Spoofed ?? 0;
+    public long SpoofedFrames => _hidden?.EndpointPorts.Spoofed ?? 0;
 
     /// <summary>What the kernel's tables hold; null when the overlay is not on this host.</summary>
     public OverlayTables? ReadTables()
@@ -151,7 +151,7 @@ public sealed class OverlayNetwork : IDisposable
         lock (_lock)
         {
             _hidden ??= OverlayNamespace.TryOpen(_path);
-            return _hidden?.Stations.LetsSpeak(endpoint) == true;
+            return _hidden?.EndpointPorts.LetsSpeak(endpoint) == true;
         }
     }
 
@@ -241,7 +241,7 @@ public sealed class OverlayNetwork : IDisposable
     }
 
     /// <summary>Whether a link of ours in the overlay's namespace is down, or not on its bridge.</summary>
-    public bool IsAstray(int linkIndex)
+    public bool HasDrifted(int linkIndex)
     {
         lock (_lock)
         {
@@ -269,7 +269,7 @@ public sealed class OverlayNetwork : IDisposable
             Link[] ended = [.. linkNames.Select(links.Find).OfType<Link>()];
             _hidden.FastPath.Remove(ended);
             links.DeleteAll(ended.Select(link => link.Index));
-            _hidden.Stations.Remove(linkNames);
+            _hidden.EndpointPorts.Remove(linkNames);
             _hidden.Policy.Remove(linkNames);
         }
     }
@@ -347,7 +347,7 @@ public sealed class OverlayNetwork : IDisposable
         int mtu = _plan!.Mtu;
         if (!_plan.AllowsSpoofing)
         {
-            _hidden!.Stations.Add(endpoint);
+            _hidden!.EndpointPorts.Add(endpoint);
         }
 
         _hidden!.Policy.Add(_plan, endpoint);

@@ -8,7 +8,7 @@ internal static class OverlayPeers
 {
     /// <summary>Reconciles the nftables tables. On failure running containers keep working, but new ones cannot start.</summary>
     public static OverlayOutcome Filter(OverlayNamespace hidden, OverlayPlan plan) =>
-        Try(() => hidden.Stations.Ensure(plan)).Then(Admit(hidden, plan)).Then(Try(() => hidden.Multicast.Filter(plan)));
+        Try(() => hidden.EndpointPorts.Ensure(plan)).Then(Admit(hidden, plan)).Then(Try(() => hidden.Multicast.Filter(plan)));
 
     /// <summary>Reconciles the network policy table.</summary>
     public static OverlayOutcome Admit(OverlayNamespace hidden, OverlayPlan plan) => Try(() => hidden.Policy.Ensure(plan));
@@ -26,11 +26,11 @@ internal static class OverlayPeers
     }
 
     /// <summary>Applies edits, and announces new and changed neighbours to local containers, which may have cached another MAC.</summary>
-    /// <param name="isTold">False before the first veth exists: there is no container to notify.</param>
-    public static OverlayOutcome Carry(OverlayNamespace hidden, OverlayEdits edits, int vxlanIndex, bool isTold)
+    /// <param name="shouldAnnounce">False before the first veth exists: there is no container to notify.</param>
+    public static OverlayOutcome Carry(OverlayNamespace hidden, OverlayEdits edits, int vxlanIndex, bool shouldAnnounce)
     {
         OverlayOutcome outcome = OverlayProgrammer.Carry(edits, hidden.Netlink, vxlanIndex);
-        if (!isTold || edits.Neighbours.IsEmpty)
+        if (!shouldAnnounce || edits.Neighbours.IsEmpty)
         {
             return outcome;
         }

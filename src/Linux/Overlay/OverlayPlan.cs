@@ -38,7 +38,7 @@ public sealed record OverlayPlan
     public ImmutableArray<EndpointVeth> Veths { get; init; } = [];
 
     /// <summary>The containers of this host that are known, with or without their veth.</summary>
-    public ImmutableArray<EndpointVeth> Stations { get; init; } = [];
+    public ImmutableArray<EndpointVeth> EndpointPorts { get; init; } = [];
 
     /// <summary>A container may send from MAC and IP addresses that are not its own.</summary>
     public bool AllowsSpoofing { get; init; }

@@ -42,7 +42,7 @@ public static class RouteLimit
     }
 
     /// <summary>The effective MTU of the container behind this end, in bytes.</summary>
-    public static int Carried(Link end)
+    public static int EffectiveMtu(Link end)
     {
         ArgumentNullException.ThrowIfNull(end);
         return Noted(end) ?? end.Mtu;

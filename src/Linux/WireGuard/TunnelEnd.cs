@@ -182,7 +182,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             }
 
             wireGuard.Apply(inside.Namespace, deviceName, change);
-            if (!change.OnlyFollows(actual))
+            if (!change.OnlyAdjustsKeepalives(actual))
             {
                 edits.Add($"gave {deviceName} {change}");
             }

@@ -41,7 +41,7 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     private static readonly TimeSpan SessionLife = TimeSpan.FromMinutes(3);
 
     /// <summary>The keepalive interval: NAT mappings last at least 30 s.</summary>
-    public static readonly TimeSpan TranslatorTimeout = TimeSpan.FromSeconds(25);
+    public static readonly TimeSpan NatKeepalive = TimeSpan.FromSeconds(25);
 
     /// <summary>The preshared key; null for none.</summary>
     public WireGuardSecret? Shared { get; init; }
@@ -65,14 +65,14 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     internal WireGuardPeer Following(WireGuardPeer wanted, DateTimeOffset now)
     {
         bool isElsewhere = Endpoint is not null && !Endpoint.Equals(wanted.Endpoint) && now - LastHandshake < SessionLife && Allowed.SequenceEqual(wanted.Allowed);
-        return isElsewhere ? wanted with { Endpoint = Endpoint, Keepalive = TranslatorTimeout } : wanted;
+        return isElsewhere ? wanted with { Endpoint = Endpoint, Keepalive = NatKeepalive } : wanted;
     }
 
     /// <summary>
     /// After a key rotation a host queues its packets until a handshake, which it retries only after five seconds. Setting a keepalive on the peer starts one
     /// at once; the next reconcile removes the keepalive.
     /// </summary>
-    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = TranslatorTimeout };
+    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = NatKeepalive };
 
     /// <summary>Whether this peer, as a device has it, is the wanted one.</summary>
     internal bool Serves(WireGuardPeer wanted) =>
@@ -91,7 +91,7 @@ public sealed record WireGuardChange(WireGuardSecret? Private, ushort? Port, Imm
     public bool IsEmpty => Private is null && Port is null && Set.IsEmpty && Removed.IsEmpty;
 
     /// <summary>Whether the change only adjusts keepalives for NAT, and so repairs no drift.</summary>
-    internal bool OnlyFollows(WireGuardDevice device) => Private is null && Port is null && Removed.IsEmpty
+    internal bool OnlyAdjustsKeepalives(WireGuardDevice device) => Private is null && Port is null && Removed.IsEmpty
         && Set.Join(device.Peers, due => due.Key, peer => peer.Key, (due, peer) => peer.Serves(due with { Keepalive = peer.Keepalive })).Count(same => same) == Set.Length;
 
     /// <summary>Describes the change, without secrets.</summary>

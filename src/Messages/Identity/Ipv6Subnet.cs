@@ -8,10 +8,10 @@ public readonly record struct Ipv6Subnet(UInt128 Start, byte PrefixLength)
     private const int Bits = 128;
 
     /// <summary>The first 2^24 offsets ("places") of a subnet, written as the block 0.0.0.0/8.</summary>
-    public static readonly Block AllPlaces = new(0, 8);
+    public static readonly Block AllOffsets = new(0, 8);
 
     /// <summary>The offsets that an IPv6-only network allocates from. Owning an offset, like owning an IPv4 address, implies owning the matching IPv6 address.</summary>
-    public Block ConcurrencyLimit => new(0, (byte)Math.Max(AllPlaces.PrefixLength, PrefixLength - (Bits - 32)));
+    public Block Offsets => new(0, (byte)Math.Max(AllOffsets.PrefixLength, PrefixLength - (Bits - 32)));
 
     /// <summary>The part of this subnet that a block of offsets maps to.</summary>
     public Ipv6Subnet PartAt(Block places) => new(Start + places.Start, (byte)(places.PrefixLength + Bits - 32));

@@ -21,7 +21,7 @@ public readonly record struct NetworkSubnets(Block First, ImmutableArray<Network
     public IEnumerable<Block> All => Further.Select(further => further.Subnet).Prepend(First);
 
     /// <summary>The number of offsets, including any gaps between subnets.</summary>
-    public ulong ConcurrencyLimit => Further.Aggregate(First.Size, (end, further) => Begin(end, further.Subnet) + further.Subnet.Size);
+    public ulong OffsetCount => Further.Aggregate(First.Size, (end, further) => Begin(end, further.Subnet) + further.Subnet.Size);
 
     /// <summary>The subnet that an address is in.</summary>
     public Block? Holding(uint address)

@@ -13,7 +13,7 @@ public sealed record Member(
     public const int LaterBytesMax = 256;
 
     /// <summary>The admin cluster that the member belongs to.</summary>
-    public AdminPlace Admin { get; init; }
+    public AdminPosition Admin { get; init; }
 
     /// <summary>Fields added by a later version; only the member itself writes them.</summary>
     public LaterFields Later { get; init; }

@@ -13,7 +13,7 @@ public sealed record LeaveCluster
 public sealed record ChangeAddress(IPEndPoint Address);
 
 /// <summary>To membership: announce which admin cluster this node is in. Idempotent.</summary>
-public sealed record MoveAdmin(AdminPlace Place);
+public sealed record MoveAdmin(AdminPosition Place);
 
 /// <summary>To membership: an epoch has removed this node; nothing under its id is accepted ever again (R12).</summary>
 public sealed record ForgetMember(NodeId Id);

@@ -7,7 +7,7 @@ namespace MeshNet.Messages;
 public readonly record struct AllowRule(string From, string Protocol, ushort Port)
 {
     /// <summary>The label's wildcard for any source.</summary>
-    public const string Anybody = "*";
+    public const string AnySource = "*";
 
     /// <summary>From any container of the network.</summary>
     public static readonly AllowRule Everything = new("", "", 0);
@@ -16,7 +16,7 @@ public readonly record struct AllowRule(string From, string Protocol, ushort Por
     internal const int BytesMin = 3;
 
     /// <summary>In label syntax: "from:web tcp/5432".</summary>
-    public override string ToString() => $"from:{(From.Length > 0 ? From : Anybody)}{(Protocol.Length > 0 ? $" {Protocol}/{Port}" : "")}";
+    public override string ToString() => $"from:{(From.Length > 0 ? From : AnySource)}{(Protocol.Length > 0 ? $" {Protocol}/{Port}" : "")}";
 
     internal void Write(WireWriter writer)
     {

@@ -3,15 +3,15 @@ namespace MeshNet.Messages;
 /// <summary>A host's progress in key rotation, and the public key that new keys are wrapped for.</summary>
 /// <param name="Own">The host's public key, which never changes.</param>
 /// <param name="Newest">The newest of the mesh's keys that it has.</param>
-/// <param name="Spoken">The key that it encrypts with.</param>
-public sealed record KeyRecord(PublicKey Own, KeyId Newest, KeyId Spoken)
+/// <param name="Primary">The key that it encrypts with.</param>
+public sealed record KeyRecord(PublicKey Own, KeyId Newest, KeyId Primary)
 {
     public byte[] Encode()
     {
         WireWriter writer = new();
         writer.Raw(Own.Bytes);
         Newest.Write(writer);
-        Spoken.Write(writer);
+        Primary.Write(writer);
         return writer.ToArray();
     }
 

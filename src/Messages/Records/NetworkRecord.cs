@@ -4,7 +4,7 @@ namespace MeshNet.Messages;
 /// <param name="Name">What <c>docker network ls</c> shows.</param>
 /// <param name="Lamport">The creator's clock, for <see cref="Stamp"/>.</param>
 /// <param name="Subnet">
-/// The IPv4 subnet of its containers, the lowest if it has several; on a network without IPv4, the <see cref="Ipv6Subnet.ConcurrencyLimit"/> of its addresses.
+/// The IPv4 subnet of its containers, the lowest if it has several; on a network without IPv4, the <see cref="Ipv6Subnet.Offsets"/> of its addresses.
 /// </param>
 /// <param name="Gateway">The subnet's gateway address: reserved on every host. Each host answers on it for its own containers.</param>
 /// <param name="Vni">The VXLAN network identifier, 1 … 2^24 − 1.</param>
@@ -49,7 +49,7 @@ public sealed record NetworkRecord(
     public IEnumerable<NetworkSubnet> Parts => Further.Prepend(new(Subnet, Gateway, Range));
 
     /// <summary>False for a network that carries only IPv6. No IPv4 subnet begins with 0 (RFC 6890).</summary>
-    public bool HasIpv4 => !Ipv6Subnet.AllPlaces.Contains(Subnet);
+    public bool HasIpv4 => !Ipv6Subnet.AllOffsets.Contains(Subnet);
 
     /// <summary>All subnets, for display.</summary>
     public string Subnets => string.Join(", ", Ipv4Texts.Concat(Ipv6 is { } ipv6 ? [ipv6.ToString()] : []));

@@ -44,11 +44,11 @@ public sealed record RequestIpv6Address(Ipv6Subnet Subnet, IPAddress? Address) :
 
 public sealed record Ipv6AddressGranted(IPAddress Address);
 
-/// <summary>Gets the pool that an IPv6-only network allocates from. Answer: <see cref="Ipv6Places"/>.</summary>
-public sealed record GetIpv6Places(Ipv6Subnet Subnet) : IMeshRequest;
+/// <summary>Gets the pool that an IPv6-only network allocates from. Answer: <see cref="Ipv6OffsetPool"/>.</summary>
+public sealed record GetIpv6OffsetPool(Ipv6Subnet Subnet) : IMeshRequest;
 
 /// <param name="PoolId">For <see cref="RequestAddress"/>, which returns an offset; empty if each IPv6 address is paired with an IPv4 address.</param>
-public sealed record Ipv6Places(string PoolId);
+public sealed record Ipv6OffsetPool(string PoolId);
 
 /// <summary>Gets this host's containers whose former address in the pool has not been reused. Answer: <see cref="FormerContainers"/>.</summary>
 /// <param name="Name">The name of the requesting container; empty if the engine does not send it.</param>

@@ -17,7 +17,7 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
     public string Ipv6 { get; init; } = "";
 
     /// <summary>Its address for display: IPv4 if it has one.</summary>
-    public string AddressText => Ipv6Subnet.AllPlaces.Contains(Address) ? Ipv6.Split('/')[0] : Ipv4.ToText(Address);
+    public string AddressText => Ipv6Subnet.AllOffsets.Contains(Address) ? Ipv6.Split('/')[0] : Ipv4.ToText(Address);
 }
 
 /// <summary>

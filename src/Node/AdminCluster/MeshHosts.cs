@@ -63,7 +63,7 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
         {
             return new(member, await admin.AskAsync(member.Id, question, timeout, cancellation).ConfigureAwait(false), null);
         }
-        catch (ActorNotFoundException) when (member.Admin == AdminPlace.None)
+        catch (ActorNotFoundException) when (member.Admin == AdminPosition.None)
         {
             // A host that has just failed is suspect by now.
             Member[] now = await MembersAsync(cancellation).ConfigureAwait(false);

@@ -29,7 +29,7 @@ public static class ResetCommand
         using DockerClient docker = EngineClient.Open(settings.DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
         EngineNetworks networks = new(engine);
-        if (!force && await ResetPermission.ObjectionAsync(settings, networks, cancellation).ConfigureAwait(false) is { } objection)
+        if (!force && await ResetPermission.RefusalReasonAsync(settings, networks, cancellation).ConfigureAwait(false) is { } objection)
         {
             throw new CliException(objection);
         }

@@ -58,9 +58,9 @@ public static class DaemonHost
             EngineAdapter engine = new(docker, TimeProvider.System);
             using DaemonLog lines = DaemonLog.OnStandardError(settings.LogLevel, settings.LogFormat);
             using ActorSystem system = ActorSystems.Create("meshnet", lines);
-            foreach (string complaint in NeighbourLimits.Raise())
+            foreach (string failureMessage in NeighbourLimits.Raise())
             {
-                system.Log.Warning("{0}", complaint);
+                system.Log.Warning("{0}", failureMessage);
             }
 
             EventJournal events = OpenJournal(settings, system);
@@ -151,7 +151,7 @@ public static class DaemonHost
                 {
                     await port.OpenAsync(() => management.ServeAsync(settings.Management, daemon)).ConfigureAwait(false);
                     log.Info("meshnet {0} serves Docker at {1} and its command line at {2}", ProductVersion.Text, settings.PluginSocket, cliSocket);
-                    manager.TellReady();
+                    manager.NotifyReady();
                     await signals.UntilStopAsync(stop).ConfigureAwait(false);
                     adapters.PrepareToStop();
                     await daemon.EndChangesAsync().ConfigureAwait(false);

@@ -24,10 +24,10 @@ internal sealed class ServiceManager
     }
 
     /// <summary>Signals readiness, so that units ordered after the daemon may start.</summary>
-    public void TellReady() => Notify("READY=1"u8);
+    public void NotifyReady() => Notify("READY=1"u8);
 
     /// <summary>Pings the watchdog. Without a ping for WatchdogSec= the daemon is restarted.</summary>
-    public void TellAlive() => Notify("WATCHDOG=1"u8);
+    public void NotifyWatchdog() => Notify("WATCHDOG=1"u8);
 
     /// <summary>Puts copies of sockets into the file descriptor store, from which the next daemon inherits them.</summary>
     /// <returns>False if there is no service manager or it cannot be notified.</returns>

@@ -133,14 +133,14 @@ internal sealed class SandboxResolver(
 
         try
         {
-            Surroundings reach = await ReachabilityAsync().ConfigureAwait(false);
+            SandboxReach reach = await ReachabilityAsync().ConfigureAwait(false);
             byte[]? reply = reach switch
             {
-                Surroundings.Nothing => null,
-                Surroundings.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
+                SandboxReach.Nothing => null,
+                SandboxReach.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
                 _ => await AskOthersAsync(message, transport).ConfigureAwait(false),
             };
-            if (reply is null && reach != Surroundings.Outside)
+            if (reply is null && reach != SandboxReach.Outside)
             {
                 counters.Answered(since);
                 return NoSuchName(message);
@@ -167,12 +167,12 @@ internal sealed class SandboxResolver(
         }
     }
 
-    private async Task<Surroundings> ReachabilityAsync()
+    private async Task<SandboxReach> ReachabilityAsync()
     {
         NameTable table = _table;
         if (table.AllowsOutside)
         {
-            return Surroundings.Outside;
+            return SandboxReach.Outside;
         }
 
         (string v4, string v6) = await readRoutes().ConfigureAwait(false);

@@ -14,16 +14,16 @@ internal static class SandboxRoutes
     public static (string V4, string V6) Read() => (File.ReadAllText(ReadV4), File.Exists(ReadV6) ? File.ReadAllText(ReadV6) : "");
 
     /// <param name="table">Identifies the mesh's own subnets.</param>
-    public static Surroundings Evaluate(string v4, string v6, NameTable table)
+    public static SandboxReach Evaluate(string v4, string v6, NameTable table)
     {
-        Surroundings found = Surroundings.Nothing;
+        SandboxReach found = SandboxReach.Nothing;
         foreach (string[] fields in Rows(v4).Where(fields => fields.Length >= 8 && fields[0] != Loopback))
         {
             if (TryHex(fields[1], out uint destination) && TryHex(fields[7], out uint mask))
             {
                 // The kernel prints an address as a 32-bit number in host byte order.
                 uint address = BinaryPrimitives.ReverseEndianness(destination);
-                found = Larger(found, mask == 0 ? Surroundings.Outside : table.Holds(address) ? Surroundings.Nothing : Surroundings.Others);
+                found = Larger(found, mask == 0 ? SandboxReach.Outside : table.Holds(address) ? SandboxReach.Nothing : SandboxReach.Others);
             }
         }
 
@@ -31,13 +31,13 @@ internal static class SandboxRoutes
         {
             bool isDefault = fields[1] == "00";
             bool isLinkLocalOrMulticast = fields[0].StartsWith("fe8", StringComparison.Ordinal) || fields[0].StartsWith("ff", StringComparison.Ordinal);
-            found = Larger(found, isDefault ? Surroundings.Outside : isLinkLocalOrMulticast ? Surroundings.Nothing : Surroundings.Others);
+            found = Larger(found, isDefault ? SandboxReach.Outside : isLinkLocalOrMulticast ? SandboxReach.Nothing : SandboxReach.Others);
         }
 
         return found;
     }
 
-    private static Surroundings Larger(Surroundings one, Surroundings other) => one > other ? one : other;
+    private static SandboxReach Larger(SandboxReach one, SandboxReach other) => one > other ? one : other;
 
     private static IEnumerable<string[]> Rows(string list) =>
         list.Split('\n').Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
@@ -47,7 +47,7 @@ internal static class SandboxRoutes
 }
 
 /// <summary>What a sandbox can reach besides mesh networks.</summary>
-internal enum Surroundings
+internal enum SandboxReach
 {
     Nothing,
 

@@ -42,7 +42,7 @@ public sealed partial class CgroupProcesses
             if (group is null && elapsed >= nextSearch)
             {
                 group = Search(containerId);
-                nextSearch = _clock.GetElapsedTime(begin) + (StartPause.After(elapsed) * _options.LooksPerSearch);
+                nextSearch = _clock.GetElapsedTime(begin) + (StartPause.After(elapsed) * _options.PollsPerSearch);
             }
             if (ProcessIn(group, containerId) is > 0 and var process)
             {

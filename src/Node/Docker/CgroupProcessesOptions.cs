@@ -14,7 +14,7 @@ public sealed record CgroupProcessesOptions
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(8);
 
     /// <summary>Polls of the likely path between two full searches.</summary>
-    public int LooksPerSearch { get; init; } = 10;
+    public int PollsPerSearch { get; init; } = 10;
 
     /// <summary>Maximum depth of a container's cgroup: allows for nested slices and a user-defined parent.</summary>
     public int DepthMax { get; init; } = 8;

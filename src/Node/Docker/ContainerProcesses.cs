@@ -46,7 +46,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
         try
         {
             ProcessHold hold = await ProcessHold.TakeAsync(process, timeout).ConfigureAwait(false);
-            return new(process, Hold: hold, HasGoneOn: () => hold.HasExpired);
+            return new(process, Hold: hold, HasResumed: () => hold.HasExpired);
         }
         catch (SystemCallException refused)
         {

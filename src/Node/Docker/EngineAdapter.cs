@@ -190,7 +190,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         }
         catch (DockerApiException refusal)
         {
-            throw new EngineException(EngineFault.Refused, EngineRecords.SentenceOf(refusal), refusal);
+            throw new EngineException(EngineFault.Refused, EngineRecords.ErrorMessageOf(refusal), refusal);
         }
         catch (TimeoutException late)
         {

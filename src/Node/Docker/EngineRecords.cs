@@ -169,7 +169,7 @@ internal static class EngineRecords
     }
 
     /// <summary>Extracts the engine's error message from the raw response body that the library keeps.</summary>
-    public static string SentenceOf(DockerApiException refusal)
+    public static string ErrorMessageOf(DockerApiException refusal)
     {
         string body = refusal.ResponseBody?.Trim() ?? "";
         try

@@ -124,7 +124,7 @@ public sealed record PeerPath(
     PathRow? Paths)
 {
     /// <summary>Whether it is reachable through WireGuard; null if there is no tunnel to it.</summary>
-    public bool? AnswersInTunnel { get; init; }
+    public bool? IsReachableInTunnel { get; init; }
 }
 
 /// <summary>One feature that the data path needs from the kernel.</summary>

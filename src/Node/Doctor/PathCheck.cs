@@ -25,7 +25,7 @@ public static class PathCheck
             yield return finding;
         }
 
-        if (peer is { AnswersInTunnel: false, StreamRefusal: null })
+        if (peer is { IsReachableInTunnel: false, StreamRefusal: null })
         {
             yield return new(
                 $"{peer.Name} does not answer through WireGuard, which carries the packets of encrypted networks",

@@ -29,7 +29,7 @@ internal static class PathProbe
             await LargestAsync(address.Address, mtu).ConfigureAwait(false),
             paths)
         {
-            AnswersInTunnel = await Task.Run(() => AnswersIn(tunnel, address.Address), cancellation).ConfigureAwait(false),
+            IsReachableInTunnel = await Task.Run(() => AnswersIn(tunnel, address.Address), cancellation).ConfigureAwait(false),
         };
     }
 

@@ -23,7 +23,7 @@ internal static class OverlayPlans
         Veths = [.. ports.Select(port => new EndpointVeth { LinkName = port.Name, Mac = MacAddress.Zero })],
         AllowsSpoofing = plan.AllowsSpoofing,
         HasFastPath = FastPathError(plan, settings) is null,
-        Stations = [.. plan.Stations.Values.Select(link => Veth(plan, link))],
+        EndpointPorts = [.. plan.EndpointPorts.Values.Select(link => Veth(plan, link))],
         Remotes = [.. From(plan, plan.Remotes)],
         FloodVteps = plan.FloodVteps,
         Direct = plan.Direct is { } direct ? From(direct) : null,

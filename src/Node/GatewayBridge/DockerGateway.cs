@@ -23,8 +23,8 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
             return From(network);
         }
 
-        bool isPointless = (await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)).IsPodman;
-        return isPointless ? new(null, true, true, false, 0) { IsPointless = true } : null;
+        bool isUnsupportedByEngine = (await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)).IsPodman;
+        return isUnsupportedByEngine ? new(null, true, true, false, 0) { IsUnsupportedByEngine = true } : null;
     }
 
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6) => engine.CreateNetworkAsync(

@@ -12,7 +12,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 {
     private readonly GatewayHost _host = host;
     private readonly GatewayDevices _devices = new(host);
-    private readonly KeptTables _tables = new([OwnGatewayRules.Table, OwnGatewayRules.Ipv6Table], host.Namespace, host.Directory);
+    private readonly VerifiedTables _tables = new([OwnGatewayRules.Table, OwnGatewayRules.Ipv6Table], host.Namespace, host.Directory);
     private readonly ForwardRules _forward = new(host.Iptables, GatewayLinks.FullName);
     private readonly ForwardRules _ipv6Forward = new(host.Iptables.ForIpv6(), GatewayLinks.FullName);
     private readonly EngineGatewayRules _engineRules = new(host.Iptables);

@@ -39,7 +39,7 @@ internal static class OwnGatewayRules
 
     private static string Render(Family family, GatewayPlan plan)
     {
-        StringBuilder text = new(KeptTables.Removal(family.Table));
+        StringBuilder text = new(VerifiedTables.Removal(family.Table));
         text.Append(CultureInfo.InvariantCulture, $$"""
             table {{family.Table}} {
                 # What the containers send never is for the host's loopback, which route_localnet opens for replies from here.

@@ -9,7 +9,7 @@ namespace MeshNet.Node.GatewayBridge;
 /// </summary>
 /// <param name="names">Each table's nftables family and name. The first always exists, the others only while the rules define them.</param>
 /// <param name="directory">A directory that a reboot clears.</param>
-internal sealed class KeptTables(ImmutableArray<string> names, NetworkNamespace host, string directory)
+internal sealed class VerifiedTables(ImmutableArray<string> names, NetworkNamespace host, string directory)
 {
     private readonly string _rulesFile = Path.Combine(directory, "rules.nft");
     private readonly string _listingFile = Path.Combine(directory, "rules.listing");

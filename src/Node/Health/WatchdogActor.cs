@@ -23,7 +23,7 @@ internal sealed class WatchdogActor : ReceiveActor
         {
             if (answer.Subject is not null)
             {
-                manager.TellAlive();
+                manager.NotifyWatchdog();
             }
         });
     }

@@ -14,14 +14,14 @@ namespace MeshNet.Node.Ingress;
 /// <param name="directory">A directory that a reboot clears.</param>
 public sealed class IngressKernel(GatewayHost host, string directory) : IIngressKernel, IDisposable
 {
-    private readonly KeptTables _tables = new([IngressRules.Table], host.Namespace, directory);
+    private readonly VerifiedTables _tables = new([IngressRules.Table], host.Namespace, directory);
     private readonly ForwardRules _forward = new(host.Iptables, IngressRules.Chain);
     private readonly IngressConnections _connections = new(host.Namespace);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly SortedDictionary<string, ProxyListener> _listeners = new(StringComparer.Ordinal);
     private ImmutableArray<string> _forwarded = [];
 
-    public IngressPlace Locate(int processId)
+    public IngressLocation Locate(int processId)
     {
         try
         {

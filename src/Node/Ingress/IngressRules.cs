@@ -26,7 +26,7 @@ internal static class IngressRules
     /// </summary>
     public static string Render(IReadOnlyCollection<IngressRoute> routes)
     {
-        StringBuilder text = new(KeptTables.Removal(Table));
+        StringBuilder text = new(VerifiedTables.Removal(Table));
         text.Append(CultureInfo.InvariantCulture, $$"""
             table {{Table}} {
             {{string.Concat(routes.SelectMany(Targets))}}    chain ports {

@@ -121,7 +121,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         }
         catch (IOException refusal)
         {
-            throw ControlException.Unavailable($"the path to {path.PeerStation.Name} cannot be inspected: {refusal.Message}", refusal);
+            throw ControlException.Unavailable($"the path to {path.PeerTraceEndpoint.Name} cannot be inspected: {refusal.Message}", refusal);
         }
     }
 

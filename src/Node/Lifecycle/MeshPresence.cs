@@ -73,7 +73,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     /// <summary>Stops the actors and erases all state after a leave. Crash-safe: the next start finishes the job.</summary>
     public async Task ForgetAsync()
     {
-        Rows.Forsake();
+        Rows.MarkErasable();
         await StopAsync().ConfigureAwait(false);
         Erase();
         _log.Info("this host has left its mesh");

@@ -52,7 +52,7 @@ public sealed class NodeRows(IDurableStore store)
     public void Settle() => store.Commit([new StoreWrite(Bucket, ErasableKey, null)]);
 
     /// <summary>Commits a leave by marking the state erasable.</summary>
-    public void Forsake() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
+    public void MarkErasable() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
 
     private IEnumerable<IPAddress> ReadAddresses(byte[] key) =>
         (Read(key) ?? "").Split(' ').Select(text => IPAddress.TryParse(text, out IPAddress? address) ? address : null).OfType<IPAddress>();

@@ -88,7 +88,7 @@ public sealed partial class PluginHandler
         {
             await calls.AskAsync<Acknowledged>(new ReleaseAddress(request.PoolId, Address(request.Address, "address")), cancellationToken);
         }
-        else if (await OffsetPoolAsync(ipv6, cancellationToken) is { } offsets && ipv6.TryFind(Ipv6Address(request.Address, "address"), ipv6.ConcurrencyLimit, out uint offset))
+        else if (await OffsetPoolAsync(ipv6, cancellationToken) is { } offsets && ipv6.TryFind(Ipv6Address(request.Address, "address"), ipv6.Offsets, out uint offset))
         {
             await calls.AskAsync<Acknowledged>(new ReleaseAddress(offsets, offset), cancellationToken);
         }
@@ -108,9 +108,9 @@ public sealed partial class PluginHandler
         }
 
         uint offset = 0;
-        if (wanted is not null && !subnet.TryFind(wanted, subnet.ConcurrencyLimit, out offset))
+        if (wanted is not null && !subnet.TryFind(wanted, subnet.Offsets, out offset))
         {
-            throw new PluginException($"address {wanted} is not among the first {subnet.ConcurrencyLimit.Size} of {subnet}: choose a lower --ip6, or leave it out");
+            throw new PluginException($"address {wanted} is not among the first {subnet.Offsets.Size} of {subnet}: choose a lower --ip6, or leave it out");
         }
 
         AddressGranted granted = await calls.AskAsync<AddressGranted>(
@@ -120,7 +120,7 @@ public sealed partial class PluginHandler
 
     /// <summary>The pool of host offsets for an IPv6-only network's subnet; null if each IPv6 address is derived from an IPv4 address.</summary>
     private async Task<string?> OffsetPoolAsync(Ipv6Subnet subnet, CancellationToken cancellationToken) =>
-        (await calls.AskAsync<Ipv6Places>(new GetIpv6Places(subnet), cancellationToken)).PoolId is { Length: > 0 } pool ? pool : null;
+        (await calls.AskAsync<Ipv6OffsetPool>(new GetIpv6OffsetPool(subnet), cancellationToken)).PoolId is { Length: > 0 } pool ? pool : null;
 
     /// <summary>One gateway for all hosts: naming it in the pool's data keeps Docker from requesting another address on each host.</summary>
     private static ImmutableSortedDictionary<string, string> Gateway(string address) =>

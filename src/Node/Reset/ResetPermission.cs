@@ -11,7 +11,7 @@ namespace MeshNet.Node.Reset;
 internal static class ResetPermission
 {
     /// <returns>Null, or why <c>--force</c> is needed.</returns>
-    public static async Task<string?> ObjectionAsync(MeshNetSettings settings, EngineNetworks networks, CancellationToken cancellation)
+    public static async Task<string?> RefusalReasonAsync(MeshNetSettings settings, EngineNetworks networks, CancellationToken cancellation)
     {
         if (await MemberOfAsync(settings, cancellation).ConfigureAwait(false) is { } membership)
         {

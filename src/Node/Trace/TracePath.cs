@@ -15,9 +15,9 @@ namespace MeshNet.Node.Trace;
 /// <param name="PeerNode">The peer's host.</param>
 public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId, OverlayLink Own, OverlayLink Peer, NodeId PeerNode)
 {
-    public required TraceStation OwnStation { get; init; }
+    public required TraceStation OwnTraceEndpoint { get; init; }
 
-    public required TraceStation PeerStation { get; init; }
+    public required TraceStation PeerTraceEndpoint { get; init; }
 
     /// <summary>The VTEP of the peer's host; null if the peer is local or its host is not known yet.</summary>
     public IPAddress? PeerVtep { get; init; }
@@ -44,8 +44,8 @@ public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId
         NetworkPolicy policy = new(network);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
         {
-            OwnStation = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.LetsInAll(to, from) },
-            PeerStation = Endpoint(view, plan, names, to) with { RefusesPings = !policy.LetsInAll(from, to) },
+            OwnTraceEndpoint = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.AllowsAll(to, from) },
+            PeerTraceEndpoint = Endpoint(view, plan, names, to) with { RefusesPings = !policy.AllowsAll(from, to) },
             PeerVtep = to.Owner == view.Self ? null : view.Nodes.GetValueOrDefault(to.Owner)?.Vtep,
         };
     }

@@ -49,8 +49,8 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             {
                 PeerSubnet = peer == own ? "" : $"{peer}",
             },
-            path.OwnStation,
-            path.PeerStation,
+            path.OwnTraceEndpoint,
+            path.PeerTraceEndpoint,
             container,
             overlay,
             await underlay.ConfigureAwait(false),
@@ -122,7 +122,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
                 .. addresses.Where(address => address.LinkIndex == link.Index && address.Address.AddressFamily == peer.AddressFamily)
                     .Select(address => address.ToString()),
             ],
-            port is null ? link.Mtu : Math.Min(link.Mtu, RouteLimit.Carried(port)),
+            port is null ? link.Mtu : Math.Min(link.Mtu, RouteLimit.EffectiveMtu(port)),
             routeView.Interface,
             LinkMtu: link.Mtu,
             Detour: routeView.Detour,

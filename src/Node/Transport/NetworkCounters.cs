@@ -32,7 +32,7 @@ internal sealed class NetworkCounters
 
     public void ConnectionCut() => Interlocked.Increment(ref _connectionsCut);
 
-    public void DisposeStack() => Interlocked.Increment(ref _connectionsOpen);
+    public void Opened() => Interlocked.Increment(ref _connectionsOpen);
 
     public void Closed() => Interlocked.Decrement(ref _connectionsOpen);
 }

@@ -72,7 +72,7 @@ internal sealed class StreamListener : IDisposable
             }
 
             _perAddress[source.Address] = open + 1;
-            _counters.DisposeStack();
+            _counters.Opened();
             StreamReader reader = new(connection, source, _options, _budget, _counters);
             Task reading = Task.Run(() => reader.RunAsync(handler, stop), CancellationToken.None);
             _readers.Add(reading);

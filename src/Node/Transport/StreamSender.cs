@@ -115,7 +115,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         try
         {
             await connection.ConnectAsync(peer, deadline.Token).ConfigureAwait(false);
-            counters.DisposeStack();
+            counters.Opened();
             return connection;
         }
         catch

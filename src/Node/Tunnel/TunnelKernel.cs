@@ -50,7 +50,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         Shared = shared,
         Endpoint = new IPEndPoint(peer.Vtep, peer.Port),
         Allowed = [TunnelEnd.Whole(peer.Vtep)],
-        Keepalive = isTranslated ? WireGuardPeer.TranslatorTimeout : TimeSpan.Zero,
+        Keepalive = isTranslated ? WireGuardPeer.NatKeepalive : TimeSpan.Zero,
     };
 
     /// <summary>Derives the preshared key, so that a host without the current mesh secret, such as a removed one, cannot connect even with a known key.</summary>

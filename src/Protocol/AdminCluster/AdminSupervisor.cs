@@ -17,9 +17,9 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     private readonly List<AdminSupervisorEffect> _effects = [];
     private readonly SortedSet<(NodeId Host, uint Start)> _downed = [];
     private SortedDictionary<(NodeId Host, uint Start), TimeSpan> _arrivals = [];
-    private SortedDictionary<NodeId, AdminPlace> _others = [];
+    private SortedDictionary<NodeId, AdminPosition> _others = [];
     private IReadOnlyList<AdminMember> _members = [];
-    private AdminPlace _place;
+    private AdminPosition _place;
     private bool _retired;
     private TimeSpan _now;
     private TimeSpan? _aloneSince;
@@ -42,12 +42,12 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
     /// <summary>The admin system runs and is in no cluster: after the daemon's start, and after each <see cref="AdminSupervisorEffect.Restart"/>.</summary>
     /// <param name="start">The uid of its unique address.</param>
-    public IReadOnlyList<AdminSupervisorEffect> Started(TimeSpan now, uint start) => Run(now, () => Move(_retired ? AdminPlace.None : new(start, 0)));
+    public IReadOnlyList<AdminSupervisorEffect> Started(TimeSpan now, uint start) => Run(now, () => Move(_retired ? AdminPosition.None : new(start, 0)));
 
     /// <summary>Takes the SWIM membership view, on every change.</summary>
     public IReadOnlyList<AdminSupervisorEffect> See(TimeSpan now, MembershipView view) => Run(now, () =>
     {
-        SortedDictionary<NodeId, AdminPlace> others = new(view.Members.Values
+        SortedDictionary<NodeId, AdminPosition> others = new(view.Members.Values
             .Where(member => member.Id != self && member.Status is MemberStatus.Alive or MemberStatus.Suspect)
             .ToDictionary(member => member.Id, member => member.Admin));
         _stableSince = others.SequenceEqual(_others) ? _stableSince : null;
@@ -78,7 +78,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         if (!_retired)
         {
             _retired = true;
-            Move(AdminPlace.None);
+            Move(AdminPosition.None);
             _effects.Add(new AdminSupervisorEffect.End());
         }
     });
@@ -92,7 +92,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         input();
         NextWakeUp = null;
         IsCalm = false;
-        if (_place != AdminPlace.None && !_retired)
+        if (_place != AdminPosition.None && !_retired)
         {
             if (_members.Any(IsSelf))
             {
@@ -119,7 +119,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
             _aloneSince = null;
             Join(partition);
         }
-        else if (HasHeldFor(ref _aloneSince, _others.All(other => other.Key > self || other.Value == AdminPlace.None), options.Settle))
+        else if (HasHeldFor(ref _aloneSince, _others.All(other => other.Key > self || other.Value == AdminPosition.None), options.Settle))
         {
             _aloneSince = null;
             _effects.Add(new AdminSupervisorEffect.Found());
@@ -164,7 +164,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
     private bool IsWhole()
     {
-        AdminPlace[] others = [.. _others.Values.Where(place => place != AdminPlace.None)];
+        AdminPosition[] others = [.. _others.Values.Where(place => place != AdminPosition.None)];
         return others.All(place => place.Partition == _place.Partition)
             && others.Length + 1 == _members.Count
             && _members.All(member => member.Status == AdminMemberStatus.Up && IsLive(member));
@@ -197,14 +197,14 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
     private void Restart()
     {
-        if (_place != AdminPlace.None)
+        if (_place != AdminPosition.None)
         {
-            Move(AdminPlace.None);
+            Move(AdminPosition.None);
             _effects.Add(new AdminSupervisorEffect.Restart());
         }
     }
 
-    private void Move(AdminPlace place)
+    private void Move(AdminPosition place)
     {
         if (_place.Start != place.Start)
         {
@@ -237,7 +237,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
     private bool IsLive(AdminMember member) =>
         IsSelf(member)
-        || (_others.TryGetValue(member.Host, out AdminPlace place) && (place.Start == member.Start || IsInGracePeriod(member)));
+        || (_others.TryGetValue(member.Host, out AdminPosition place) && (place.Start == member.Start || IsInGracePeriod(member)));
 
     /// <summary>Grace period: a new member can appear in Akka.Cluster before SWIM has announced its uid.</summary>
     private bool IsInGracePeriod(AdminMember member)

@@ -23,5 +23,5 @@ public abstract record AdminSupervisorEffect
     public sealed record End : AdminSupervisorEffect;
 
     /// <summary>Gossip the new place through membership.</summary>
-    public sealed record Announce(AdminPlace Place) : AdminSupervisorEffect;
+    public sealed record Announce(AdminPosition Place) : AdminSupervisorEffect;
 }

@@ -85,7 +85,7 @@ public sealed class EpochService
 
     public bool Receive(NodeId from, IWireMessage message) => _coordinator.Receive(from, message);
 
-    public void ToldRemoved(NodeId by) => _withdrawal.Told(by);
+    public void OnRemovalNotice(NodeId by) => _withdrawal.Told(by);
 
     /// <summary>Applies a changed record of any log.</summary>
     public void Apply(RecordChange change)

@@ -107,7 +107,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         NetworkView? network = context.Table.Network(id);
         if (network is { IsIpamOnly: true })
         {
-            IpamOnlyNetworks.KeepHostsOut(context, allocator);
+            IpamOnlyNetworks.ExcludeHostAddresses(context, allocator);
         }
 
         string title = network is { IsIpamOnly: false } ? network.Title : $"subnet {allocator.Subnet}";
@@ -135,7 +135,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
         else if (allocator.FindFree() is { } free)
         {
-            allocator.GoOnBehind(free);
+            allocator.ResumeAfter(free);
             allocator.Reserve(free, context.Now, tenant.Container, tenant.ByLabel);
             done(free, "");
         }
@@ -282,7 +282,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     {
         if ((allocator.FindFree() ?? allocator.FindRecentlyReleased()) is { } found)
         {
-            allocator.GoOnBehind(found);
+            allocator.ResumeAfter(found);
             allocator.Reserve(found, context.Now, tenant.Container, tenant.ByLabel);
             done(found, "");
         }

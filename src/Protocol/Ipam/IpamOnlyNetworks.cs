@@ -83,7 +83,7 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
     }
 
     /// <summary>Excludes the hosts' underlay addresses: a macvlan network has the subnet of the link that it is on.</summary>
-    public static void KeepHostsOut(MeshContext context, AddressAllocator allocator) => allocator.KeepOut(
+    public static void ExcludeHostAddresses(MeshContext context, AddressAllocator allocator) => allocator.ExcludeHosts(
     [
         .. from host in context.Table.Nodes.Values
            where host.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork

@@ -38,11 +38,11 @@ public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
     }
 
     /// <summary>Returns the pool of an IPv6-only network. While the network waits for its name, so do allocations from it.</summary>
-    public void ConcurrencyLimit(long request, GetIpv6Places asked)
+    public void FindOffsetPool(long request, GetIpv6OffsetPool asked)
     {
         NetworkRecord? Carrying(NetworkBinding binding) => binding.Draft ?? context.Table.Network(binding.Network)?.Record;
         NetworkBinding? alone = networks.Bound.FirstOrDefault(bound => Carrying(bound) is { HasIpv4: false } record && record.Ipv6 == asked.Subnet);
-        context.Outbox.Reply(request, new Ipv6Places(alone is null ? "" : new PoolName(alone.Network, asked.Subnet.ConcurrencyLimit).ToString()));
+        context.Outbox.Reply(request, new Ipv6OffsetPool(alone is null ? "" : new PoolName(alone.Network, asked.Subnet.Offsets).ToString()));
     }
 
     /// <summary>The error and remedy if an IPv6 address does not pair with an IPv4 address; null if it does.</summary>

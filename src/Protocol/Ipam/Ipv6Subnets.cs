@@ -64,7 +64,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     /// <param name="wanted">CIDR notation, or empty for a new one.</param>
     /// <param name="gateway">The gateway that Docker shows; null where there is none.</param>
     /// <returns>Null, or why there is none, as a sentence.</returns>
-    public string? FindAlone(string wanted, IPAddress? gateway, out Ipv6Subnet subnet, out uint gatewayOffset)
+    public string? FindIpv6Only(string wanted, IPAddress? gateway, out Ipv6Subnet subnet, out uint gatewayOffset)
     {
         gatewayOffset = 1;
         if (Choose(wanted, out subnet) is { } reason)
@@ -73,8 +73,8 @@ public sealed class Ipv6Subnets(MeshContext context)
         }
 
         return subnet.PrefixLength > PrefixMax ? $"subnet {subnet} has no room for containers: choose a larger one, such as a /64"
-            : gateway is not null && !subnet.TryFind(gateway, subnet.ConcurrencyLimit, out gatewayOffset)
-                ? $"the gateway {gateway} is not among the first {subnet.ConcurrencyLimit.Size} addresses of {subnet}: leave out --gateway, or choose a lower one"
+            : gateway is not null && !subnet.TryFind(gateway, subnet.Offsets, out gatewayOffset)
+                ? $"the gateway {gateway} is not among the first {subnet.Offsets.Size} addresses of {subnet}: leave out --gateway, or choose a lower one"
             : null;
     }
 
@@ -116,7 +116,7 @@ public sealed class Ipv6Subnets(MeshContext context)
 
     private string? Error(Ipv6Subnet subnet, ProvisionalPool pool, int mtu)
     {
-        if (UInt128.One << Math.Min(64, 128 - subnet.PrefixLength) < pool.Subnets.ConcurrencyLimit)
+        if (UInt128.One << Math.Min(64, 128 - subnet.PrefixLength) < pool.Subnets.OffsetCount)
         {
             return $"subnet {subnet} has fewer addresses than {string.Join(", ", pool.Subnets.All)}, and each container gets one of both: choose a larger "
                 + "IPv6 subnet, such as a /64";

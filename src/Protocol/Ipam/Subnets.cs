@@ -114,7 +114,7 @@ public sealed class Subnets(MeshContext context)
     }
 
     /// <summary>The search for the next automatic subnet continues after this one, unless it is already further on.</summary>
-    public void GoOnBehind(Block subnet) => _cursor = Math.Max(_cursor, subnet.Last + 1);
+    public void ResumeAfter(Block subnet) => _cursor = Math.Max(_cursor, subnet.Last + 1);
 
     private FreeSpace Pool => context.Ledger.Space(SpaceId.AutomaticPool);
 

@@ -36,5 +36,5 @@ internal sealed class Vnis
     public void GiveBack(uint vni) => Space.Unuse(Block.Single(vni));
 
     /// <summary>The search continues after this one, unless it is already further on.</summary>
-    public void GoOnBehind(uint vni) => _cursor = Math.Max(_cursor, vni + 1);
+    public void ResumeAfter(uint vni) => _cursor = Math.Max(_cursor, vni + 1);
 }

@@ -64,7 +64,7 @@ internal sealed class KeyMembers(MeshContext context)
 
     private KeyProgress Progress(NodeId member, KeyId key, KeyNews? news) => Record(member) switch
     {
-        { } record when record.Newest.Fingerprint == key.Fingerprint => record.Spoken == record.Newest ? KeyProgress.Switched : KeyProgress.Installed,
+        { } record when record.Newest.Fingerprint == key.Fingerprint => record.Primary == record.Newest ? KeyProgress.Switched : KeyProgress.Installed,
         _ when news?.For(member) is not null => KeyProgress.Lacking,
         // An earlier version publishes no key record; its messages arrive under a key that is in use.
         null => KeyProgress.Switched,

@@ -84,7 +84,7 @@ public sealed class KeyService
 
     public void Request(long request, GetJoinSecret _)
     {
-        if (_ring.Spoken == _ring.Newest.Id)
+        if (_ring.Primary == _ring.Newest.Id)
         {
             _context.Outbox.Reply(request, new JoinSecret(_ring.Newest.Secret));
         }
@@ -97,7 +97,7 @@ public sealed class KeyService
     }
 
     /// <summary>The secret that this host encrypts with.</summary>
-    public ClusterSecret Secret => _ring.Find(_ring.Spoken)!.Secret;
+    public ClusterSecret Secret => _ring.Find(_ring.Primary)!.Secret;
 
     public KeyReport Report() => new(
         _ring.Newest.Id,
@@ -128,7 +128,7 @@ public sealed class KeyService
     /// <summary>A peer encrypts with this key, and this host does not yet.</summary>
     public void Hear(KeyId key)
     {
-        if (key == _ring.Newest.Id && key != _ring.Spoken)
+        if (key == _ring.Newest.Id && key != _ring.Primary)
         {
             _peerSwitchedAt ??= _context.Now;
         }
@@ -176,10 +176,10 @@ public sealed class KeyService
     /// <summary>Takes the next rotation step if allowed, and publishes it in this host's log.</summary>
     public void Advance()
     {
-        if (_ring.Spoken != _ring.Newest.Id && MaySwitch())
+        if (_ring.Primary != _ring.Newest.Id && MaySwitch())
         {
             Change(_ring.Switch());
-            _context.Outbox.Tell($"this host uses the mesh's key {_ring.Spoken} now");
+            _context.Outbox.Tell($"this host uses the mesh's key {_ring.Primary} now");
         }
 
         if (!_ring.IsSettled && MayRetire())
@@ -188,7 +188,7 @@ public sealed class KeyService
             _context.Outbox.Tell("the mesh's old key is retired: it is kept only so that hosts that were offline can catch up");
         }
 
-        KeyRecord record = new(_own.Public, _ring.Newest.Id, _ring.Spoken);
+        KeyRecord record = new(_own.Public, _ring.Newest.Id, _ring.Primary);
         if (record != _published && _context.Journal.Value(RecordKey.Node) is not null)
         {
             _context.Journal.Put(RecordKey.Key, record.Encode());
@@ -260,7 +260,7 @@ public sealed class KeyService
 
     private bool MayRetire()
     {
-        if (_ring.Spoken != _ring.Newest.Id || !Awaited().All(member => _members.Record(member)?.Spoken == _ring.Newest.Id))
+        if (_ring.Primary != _ring.Newest.Id || !Awaited().All(member => _members.Record(member)?.Primary == _ring.Newest.Id))
         {
             _allSwitchedAt = null;
             return false;

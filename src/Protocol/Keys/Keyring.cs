@@ -19,7 +19,7 @@ public sealed record Keyring
 
     private static readonly byte[] Row = "ring"u8.ToArray();
 
-    private Keyring(ImmutableArray<HeldKey> keys, KeyId spoken) => (Keys, Spoken) = (keys, spoken);
+    private Keyring(ImmutableArray<HeldKey> keys, KeyId primary) => (Keys, Primary) = (keys, primary);
 
     public Keyring(HeldKey only)
         : this([only], only.Id)
@@ -38,10 +38,10 @@ public sealed record Keyring
     public HeldKey Newest => Keys[0];
 
     /// <summary>The key that this host encrypts with.</summary>
-    public KeyId Spoken { get; }
+    public KeyId Primary { get; }
 
     /// <summary>One key is in use, and no other.</summary>
-    public bool IsSettled => Spoken == Newest.Id && Keys.Skip(1).All(key => key.IsRetired);
+    public bool IsSettled => Primary == Newest.Id && Keys.Skip(1).All(key => key.IsRetired);
 
     public HeldKey? Find(KeyId id) => Keys.FirstOrDefault(key => key.Id == id);
 
@@ -54,27 +54,27 @@ public sealed record Keyring
         List<HeldKey> keys = [.. Keys.Append(key).OrderByDescending(held => held.Id)];
         if (keys.Count > KeysMax)
         {
-            keys.Remove(keys.Last(held => held.Id != Spoken));
+            keys.Remove(keys.Last(held => held.Id != Primary));
         }
 
-        return new([.. keys], Spoken);
+        return new([.. keys], Primary);
     }
 
     /// <summary>Encrypts with the newest key from now on.</summary>
     public Keyring Switch() => new(Keys, Newest.Id);
 
     /// <summary>From now on, older keys are accepted only for <see cref="KeyNews"/>.</summary>
-    public Keyring Retire() => new([Newest, .. Keys.Skip(1).Select(key => key with { HoursLeft = key.HoursLeft ?? HoursRetired })], Spoken);
+    public Keyring Retire() => new([Newest, .. Keys.Skip(1).Select(key => key with { HoursLeft = key.HoursLeft ?? HoursRetired })], Primary);
 
     /// <summary>An hour has passed.</summary>
     public Keyring Age() => new(
-        [.. Keys.Select(key => key with { HoursLeft = key.HoursLeft - 1 }).Where(key => key.HoursLeft is null or > 0)], Spoken);
+        [.. Keys.Select(key => key with { HoursLeft = key.HoursLeft - 1 }).Where(key => key.HoursLeft is null or > 0)], Primary);
 
     /// <summary>Sets the stamp of the token's secret, once peers have reported it.</summary>
     public Keyring Stamp(ulong stamp)
     {
         KeyId id = Newest.Id with { Stamp = stamp };
-        return new(Keys.SetItem(0, Newest with { Id = id }), Spoken == Newest.Id ? id : Spoken);
+        return new(Keys.SetItem(0, Newest with { Id = id }), Primary == Newest.Id ? id : Primary);
     }
 
     /// <summary>Loads the last committed keyring.</summary>
@@ -105,7 +105,7 @@ public sealed record Keyring
             writer.Varint((ulong)(key.HoursLeft ?? 0));
         }
 
-        Spoken.Write(writer);
+        Primary.Write(writer);
         return writer.ToArray();
     }
 
@@ -119,6 +119,6 @@ public sealed record Keyring
         }
 
         Keyring ring = new([.. keys], KeyId.Read(ref reader));
-        return ring.Find(ring.Spoken) is not null ? ring : throw new WireFormatException("the key in use is not among this host's keys");
+        return ring.Find(ring.Primary) is not null ? ring : throw new WireFormatException("the key in use is not among this host's keys");
     }
 }

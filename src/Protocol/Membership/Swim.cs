@@ -126,7 +126,7 @@ public sealed class Swim
     });
 
     /// <summary>Announces that this node's admin system restarted or changed partition.</summary>
-    public IReadOnlyList<SwimEffect> MoveAdmin(TimeSpan now, AdminPlace place) => Run(now, () =>
+    public IReadOnlyList<SwimEffect> MoveAdmin(TimeSpan now, AdminPosition place) => Run(now, () =>
     {
         Member self = _context.Table.Self;
         if (self.Admin != place)

@@ -20,7 +20,7 @@ internal sealed class EchoGuard(MeshContext context)
     /// Whether allocation must wait: a starting node first learns how much of its log peers hold, and a new node that owns nothing learns whom to ask. If no peer is
     /// reachable, the wait times out.
     /// </summary>
-    public bool IsUnheard(bool isSynced) => Identity == IdentityState.Checking || (!isSynced && context.Now < _echoDeadline && (KnowsOthers || OwnsNothing));
+    public bool IsAwaitingEcho(bool isSynced) => Identity == IdentityState.Checking || (!isSynced && context.Now < _echoDeadline && (KnowsOthers || OwnsNothing));
 
     private bool KnowsOthers => context.Replicas.Logs.Skip(1).Any();
 

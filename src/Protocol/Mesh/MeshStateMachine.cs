@@ -65,11 +65,11 @@ public sealed class MeshStateMachine
         _replicator = new Replicator(settings, epoch, replicas, new PushTree(settings, random, Outbox), random, Outbox, now);
         _echo = new EchoGuard(_context);
         _replicator.OwnLogAhead += _echo.OnOwnLogAhead;
-        _replicator.DigestHeard += _context.Acknowledgements.Hear;
+        _replicator.DigestReceived += _context.Acknowledgements.Hear;
         MeshServices services = new(_context, epoch, rows.Read, secret);
         (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
         _views = new ViewBuilder(_context, services.Networks, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), () => services.Keys.Secret);
-        _requests = new RequestRouter(_context, services, _echo, _views, () => IsUnheard);
+        _requests = new RequestRouter(_context, services, _echo, _views, () => IsAwaitingEcho);
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, _epochs);
         _asks = new AskService(_context, services.Addresses);
         _shares = new SharePrefetcher(_context);
@@ -191,7 +191,7 @@ public sealed class MeshStateMachine
         switch (message)
         {
             case BlockAsk ask when Quarantine is null && !_leaving.IsLeaving && !_context.Epochs.IsRemoved(from) && !_context.Replicas.HasLeft(from):
-                if (!IsUnheard)
+                if (!IsAwaitingEcho)
                 {
                     _asks.Receive(from, ask);
                 }
@@ -223,7 +223,7 @@ public sealed class MeshStateMachine
     }
 
     /// <summary>Another member encrypts with this key, which is newer than this node's current one.</summary>
-    public void HearKey(KeyId key, TimeSpan now)
+    public void OnNewerKeySeen(KeyId key, TimeSpan now)
     {
         _context.Now = now;
         _keys.Hear(key);
@@ -239,10 +239,10 @@ public sealed class MeshStateMachine
     }
 
     /// <summary>Another member's SWIM layer reports that this node was removed (R12).</summary>
-    public void ToldRemoved(NodeId by, TimeSpan now)
+    public void OnRemovalNotice(NodeId by, TimeSpan now)
     {
         _context.Now = now;
-        _epochs.ToldRemoved(by);
+        _epochs.OnRemovalNotice(by);
         Finish();
     }
 
@@ -272,7 +272,7 @@ public sealed class MeshStateMachine
         Finish();
     }
 
-    private bool IsUnheard => _echo.IsUnheard(IsSynced);
+    private bool IsAwaitingEcho => _echo.IsAwaitingEcho(IsSynced);
 
     /// <summary>Applies changed records of any log to every part of the state machine.</summary>
     private void Apply(IReadOnlyList<RecordChange> changes)

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>Routes each request to its service, deferring it until its preconditions hold.</summary>
-internal sealed class RequestRouter(MeshContext context, MeshServices services, EchoGuard echo, ViewBuilder views, Func<bool> isUnheard)
+internal sealed class RequestRouter(MeshContext context, MeshServices services, EchoGuard echo, ViewBuilder views, Func<bool> isAwaitingEcho)
 {
     /// <summary>Bounds the wait for tunnel records: an earlier version never publishes one.</summary>
     private static readonly TimeSpan EncryptionTimeout = TimeSpan.FromSeconds(2);
@@ -70,14 +70,14 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     private bool MustWait(IMeshRequest asked) => services.Join.IsPending || asked switch
     {
         BindAddress endpoint => services.Networks.Find(endpoint.EngineNetworkId) is { Draft: not null },
-        RequestAddress { ForGateway: false } address => isUnheard() || services.Networks.IsDraft(address.PoolId)
+        RequestAddress { ForGateway: false } address => isAwaitingEcho() || services.Networks.IsDraft(address.PoolId)
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
-        RequestPool or CreateNetwork or AttachContainer when isUnheard() => true,
+        RequestPool or CreateNetwork or AttachContainer when isAwaitingEcho() => true,
         _ => WaitsForEncryption(asked),
     };
 
     /// <summary>Whether only tunnel records are missing. On timeout the request still runs, and reports the reason if it fails.</summary>
-    private bool WaitsForEncryption(IMeshRequest asked) => !isUnheard() && !services.Join.IsPending && asked switch
+    private bool WaitsForEncryption(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch
     {
         CreateNetwork network => services.Encryption.IsAwaited(network.Options),
         BindNetwork network => services.Encryption.IsAwaited(network.Options),
@@ -92,7 +92,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case ReleasePool pool: services.Pools.Release(request, pool); break;
             case RequestAddress address: services.Addresses.Request(request, address); break;
             case RequestIpv6Address address: services.Ipv6Addresses.Request(request, address); break;
-            case GetIpv6Places places: services.Ipv6Addresses.ConcurrencyLimit(request, places); break;
+            case GetIpv6OffsetPool places: services.Ipv6Addresses.FindOffsetPool(request, places); break;
             case GetFormerContainers former: services.Addresses.Former(request, former); break;
             case ForgetContainer container: services.Addresses.Forget(request, container); break;
             case ReleaseAddress address: services.Addresses.Release(request, address); break;

@@ -44,13 +44,13 @@ internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subn
     });
 
     /// <summary>At start, marks a network's VNI and subnet as used and moves the cursors past them, so that recently released ones are reused last.</summary>
-    public void GoOnBehind(NetworkRecord record)
+    public void ResumeAfter(NetworkRecord record)
     {
         Occupy(record);
-        _vnis.GoOnBehind(record.Vni);
+        _vnis.ResumeAfter(record.Vni);
         if (record.FromPool)
         {
-            subnets.GoOnBehind(record.Subnet);
+            subnets.ResumeAfter(record.Subnet);
         }
     }
 

@@ -26,13 +26,13 @@ public sealed class NetworkService(
         _bindings.Load(binding);
         if (binding.Draft is { } draft)
         {
-            _drafts.GoOnBehind(draft);
+            _drafts.ResumeAfter(draft);
             context.Allocators.Open(binding.Network, draft, context.Now);
         }
     }
 
     /// <summary>A network of our own log, at start: its VNI and its subnet are in use.</summary>
-    public void Load(NetworkRecord record) => _drafts.GoOnBehind(record);
+    public void Load(NetworkRecord record) => _drafts.ResumeAfter(record);
 
     /// <summary>Whether a pool is that of a network whose name is not known yet.</summary>
     public bool IsDraft(string poolId) =>
@@ -47,7 +47,7 @@ public sealed class NetworkService(
         if (!record.Traits.HasFlag(NetworkTraits.IpamOnly))
         {
             context.Journal.Put(entry.Key, entry.Value!);
-            _drafts.GoOnBehind(record);
+            _drafts.ResumeAfter(record);
         }
     }
 
@@ -172,8 +172,8 @@ public sealed class NetworkService(
 
         if (asked.LeavesOutIpv4)
         {
-            string? refusal = ipv6.FindAlone(asked.Ipv6 ?? "", gateway: null, out Ipv6Subnet subnet, out uint gateway);
-            CreateIn(refusal is null ? pools.Found(subnet.ConcurrencyLimit, gateway) : null, refusal ?? "", request, asked with { Ipv6 = subnet.ToString() });
+            string? refusal = ipv6.FindIpv6Only(asked.Ipv6 ?? "", gateway: null, out Ipv6Subnet subnet, out uint gateway);
+            CreateIn(refusal is null ? pools.Found(subnet.Offsets, gateway) : null, refusal ?? "", request, asked with { Ipv6 = subnet.ToString() });
         }
         else
         {
@@ -299,13 +299,13 @@ public sealed class NetworkService(
     /// <summary>Binds an IPv6-only network, for which Docker requested no pool to bind. If it is refused, its pool expires.</summary>
     private void BindIpv6Only(long request, BindNetwork asked)
     {
-        if (ipv6.FindAlone(asked.Ipv6 ?? "", asked.Ipv6Gateway, out Ipv6Subnet subnet, out uint gateway) is { } reason)
+        if (ipv6.FindIpv6Only(asked.Ipv6 ?? "", asked.Ipv6Gateway, out Ipv6Subnet subnet, out uint gateway) is { } reason)
         {
             context.Outbox.Refuse(request, reason);
             return;
         }
 
-        BindNew(request, asked with { Ipv6 = subnet.ToString(), Gateway = gateway }, pools.Found(subnet.ConcurrencyLimit, gateway));
+        BindNew(request, asked with { Ipv6 = subnet.ToString(), Gateway = gateway }, pools.Found(subnet.Offsets, gateway));
     }
 
     private void BindNew(long request, BindNetwork asked, ProvisionalPool pool)

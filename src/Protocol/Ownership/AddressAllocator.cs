@@ -99,7 +99,7 @@ public sealed class AddressAllocator
     }
 
     /// <summary>Excludes the hosts' current addresses in this subnet, except those already bound or reserved for a container.</summary>
-    public void KeepOut(ImmutableSortedSet<uint> hosts)
+    public void ExcludeHosts(ImmutableSortedSet<uint> hosts)
     {
         foreach (uint gone in _hosts.Except(hosts))
         {
@@ -193,7 +193,7 @@ public sealed class AddressAllocator
     }
 
     /// <summary>Makes the next search for a free address start after this one.</summary>
-    public void GoOnBehind(uint address) => _cursor = address + 1;
+    public void ResumeAfter(uint address) => _cursor = address + 1;
 
     public void Bind(uint address, EndpointId endpoint) =>
         Set(address, new(AddressPhase.Bound, endpoint, TimeSpan.Zero, State(address)?.Container ?? "", State(address)?.ByLabel == true));

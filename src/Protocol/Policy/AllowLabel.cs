@@ -51,9 +51,9 @@ public static class AllowLabel
     {
         string[] words = entry.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         bool hasName = words[0].StartsWith(From, StringComparison.Ordinal);
-        string name = hasName ? NameComparer.Fold(words[0][From.Length..]) : AllowRule.Anybody;
+        string name = hasName ? NameComparer.Fold(words[0][From.Length..]) : AllowRule.AnySource;
         (string Protocol, ushort Port)?[] ports = [.. words.Skip(hasName ? 1 : 0).Select(Port)];
-        string from = name == AllowRule.Anybody ? "" : name;
+        string from = name == AllowRule.AnySource ? "" : name;
         bool isGood = ports.All(port => port is not null) && name.Length > 0;
         rules = !isGood ? []
             : ports.Length == 0 ? [new(from, "", 0)]

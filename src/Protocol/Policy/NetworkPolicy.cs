@@ -29,7 +29,7 @@ public sealed class NetworkPolicy
     };
 
     /// <summary>Whether all traffic is allowed, which pings require.</summary>
-    public bool LetsInAll(EndpointView from, EndpointView to) => Of(to) is null || RuleFor(from, to, "", 0) is not null;
+    public bool AllowsAll(EndpointView from, EndpointView to) => Of(to) is null || RuleFor(from, to, "", 0) is not null;
 
     /// <summary>The rule by which one endpoint may connect to another's port; null when there is none, or none is needed.</summary>
     public AllowRule? RuleFor(EndpointView from, EndpointView to, string protocol, ushort port)

@@ -38,7 +38,7 @@ public sealed class Replicator(
     public event Action<NodeId, LogVersion>? OwnLogAhead;
 
     /// <summary>Raised for each digest received from a peer.</summary>
-    public event Action<NodeId, Digest>? DigestHeard;
+    public event Action<NodeId, Digest>? DigestReceived;
 
     public IReadOnlyList<NodeId> Peers { get; set; } = [];
 
@@ -226,7 +226,7 @@ public sealed class Replicator(
             IsSynced = IsSynced || !behind;
         }
 
-        DigestHeard?.Invoke(from, digest);
+        DigestReceived?.Invoke(from, digest);
     }
 
     /// <summary>Sends what the peer lacks of one log, or pulls what we lack, unless that is under way. True when we are behind.</summary>

@@ -14,14 +14,14 @@ public sealed class RoutedNetworkTests
         Random random = new(13);
         for (int round = 0; round < 300; round++)
         {
-            (uint Address, NodeId Host)[] stations =
+            (uint Address, NodeId Host)[] endpointPorts =
             [
                 .. Enumerable.Range(0, random.Next(40)).Select(_ => Mesh.Address(random.Next(256))).Distinct().Order()
                     .Select(address => (address, Mesh.Node(random.Next(1, 5)))),
             ];
-            (Block Block, NodeId Host)[] parts = [.. RoutedNetwork.Divide(Subnet, stations)];
-            Assert.All(stations, station => Assert.Equal(station.Host, Assert.Single(parts, part => part.Block.Contains(station.Address)).Host));
-            Assert.True(parts.Length <= stations.Length);
+            (Block Block, NodeId Host)[] parts = [.. RoutedNetwork.Divide(Subnet, endpointPorts)];
+            Assert.All(endpointPorts, station => Assert.Equal(station.Host, Assert.Single(parts, part => part.Block.Contains(station.Address)).Host));
+            Assert.True(parts.Length <= endpointPorts.Length);
         }
     }
 

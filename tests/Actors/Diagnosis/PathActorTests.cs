@@ -160,8 +160,8 @@ public sealed class PathActorTests : ActorTestKit
             {
                 if (!wire.Loses(self, send.Message))
                 {
-                    IWireMessage carried = MessageCodec.Decode(MessageCodec.Encode(wire.Changes(send.Message)));
-                    Received received = new(self, new IPEndPoint(address, 7947), carried);
+                    IWireMessage effectiveMtu = MessageCodec.Decode(MessageCodec.Encode(wire.Changes(send.Message)));
+                    Received received = new(self, new IPEndPoint(address, 7947), effectiveMtu);
                     Context.System.Scheduler.ScheduleTellOnce(wire.Delay, wire.Nodes[send.To], received, Self);
                 }
             });

@@ -186,7 +186,7 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
         }
 
         StandStill.Add(containerId);
-        return new(process, Hold: new Undo(() => StandStill.Remove(containerId)), HasGoneOn: () => HoldExpires);
+        return new(process, Hold: new Undo(() => StandStill.Remove(containerId)), HasResumed: () => HoldExpires);
     }
 
     /// <summary>A held call goes on within <see cref="Release"/>, whatever context the test runs in: virtual time waits for no thread.</summary>

@@ -9,7 +9,7 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
     {
         _mirror.Observe([Mesh.Engine(EngineDemo, "mine")]);
         _mirror.Observe(Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo));
-        MirrorStep.GiveWay path = Assert.IsType<MirrorStep.GiveWay>(Assert.Single(_mirror.Begin(Now)));
+        MirrorStep.Evict path = Assert.IsType<MirrorStep.Evict>(Assert.Single(_mirror.Begin(Now)));
         Assert.EndsWith("was being made here: use another subnet", path.Reason, StringComparison.Ordinal);
         _mirror.Failed(path, "it has active endpoints", Now);
         Assert.Contains(_mirror.Status(), status => status.Error.EndsWith(

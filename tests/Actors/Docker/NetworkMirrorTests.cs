@@ -116,7 +116,7 @@ public sealed class NetworkMirrorTests : NetworkMirrorTest
         _mirror.Observe(atStart);
         Assert.Empty(_mirror.Begin(Now));
 
-        Assert.True(_mirror.IsMoved(atStart with { IsSynced = true }));
+        Assert.True(_mirror.HasRelevantChange(atStart with { IsSynced = true }));
         _mirror.Observe(atStart with { IsSynced = true });
         MirrorStep.Remove step = Assert.IsType<MirrorStep.Remove>(Assert.Single(_mirror.Begin(Now)));
         Assert.Equal(EngineDemo, step.Engine.Id);
@@ -166,7 +166,7 @@ public sealed class NetworkMirrorTests : NetworkMirrorTest
         EngineNetwork lan = Mesh.Engine(EngineDemo, "lan", driver: "macvlan") with { IpamDriver = EngineNames.Driver };
         _mirror.Observe([lan]);
         _mirror.Observe(Mesh.Empty);
-        MirrorStep.Lodge step = Assert.IsType<MirrorStep.Lodge>(Assert.Single(_mirror.Begin(Now)));
+        MirrorStep.RegisterIpamOnly step = Assert.IsType<MirrorStep.RegisterIpamOnly>(Assert.Single(_mirror.Begin(Now)));
         Assert.Equal(EngineDemo, step.Engine.Id);
         Assert.Equal(new(0x0A320000, 24), Assert.Single(_mirror.Subnets().IpamOnlyNetworks));
 

@@ -124,7 +124,7 @@ public sealed class DriverActorTests : DriverTestKit
 
         Advance(Settings.ReconcileInterval);
 
-        Assert.Contains(Mesh.Endpoint(5), _kernel.Demo.Stations);
+        Assert.Contains(Mesh.Endpoint(5), _kernel.Demo.EndpointPorts);
         Assert.Equal(0, Status().Counters.Repairs);
     }
 

@@ -19,7 +19,7 @@ internal sealed class FakeOverlay
     public SortedDictionary<uint, RemoteEndpoint> Entries { get; } = [];
 
     /// <summary>Who may speak here.</summary>
-    public SortedSet<EndpointId> Stations { get; } = [];
+    public SortedSet<EndpointId> EndpointPorts { get; } = [];
 
     /// <summary>By name: the process whose namespace has the other end, or 0 while it waits in the host's.</summary>
     public SortedDictionary<string, int> Ports { get; } = new(StringComparer.Ordinal);

@@ -70,8 +70,8 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
 
         OverlayReport report = Program(overlay, plan.Remotes, edits) with { Ports = PortsOf(overlay), Groups = Groups };
         // Not among what was changed in words: a plan brings them without being asked.
-        int stations = plan.Stations.Keys.Count(overlay.Stations.Add) + overlay.Stations.RemoveWhere(station => !plan.Stations.ContainsKey(station));
-        return report with { Edits = report.Edits + stations };
+        int endpointPorts = plan.EndpointPorts.Keys.Count(overlay.EndpointPorts.Add) + overlay.EndpointPorts.RemoveWhere(station => !plan.EndpointPorts.ContainsKey(station));
+        return report with { Edits = report.Edits + endpointPorts };
     }
 
     public OverlayReport Change(NetworkPlan plan, NetworkChange change)
@@ -122,7 +122,7 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
             return OverlayReport.Failed(fault);
         }
 
-        Overlays.GetValueOrDefault(network)?.Stations.RemoveWhere(station => OverlayLinks.NameOf(station) == name);
+        Overlays.GetValueOrDefault(network)?.EndpointPorts.RemoveWhere(station => OverlayLinks.NameOf(station) == name);
         return Overlays.TryGetValue(network, out FakeOverlay? overlay) && overlay.Ports.Remove(name)
             ? Done([$"removed {name}"])
             : OverlayReport.Nothing;
@@ -197,7 +197,7 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
         }
 
         Carries[name] = plan.Mtu;
-        overlay.Stations.Add(link.Endpoint);
+        overlay.EndpointPorts.Add(link.Endpoint);
         return overlay.Ports.TryAdd(name, processId) ? Done([$"created {name}"]) : OverlayReport.Nothing;
     }
 

@@ -76,7 +76,7 @@ public sealed class PlannerMemoryTests
         .. plan.Withheld.Select(withheld => $"{withheld}"),
         .. plan.FloodVteps.Select(vtep => $"flood {vtep}"),
         .. plan.Groups.Select(group => $"{group.Key} to {string.Join(' ', group.Value)}"),
-        .. plan.Stations.Select(station => $"{station}"),
+        .. plan.EndpointPorts.Select(station => $"{station}"),
         AllowEntries(plan),
     ]);
 

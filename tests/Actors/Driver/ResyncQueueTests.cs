@@ -2,14 +2,14 @@ using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.Tests.Driver;
 
-public sealed class LookRoundTests
+public sealed class ResyncQueueTests
 {
     [Fact]
     public void Overlays_take_turns_and_neither_one_that_is_gone_nor_one_that_hangs_ends_them()
     {
         NetworkId[] networks = [new(1), new(2), new(3), new(4)];
         List<NetworkId> asked = [];
-        LookRound round = new(network =>
+        ResyncQueue round = new(network =>
         {
             asked.Add(network);
             return network != networks[1];

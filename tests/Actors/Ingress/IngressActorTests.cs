@@ -17,7 +17,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     private readonly List<string> _edits = [];
     private KernelFault? _fault;
     private readonly TaskCompletionSource<int> _process = new();
-    private IngressPlace _place = new(0x0A090001);
+    private IngressLocation _place = new(0x0A090001);
     private MeshView _view = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Assert.Equal((1, "restored table"), (Status(actor).Repairs, Status(actor).LastRepair));
     }
 
-    public IngressPlace Locate(int processId)
+    public IngressLocation Locate(int processId)
     {
         Assert.Equal(Process, processId);
         return _place;

@@ -25,7 +25,7 @@ public sealed class DirectProgramTests
             Vni = 1,
             LocalVtep = IPAddress.Parse("192.0.2.1"),
             Mtu = 1500,
-            Stations = [new() { LinkName = "mnown", Mac = s_own, Addresses = [SubnetAddress.Parse("10.0.0.1/24"), SubnetAddress.Parse("fd00::1/64")] }],
+            EndpointPorts = [new() { LinkName = "mnown", Mac = s_own, Addresses = [SubnetAddress.Parse("10.0.0.1/24"), SubnetAddress.Parse("fd00::1/64")] }],
             Remotes = [new(s_peer, IPAddress.Parse("192.0.2.2"), IPAddress.Parse("10.0.0.2"), IPAddress.Parse("fd00::2"))],
             Direct = new("segment", self, [new(IPAddress.Parse("192.0.2.2"), s_otherHost, IsReached: true)]),
         };

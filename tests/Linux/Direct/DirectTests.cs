@@ -98,7 +98,7 @@ public class DirectTests
         foreach (bool isLetIn in new[] { false, true })
         {
             AllowEntry[] allowEntries = isLetIn ? [new(TwoHosts.Local(0).Mac, "", 0)] : [];
-            lab.Networks[1].ApplyPolicy(Plan(lab, 1, isReached: true) with { Stations = [TwoHosts.Local(1) with { AllowEntries = [.. allowEntries] }] });
+            lab.Networks[1].ApplyPolicy(Plan(lab, 1, isReached: true) with { EndpointPorts = [TwoHosts.Local(1) with { AllowEntries = [.. allowEntries] }] });
             Assert.Equal(isLetIn, lab.CanPing("10.0.0.2"));
             Assert.Equal(isLetIn, lab.CanPing("fd00::2"));
         }
@@ -182,7 +182,7 @@ public class DirectTests
     private protected static OverlayPlan Plan(TwoHosts lab, int side, bool isReached) => lab.Plan(side) with
     {
         Mtu = WholePacket,
-        Stations = [TwoHosts.Local(side)],
+        EndpointPorts = [TwoHosts.Local(side)],
         Direct = new("under", MacOf(lab, side), [new(lab.Vtep(1 - side), MacOf(lab, 1 - side), isReached)]),
     };
 

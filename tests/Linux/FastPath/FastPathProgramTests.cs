@@ -32,7 +32,7 @@ public sealed class FastPathProgramTests
         (int here, int next, int vxlan, int direct) = (Index("here"), Index("next"), Index("vx"), Index("near"));
         bool IsClosed(MacAddress mac) => mac == s_here ? isClosed : mac == s_neighbour && isNeighbourClosed;
         using FastPathTables tables = FastPathTables.Make(new(vxlan, direct), 10);
-        Assert.All(AllowedSource.Of(s_endpoint, here), station => Assert.True(tables.Stations.TrySet(station, isClosed)));
+        Assert.All(AllowedSource.Of(s_endpoint, here), station => Assert.True(tables.EndpointPorts.TrySet(station, isClosed)));
         foreach ((MacAddress mac, int port) in new[] { (s_here, here), (s_neighbour, next), (s_remote, vxlan), (s_direct, direct) })
         {
             Assert.True(tables.Targets.TrySet(FrameMac.Of(mac), new(port, IsClosed(mac))));

@@ -130,7 +130,7 @@ public sealed class FastPathTests : IDisposable
     public void A_container_that_lets_in_only_some_has_it_for_TCP_alone()
     {
         Attach();
-        OverlayPlan closed = Plan(1) with { Stations = [TwoHosts.Local(1) with { AllowEntries = [] }] };
+        OverlayPlan closed = Plan(1) with { EndpointPorts = [TwoHosts.Local(1) with { AllowEntries = [] }] };
         Assert.Empty(_lab.Networks[1].ApplyPolicy(closed).Errors);
         Assert.False(_lab.CanPing("10.0.0.2"));
         Assert.Equal(FastPackets.EstablishedTcp, _lab.Networks[1].TakesFastPath(TwoHosts.Local(1), TwoHosts.Local(0).Mac));
@@ -145,7 +145,7 @@ public sealed class FastPathTests : IDisposable
         Apply(1, Plan(1));
     }
 
-    private OverlayPlan Plan(int side) => _lab.Plan(side) with { Stations = [TwoHosts.Local(side)] };
+    private OverlayPlan Plan(int side) => _lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)] };
 
     private void Apply(int side, OverlayPlan plan) => Assert.Empty(_lab.Networks[side].Apply(plan).Errors);
 

@@ -41,7 +41,7 @@ public sealed class FlowCacheProgramTests : IDisposable
     public void A_frame_gets_the_headers_of_a_lease_that_lasts_and_is_for_its_size()
     {
         using FastPathTables overlay = FastPathTables.Make(new(Vxlan: 100, Direct: 0, new(Port: 101, HostEnd: 102, Vni)), 10, _tables);
-        Assert.True(overlay.Targets.TrySet(s_peer.Mac, new(100)) && AllowedSource.Of(s_own, _link).All(station => overlay.Stations.TrySet(station, false)));
+        Assert.True(overlay.Targets.TrySet(s_peer.Mac, new(100)) && AllowedSource.Of(s_own, _link).All(station => overlay.EndpointPorts.TrySet(station, false)));
         FrameTrial.Repeat(_host.Namespace, trial =>
         {
             byte[] frame = Draw(trial, s_own, s_other);

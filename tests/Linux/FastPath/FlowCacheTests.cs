@@ -154,7 +154,7 @@ public sealed class FlowCacheTests : IDisposable
         using TestNamespace third = new("cont3");
         EndpointVeth closed = TwoHosts.Local(2) with { AllowEntries = [] };
         _lab.Networks[1].CreateContainerLink(closed, third.Namespace, "eth0");
-        Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1) with { Stations = [TwoHosts.Local(1), closed] }).Errors);
+        Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1) with { EndpointPorts = [TwoHosts.Local(1), closed] }).Errors);
         _lab.Networks[0].ApplyRemoteChanges([_lab.Remote(2) with { Vtep = _lab.Vtep(1) }], []);
         Assert.True(Eventually.Holds(() => third.TryExecute("ping", "-c", "1", "-W", "1", "10.0.0.1").IsSuccess));
         Assert.Contains(" 0% packet loss", InStream($"nsenter --net={third.Path} ping -q -c 100 -i 0.002 10.0.0.1"), StringComparison.Ordinal);
@@ -207,7 +207,7 @@ public sealed class FlowCacheTests : IDisposable
     public void The_programs_at_the_interface_go_with_the_last_overlay()
     {
         using OverlayNetwork second = _lab.Overlays[0].Open("second");
-        Assert.Empty(second.Apply(Plan(0) with { Vni = 43, Veths = [], Stations = [] }).Errors);
+        Assert.Empty(second.Apply(Plan(0) with { Vni = 43, Veths = [], EndpointPorts = [] }).Errors);
         second.Delete();
         Assert.True(Apply(0).IsUnchanged);
         _lab.Networks[0].Delete();
@@ -216,7 +216,7 @@ public sealed class FlowCacheTests : IDisposable
 
     private static long Count(JsonElement link, string direction, string what) => link.GetProperty("stats64").GetProperty(direction).GetProperty(what).GetInt64();
 
-    private OverlayPlan Plan(int side) => _lab.Plan(side) with { Stations = [TwoHosts.Local(side)] };
+    private OverlayPlan Plan(int side) => _lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)] };
 
     private OverlayOutcome Apply(int side, bool hasFastPath = true)
     {

@@ -126,7 +126,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     {
         _lab.Attach();
         Admit(new AllowEntry(Client, "tcp", Open));
-        OverlayPlan empty = _lab.Plan(1) with { Stations = [TwoHosts.Local(1)] };
+        OverlayPlan empty = _lab.Plan(1) with { EndpointPorts = [TwoHosts.Local(1)] };
         Assert.True(_lab.Networks[1].Apply(empty with { KeepUnknownEntries = true }).IsUnchanged);
         Assert.Equal((true, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
         Assert.Empty(_lab.Networks[1].Apply(empty).Errors);
@@ -141,7 +141,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Apply(Plan([new(Client, "tcp", Open), new(Client, "tcp", Shut)]));
         Apply(Plan([]));
         Assert.Equal((false, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
-        Apply(_lab.Plan(1) with { Stations = [TwoHosts.Local(1)] });
+        Apply(_lab.Plan(1) with { EndpointPorts = [TwoHosts.Local(1)] });
         Assert.True(CanConnect(Shut, isIpv6: false));
 
         void Apply(OverlayPlan plan) => Assert.Empty(_lab.Networks[1].Apply(plan with { KeepUnknownEntries = true }).Errors);
@@ -161,7 +161,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     }
 
     private OverlayPlan Plan(ImmutableArray<AllowEntry> allowEntries) =>
-        _lab.Plan(1) with { Stations = [TwoHosts.Local(1) with { AllowEntries = allowEntries }] };
+        _lab.Plan(1) with { EndpointPorts = [TwoHosts.Local(1) with { AllowEntries = allowEntries }] };
 
     private void Admit(params ImmutableArray<AllowEntry> allowEntries) => Assert.Empty(_lab.Networks[1].Apply(Plan(allowEntries)).Errors);
 

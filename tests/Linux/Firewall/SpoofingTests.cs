@@ -74,7 +74,7 @@ public sealed class SpoofingTests
     }
 
     private static OverlayPlan Plan(TwoHosts lab, int side = 0) =>
-        lab.Plan(side) with { Stations = [TwoHosts.Local(side)], FloodVteps = [lab.Vtep(1 - side)] };
+        lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)], FloodVteps = [lab.Vtep(1 - side)] };
 
     private static void Apply(TwoHosts lab, bool allowsSpoofing)
     {

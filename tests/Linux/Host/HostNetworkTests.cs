@@ -70,8 +70,8 @@ public sealed class HostNetworkTests
             File.Delete(Threshold(1));
             // A file that cannot be written: a link to one that no process can write.
             File.CreateSymbolicLink(Threshold(1), "/proc/version");
-            string complaint = Assert.Single(NeighbourLimits.Raise(root));
-            Assert.Contains("gc_thresh1 is Linux version", complaint);
+            string failureMessage = Assert.Single(NeighbourLimits.Raise(root));
+            Assert.Contains("gc_thresh1 is Linux version", failureMessage);
         }
         finally
         {

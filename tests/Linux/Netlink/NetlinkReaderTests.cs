@@ -9,14 +9,14 @@ public sealed class NetlinkReaderTests
     [InlineData("0f000000100000000100000000000000", "claims 15 bytes")]
     [InlineData("11000000100000000100000000000000", "claims 17 bytes")]
     [InlineData("ffffffff100000000100000000000000", "claims 4294967295 bytes")]
-    public void A_length_that_lies_is_refused(string datagram, string complaint)
+    public void A_length_that_lies_is_refused(string datagram, string failureMessage)
     {
         InvalidDataException failure = Assert.Throws<InvalidDataException>(() =>
         {
             NetlinkReader reader = new(Convert.FromHexString(datagram));
             reader.TryRead(out _);
         });
-        Assert.Contains(complaint, failure.Message);
+        Assert.Contains(failureMessage, failure.Message);
     }
 
     [Theory]

@@ -122,7 +122,7 @@ public sealed class MulticastTests : IDisposable
 
     private OverlayPlan Plan(int side, IPAddress other, params MacAddress[] groups) => _lab.Plan(side) with
     {
-        Stations = [TwoHosts.Local(side)],
+        EndpointPorts = [TwoHosts.Local(side)],
         Snoops = true,
         FloodVteps = [other],
         Groups = groups.ToImmutableSortedDictionary(group => group, _ => ImmutableArray.Create(other)),

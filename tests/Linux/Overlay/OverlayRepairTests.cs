@@ -41,7 +41,7 @@ public sealed class OverlayRepairTests
         lab.Attach();
         lab.ExecuteHidden(0, "ip", "link", "del", "mnbr0");
         Assert.False(lab.CanPing("10.0.0.2"));
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0) with { Stations = [TwoHosts.Local(0)] });
+        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0) with { EndpointPorts = [TwoHosts.Local(0)] });
         Assert.Contains("created mnbr0", report.Repairs);
         Assert.Empty(report.Errors);
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.2")));
@@ -98,14 +98,14 @@ public sealed class OverlayRepairTests
         using TwoHosts lab = new();
         lab.Attach();
         int vxlan = IndexOfVxlan(lab);
-        Assert.False(lab.Networks[0].IsAstray(vxlan));
+        Assert.False(lab.Networks[0].HasDrifted(vxlan));
         lab.ExecuteHidden(0, "ip", "link", "set", "mnvx0", "nomaster");
-        Assert.True(lab.Networks[0].IsAstray(vxlan));
+        Assert.True(lab.Networks[0].HasDrifted(vxlan));
         lab.Networks[0].Apply(lab.Plan(0));
-        Assert.False(lab.Networks[0].IsAstray(vxlan));
+        Assert.False(lab.Networks[0].HasDrifted(vxlan));
         lab.ExecuteHidden(0, "ip", "link", "set", "mnvx0", "down");
-        Assert.True(lab.Networks[0].IsAstray(vxlan));
-        Assert.False(lab.Networks[0].IsAstray(12345));
+        Assert.True(lab.Networks[0].HasDrifted(vxlan));
+        Assert.False(lab.Networks[0].HasDrifted(12345));
     }
 
     /// <summary>The device of the container and our end keep what they carry: nothing that is on its way is dropped.</summary>

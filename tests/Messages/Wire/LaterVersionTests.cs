@@ -78,7 +78,7 @@ public sealed class LaterVersionTests
 
         JoinRequest request = Assert.IsType<JoinRequest>(MessageCodec.Decode(message.Written));
 
-        Assert.Equal(Samples.Claim().Member with { Admin = AdminPlace.None }, request.Joiner.Member);
+        Assert.Equal(Samples.Claim().Member with { Admin = AdminPosition.None }, request.Joiner.Member);
     }
 
     [Fact]

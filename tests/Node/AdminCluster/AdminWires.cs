@@ -18,7 +18,7 @@ internal sealed class AdminWires(ActorSystem rim)
     public void Join(NodeId host) =>
         Say(new Member(host, host.ToString(), new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive));
 
-    public void Move(NodeId host, AdminPlace place) => Say(_members[host] with { Admin = place });
+    public void Move(NodeId host, AdminPosition place) => Say(_members[host] with { Admin = place });
 
     /// <summary>The power of this host fails: it is not heard any more, and membership has found out.</summary>
     public void Cut(NodeId host)

@@ -21,7 +21,7 @@ public sealed class ServiceManagerTests : IDisposable
     [InlineData(true)]
     public void Being_ready_is_told_to_the_socket_that_the_manager_named(bool isAbstract)
     {
-        Listen(isAbstract).TellReady();
+        Listen(isAbstract).NotifyReady();
         Assert.Equal("READY=1", Heard());
     }
 
@@ -30,7 +30,7 @@ public sealed class ServiceManagerTests : IDisposable
     [InlineData("")]
     [InlineData("vsock:2:1234")]
     [InlineData("/there/is/no/such/socket")]
-    public void A_daemon_without_a_manager_that_listens_goes_on(string? socket) => new ServiceManager(_ => socket, NoLogger.Instance).TellReady();
+    public void A_daemon_without_a_manager_that_listens_goes_on(string? socket) => new ServiceManager(_ => socket, NoLogger.Instance).NotifyReady();
 
     [Fact]
     public async Task The_daemon_lives_when_all_of_its_parts_answer_and_the_plugin_does()

@@ -46,7 +46,7 @@ public sealed class HostChecksTests
 
     [Fact]
     public void A_closed_tunnel_is_told_with_its_port() =>
-        Assert.Contains("UDP 7949", Only(HostChecks.Paths([Good with { AnswersInTunnel = false }], Ports)).Repair, StringComparison.Ordinal);
+        Assert.Contains("UDP 7949", Only(HostChecks.Paths([Good with { IsReachableInTunnel = false }], Ports)).Repair, StringComparison.Ordinal);
 
     [Fact]
     public void Each_way_that_is_closed_is_told_by_its_direction()

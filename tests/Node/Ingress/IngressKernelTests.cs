@@ -23,7 +23,7 @@ public sealed class IngressKernelTests : IDisposable
     [PrivilegedFact]
     public void A_container_is_found_by_its_way_out()
     {
-        Assert.Equal(new IngressPlace(AddressOf(0)), _kernel.Locate(_world.Containers[0].ProcessId));
+        Assert.Equal(new IngressLocation(AddressOf(0)), _kernel.Locate(_world.Containers[0].ProcessId));
         _world.Containers[0].Inside.Execute("ip", "route", "delete", "default");
         Assert.StartsWith("has no way out", _kernel.Locate(_world.Containers[0].ProcessId).Error, StringComparison.Ordinal);
         _world.Containers[0].Inside.Execute("ip", "route", "add", "default", "via", "172.31.240.77");

@@ -37,7 +37,7 @@ public sealed class CutShortJoinTests : DaemonTest
         await killed.JoinAsync(Join, default);
         await killed.DisposeAsync();
         NodeRows rows = new(_world.Disk);
-        rows.Forsake();
+        rows.MarkErasable();
         LogEntry entry = new(RecordKey.Node, new LogVersion(1, 1), new NodeRecord("self", FakeEdges.Own.Address, 1500, "0.2.0").Encode());
         _world.Disk.Commit([new StoreWrite(Buckets.Replica, [.. LogRows.OwnerKey(new NodeId(2)), .. LogRows.Key(entry.Key)], LogRows.Value(entry))]);
         if (written != "nothing")

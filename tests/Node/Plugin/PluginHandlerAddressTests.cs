@@ -21,7 +21,7 @@ public sealed class PluginHandlerAddressTests : PluginHandlerTest
     public async Task Beside_ipv4_an_ipv6_pool_is_its_subnet_and_needs_no_release()
     {
         Assert.True(Ipv6Subnet.TryParse("fd00:1::/64", out Ipv6Subnet subnet));
-        _calls.Answer(new Ipv6PoolGranted(subnet), new Ipv6Places(""), new Ipv6AddressGranted(IPAddress.Parse("fd00:1::9")), new Ipv6Places(""));
+        _calls.Answer(new Ipv6PoolGranted(subnet), new Ipv6OffsetPool(""), new Ipv6AddressGranted(IPAddress.Parse("fd00:1::9")), new Ipv6OffsetPool(""));
         RequestPoolResponse pool = await _handler.RequestPoolAsync(new() { Pool = "", V6 = true }, None);
         Assert.Equal(("fd00:1::/64", "fd00:1::1/64"), (pool.Pool, pool.Data["com.docker.network.gateway"]));
 
@@ -31,7 +31,7 @@ public sealed class PluginHandlerAddressTests : PluginHandlerTest
         Assert.Equal("fd00:1::1/64", (await _handler.RequestAddressAsync(new() { PoolId = pool.PoolId, Options = gateway }, None)).Address);
         await _handler.ReleaseAddressAsync(new() { PoolId = pool.PoolId, Address = "fd00:1::9" }, None);
         await _handler.ReleasePoolAsync(new() { PoolId = pool.PoolId }, None);
-        Assert.Equal(new GetIpv6Places(subnet), _calls.Asked[^1]);
+        Assert.Equal(new GetIpv6OffsetPool(subnet), _calls.Asked[^1]);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class PluginHandlerAddressTests : PluginHandlerTest
     public async Task Without_ipv4_an_address_is_that_of_a_place_and_released_with_it()
     {
         Assert.True(Ipv6Subnet.TryParse("fd00:1::/64", out Ipv6Subnet subnet));
-        _calls.Answer(new Ipv6Places("places"), new AddressGranted(9, subnet.ConcurrencyLimit), new Ipv6Places("places"), Acknowledged.Instance);
+        _calls.Answer(new Ipv6OffsetPool("places"), new AddressGranted(9, subnet.Offsets), new Ipv6OffsetPool("places"), Acknowledged.Instance);
 
         Assert.Equal("fd00:1::9/64", (await _handler.RequestAddressAsync(new() { PoolId = "fd00:1::/64", Address = "fd00:1::9" }, None)).Address);
         Assert.Equal(new RequestAddress("places", 9, ForGateway: false), _calls.Asked[^1]);

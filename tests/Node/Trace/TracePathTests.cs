@@ -11,10 +11,10 @@ public sealed class TracePathTests
     {
         TracePath path = Path("web.demo", "redis.demo");
         Assert.Equal("host1", path.Node);
-        Assert.Equal(["web", "cache", "111111111111"], path.OwnStation.Names.AsEnumerable());
-        Assert.Equal(["redis", "121212121212"], path.PeerStation.Names.AsEnumerable());
+        Assert.Equal(["web", "cache", "111111111111"], path.OwnTraceEndpoint.Names.AsEnumerable());
+        Assert.Equal(["redis", "121212121212"], path.PeerTraceEndpoint.Names.AsEnumerable());
         Assert.Equal(IPAddress.Parse("192.0.2.2"), path.PeerVtep);
-        Assert.Equal(("10.0.0.12", "host2", ""), (path.PeerStation.Address, path.PeerStation.Node, path.PeerStation.Error));
+        Assert.Equal(("10.0.0.12", "host2", ""), (path.PeerTraceEndpoint.Address, path.PeerTraceEndpoint.Node, path.PeerTraceEndpoint.Error));
     }
 
     [Fact]
@@ -29,8 +29,8 @@ public sealed class TracePathTests
     {
         (NetworkView network, EndpointView web, EndpointView redis) = TraceSearch.Find(TraceSearchTests.View, "web.demo", "redis.demo");
         TracePair closed = new(network, web with { Record = web.Record with { Allow = [] } }, redis);
-        Assert.True(TracePath.Of(TraceSearchTests.View, closed).OwnStation.RefusesPings);
-        Assert.False(TracePath.Of(TraceSearchTests.View, closed, isPolicyDryRun: true).OwnStation.RefusesPings);
+        Assert.True(TracePath.Of(TraceSearchTests.View, closed).OwnTraceEndpoint.RefusesPings);
+        Assert.False(TracePath.Of(TraceSearchTests.View, closed, isPolicyDryRun: true).OwnTraceEndpoint.RefusesPings);
     }
 
     private static TracePath Path(string from, string to) => TracePath.Of(TraceSearchTests.View, TraceSearch.Find(TraceSearchTests.View, from, to));

@@ -43,7 +43,7 @@ internal sealed class TraceWorld : IDisposable
     /// <summary>What a daemon does when it is started again.</summary>
     public void RestartDaemon(int side)
     {
-        Assert.Empty(_lab.Networks[side].Apply(_lab.Plan(side) with { Stations = [TwoHosts.Local(side)] }).Errors);
+        Assert.Empty(_lab.Networks[side].Apply(_lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)] }).Errors);
         Guard(side, _lab.Vtep(1 - side));
     }
 
@@ -88,8 +88,8 @@ internal sealed class TraceWorld : IDisposable
             ImmutableSortedDictionary<EndpointId, string>.Empty);
         return new($"host{side + 1}", plan, new string('c', 64), Link(side), Link(1 - side), new NodeId((UInt128)(2 - side)))
         {
-            OwnStation = Endpoint(side),
-            PeerStation = Endpoint(1 - side),
+            OwnTraceEndpoint = Endpoint(side),
+            PeerTraceEndpoint = Endpoint(1 - side),
             PeerVtep = _lab.Vtep(1 - side),
         };
     }

@@ -20,10 +20,10 @@ internal sealed class AdminSupervisorHost(AdminSupervisorMesh mesh, NodeId id) :
     /// <summary>It has left the mesh or was removed from it, and may still run.</summary>
     public bool IsGone { get; private set; }
 
-    public AdminPlace Place { get; private set; }
+    public AdminPosition Place { get; private set; }
 
     /// <summary>Counts the changes of <see cref="Place"/>.</summary>
-    public int ConcurrencyLimit { get; private set; }
+    public int Announcements { get; private set; }
 
     public AdminSupervisor AdminSupervisor { get; private set; } = new(new AdminSupervisorOptions(), id);
 
@@ -56,8 +56,8 @@ internal sealed class AdminSupervisorHost(AdminSupervisorMesh mesh, NodeId id) :
         IsFrozen = false;
         _whenResumed.Clear();
         _admin?.End();
-        Place = AdminPlace.None;
-        ConcurrencyLimit++;
+        Place = AdminPosition.None;
+        Announcements++;
         mesh.LinksChanged();
     }
 
@@ -142,7 +142,7 @@ internal sealed class AdminSupervisorHost(AdminSupervisorMesh mesh, NodeId id) :
                 break;
             case AdminSupervisorEffect.Announce announce:
                 Place = announce.Place;
-                ConcurrencyLimit++;
+                Announcements++;
                 mesh.Spread(this);
                 break;
             default:

@@ -129,7 +129,7 @@ internal sealed class AdminSupervisorMesh(ulong seed, AdminSupervisorSabotage br
     /// <summary>News of an admin system's place goes to all that can be reached; now and then it is lost, and repaired later.</summary>
     public void Spread(AdminSupervisorHost host)
     {
-        (AdminPlace place, int number) = (host.Place, host.ConcurrencyLimit);
+        (AdminPosition place, int number) = (host.Place, host.Announcements);
         foreach (AdminSupervisorHost other in Hosts.Where(other => other != host && other.IsOn))
         {
             After(other, Random.Next(20) == 0 ? Between(0.1, 2) : Between(0.001, 0.02), () =>
@@ -160,7 +160,7 @@ internal sealed class AdminSupervisorMesh(ulong seed, AdminSupervisorSabotage br
         {
             Believe(observer, subject, truth);
         }
-        else if (truth == MemberStatus.Alive && observer.Sight.TakePlace(subject.Id, subject.Place, subject.ConcurrencyLimit))
+        else if (truth == MemberStatus.Alive && observer.Sight.TakePlace(subject.Id, subject.Place, subject.Announcements))
         {
             observer.HearOfHosts();
         }

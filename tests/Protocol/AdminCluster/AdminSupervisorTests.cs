@@ -58,7 +58,7 @@ public sealed class AdminSupervisorTests(ITestOutputHelper output)
         AdminSupervisor supervisor = new(new AdminSupervisorOptions(), new NodeId(1));
         supervisor.Started(TimeSpan.Zero, start: 7);
 
-        Assert.Equal([new AdminSupervisorEffect.Announce(AdminPlace.None), new AdminSupervisorEffect.End()], supervisor.Retire(TimeSpan.Zero));
+        Assert.Equal([new AdminSupervisorEffect.Announce(AdminPosition.None), new AdminSupervisorEffect.End()], supervisor.Retire(TimeSpan.Zero));
         Assert.Empty(supervisor.ShutOut(TimeSpan.Zero));
         Assert.Empty(supervisor.Started(TimeSpan.Zero, start: 8));
         Assert.Null(supervisor.NextWakeUp);

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Tests.AdminCluster;
 /// <summary>What the membership of one host holds of the others.</summary>
 internal sealed class SightOfHosts(NodeId self)
 {
-    private readonly SortedDictionary<NodeId, int> _concurrencyLimit = [];
+    private readonly SortedDictionary<NodeId, int> _announcements = [];
 
     public MembershipView View { get; private set; } = new(self, ImmutableSortedDictionary<NodeId, Member>.Empty);
 
@@ -24,18 +24,18 @@ internal sealed class SightOfHosts(NodeId self)
                 ? View.Members.SetItem(host.Id, new Member(host.Id, host.ToString(), new IPEndPoint(0, 0), default, 0, said) { Admin = host.Place })
                 : View.Members.Remove(host.Id),
         };
-        _concurrencyLimit[host.Id] = host.ConcurrencyLimit;
+        _announcements[host.Id] = host.Announcements;
     }
 
     /// <returns>Whether that is news.</returns>
-    public bool TakePlace(NodeId host, AdminPlace place, int number)
+    public bool TakePlace(NodeId host, AdminPosition place, int number)
     {
-        if (!View.Members.TryGetValue(host, out Member? member) || _concurrencyLimit[host] >= number)
+        if (!View.Members.TryGetValue(host, out Member? member) || _announcements[host] >= number)
         {
             return false;
         }
 
-        _concurrencyLimit[host] = number;
+        _announcements[host] = number;
         View = View with { Members = View.Members.SetItem(host, member with { Admin = place }) };
         return true;
     }

@@ -14,8 +14,8 @@ public sealed class KeyringTests
     public void A_new_key_is_opened_at_once_and_sealed_with_after_the_switch()
     {
         Keyring ring = First.Install(Key(1));
-        Assert.Equal((Key(1).Id, First.Spoken, false), (ring.Newest.Id, ring.Spoken, ring.IsSettled));
-        Assert.Equal(Key(1).Id, ring.Switch().Spoken);
+        Assert.Equal((Key(1).Id, First.Primary, false), (ring.Newest.Id, ring.Primary, ring.IsSettled));
+        Assert.Equal(Key(1).Id, ring.Switch().Primary);
         Assert.True(ring.Switch().Retire().IsSettled);
     }
 
@@ -58,6 +58,6 @@ public sealed class KeyringTests
         }
 
         Assert.Equal([19UL, 18UL, 17UL, 16UL, 0UL], ring.Keys.Select(key => key.Id.Stamp));
-        Assert.Equal(First.Spoken, ring.Spoken);
+        Assert.Equal(First.Primary, ring.Primary);
     }
 }

@@ -13,7 +13,7 @@ public sealed class Keys_change
     public void Every_host_uses_the_new_key_and_has_retired_the_old_one()
     {
         StateMachineCluster cluster = new(5);
-        KeyId old = cluster.Keys(0).Spoken;
+        KeyId old = cluster.Keys(0).Primary;
         Rotate(cluster, 2);
         cluster.Pass(Soon);
         AssertSettled(cluster);
@@ -25,12 +25,12 @@ public sealed class Keys_change
     public void While_a_host_that_can_be_reached_lacks_the_key_nobody_uses_it()
     {
         StateMachineCluster cluster = new(3);
-        KeyId old = cluster.Keys(0).Spoken;
+        KeyId old = cluster.Keys(0).Primary;
         cluster.Cut.Add((cluster.Nodes[0], cluster.Nodes[2]));
         cluster.Cut.Add((cluster.Nodes[1], cluster.Nodes[2]));
         Rotate(cluster, 0);
         cluster.Pass(Soon);
-        Assert.All([0, 1], i => Assert.Equal(old, cluster.Keys(i).Spoken));
+        Assert.All([0, 1], i => Assert.Equal(old, cluster.Keys(i).Primary));
         Refused refused = cluster.Ask<Refused>(0, GetJoinSecret.Instance);
         Assert.StartsWith("the mesh's key is being changed", refused.Reason, StringComparison.Ordinal);
         Assert.StartsWith("the mesh's key is being changed already", cluster.Ask<Refused>(1, RotateKey.Instance).Reason, StringComparison.Ordinal);
@@ -82,7 +82,7 @@ public sealed class Keys_change
         Rotate(cluster, 0);
         cluster.Stop(0);
         cluster.Pass(Soon);
-        Assert.All([1, 2, 3], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Spoken.Stamp: 1 }));
+        Assert.All([1, 2, 3], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Primary.Stamp: 1 }));
     }
 
     [Fact]
@@ -93,14 +93,14 @@ public sealed class Keys_change
         Rotate(cluster, 0);
         Rotate(cluster, 3);
         cluster.Pass(Soon);
-        KeyId[] both = [cluster.Keys(0).Spoken, cluster.Keys(3).Spoken];
+        KeyId[] both = [cluster.Keys(0).Primary, cluster.Keys(3).Primary];
         Assert.All(Enumerable.Range(0, 4), i => Assert.True(cluster.Keys(i).IsSettled));
         Assert.NotEqual(both[0], both[1]);
 
         cluster.Heal();
         cluster.Pass(Soon);
         AssertSettled(cluster);
-        Assert.Equal(both.Max(), cluster.Keys(0).Spoken);
+        Assert.Equal(both.Max(), cluster.Keys(0).Primary);
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class Keys_change
         Assert.Equal(KeyProgress.LeftOut, report.Hosts.Single(host => host.Node == cluster.Nodes[joiner]).Progress);
         Assert.StartsWith(
             "the mesh's key was changed without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Error, StringComparison.Ordinal);
-        Assert.All([0, 1, 2], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Spoken.Stamp: 1 }));
+        Assert.All([0, 1, 2], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Primary.Stamp: 1 }));
     }
 
     /// <summary>It was off when it was removed and the key changed: nobody opens what it sends, and nobody has a letter for it.</summary>
@@ -165,7 +165,7 @@ public sealed class Keys_change
         Rotate(cluster, joiner);
         cluster.Pass(Soon);
         AssertSettled(cluster);
-        Assert.Equal(2UL, cluster.Keys(0).Spoken.Stamp);
+        Assert.Equal(2UL, cluster.Keys(0).Primary.Stamp);
     }
 
     [Fact]
@@ -178,7 +178,7 @@ public sealed class Keys_change
         Assert.IsType<NodesRemoved>(cluster.Answer(removal));
         Rotate(cluster, 0);
         cluster.Pass(Soon);
-        KeyId key = cluster.Keys(0).Spoken;
+        KeyId key = cluster.Keys(0).Primary;
 
         cluster.Start(cluster.Nodes[2]);
         cluster.SetPeers(2);
@@ -198,7 +198,7 @@ public sealed class Keys_change
         cluster.Machine(0).Receive(old, new Push(new LogDelta(old, LogVersion.Zero, new LogVersion(1, 1), Reset: false, [entry]), 0, 1, 0), cluster.Now);
         Refused refused = cluster.Ask<Refused>(0, RotateKey.Instance);
         Assert.StartsWith("docker-node7 runs meshnet 0.1, which cannot change keys", refused.Reason, StringComparison.Ordinal);
-        Assert.True(cluster.Keys(0) is { IsSettled: true, Spoken.Stamp: 0 });
+        Assert.True(cluster.Keys(0) is { IsSettled: true, Primary.Stamp: 0 });
     }
 
     /// <summary>Whoever has the old token can write into the log of a host that is off.</summary>
@@ -259,7 +259,7 @@ public sealed class Keys_change
 
     private static void AssertSettled(StateMachineCluster cluster, string where = "")
     {
-        string[] keys = [.. Enumerable.Range(0, cluster.Nodes.Count).Select(i => $"{cluster.Keys(i).Spoken} {cluster.Keys(i).IsSettled}").Distinct()];
+        string[] keys = [.. Enumerable.Range(0, cluster.Nodes.Count).Select(i => $"{cluster.Keys(i).Primary} {cluster.Keys(i).IsSettled}").Distinct()];
         Assert.True(keys is [var all] && all.EndsWith("True", StringComparison.Ordinal), $"{where}: {string.Join(", ", keys)}");
         KeyReport report = cluster.Ask<KeyReport>(0, GetKeyReport.Instance);
         Assert.Equal((cluster.Nodes.Count, null), (report.Hosts.Count(host => host.Progress == KeyProgress.Switched), report.Error));

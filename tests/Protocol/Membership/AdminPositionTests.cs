@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Tests.Membership;
 
-public sealed class AdminPlaceTests
+public sealed class AdminPositionTests
 {
     [Fact]
     public void All_hear_where_an_admin_system_is_and_who_was_cut_off_hears_it_later()
@@ -8,7 +8,7 @@ public sealed class AdminPlaceTests
         SwimCluster cluster = SwimCluster.Formed(seed: 1, nodes: 5);
         SwimNode moved = cluster.Nodes[0];
         SwimNode away = cluster.Nodes[4];
-        AdminPlace place = new(7, 9);
+        AdminPosition place = new(7, 9);
         cluster.Cut = (from, to) => from == away || to == away;
 
         moved.Do(swim => swim.MoveAdmin(cluster.Now, place));
@@ -19,5 +19,5 @@ public sealed class AdminPlaceTests
         Assert.True(cluster.RunUntil(() => Sees(away, moved, place), TimeSpan.FromSeconds(10)));
     }
 
-    private static bool Sees(SwimNode observer, SwimNode subject, AdminPlace place) => observer.View.Members[subject.Id].Admin == place;
+    private static bool Sees(SwimNode observer, SwimNode subject, AdminPosition place) => observer.View.Members[subject.Id].Admin == place;
 }

@@ -16,7 +16,7 @@ public sealed class Networks_without_ipv4
         HashSet<string> given = [];
         for (int host = 0; host < 2; host++)
         {
-            string places = _cluster.Ask<Ipv6Places>(host, new GetIpv6Places(Subnet("fd00:1::/64"))).PoolId;
+            string places = _cluster.Ask<Ipv6OffsetPool>(host, new GetIpv6OffsetPool(Subnet("fd00:1::/64"))).PoolId;
             AddressGranted granted = _cluster.Ask<AddressGranted>(host, new RequestAddress(places, null, ForGateway: false));
             IPAddress address = Subnet("fd00:1::/64").Counterpart(granted.Address, granted.Subnet);
             EndpointBound bound = _cluster.Ask<EndpointBound>(

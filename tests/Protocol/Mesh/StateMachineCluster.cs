@@ -254,7 +254,7 @@ internal sealed class StateMachineCluster
             if (_forgotten.Contains((packet.To, packet.From)))
             {
                 // Membership's answer to a node that it has forgotten.
-                _brains.GetValueOrDefault(packet.From)?.ToldRemoved(packet.To, Now);
+                _brains.GetValueOrDefault(packet.From)?.OnRemovalNotice(packet.To, Now);
             }
             else
             {
@@ -278,9 +278,9 @@ internal sealed class StateMachineCluster
                 _wire.Add((to, from, sealedWith, MessageCodec.Encode(news)));
             }
         }
-        else if (key.Id > keys.Spoken)
+        else if (key.Id > keys.Primary)
         {
-            receiver.HearKey(key.Id, Now);
+            receiver.OnNewerKeySeen(key.Id, Now);
         }
 
         if (key is null || !keys.Accepts(key, message.Type))
@@ -325,7 +325,7 @@ internal sealed class StateMachineCluster
             switch (effect)
             {
                 case Effect.Send send when !Cut.Contains((node, send.To)):
-                    _wire.Add((node, send.To, send.Under ?? _keys[node].Keys.Spoken, MessageCodec.Encode(send.Message)));
+                    _wire.Add((node, send.To, send.Under ?? _keys[node].Keys.Primary, MessageCodec.Encode(send.Message)));
                     break;
                 case Effect.UseKeys use:
                     _keys[node] = use;

@@ -29,7 +29,7 @@ internal sealed class AttachRequestActor(
     private string? ResolverFile =>
         _container.HasEngineResolver ? null : _details is { ResolverFile.Length: > 0 } details ? details.ResolverFile : resolverFile;
 
-    protected override void PostStop() => Starts.LetGo(_process);
+    protected override void PostStop() => Starts.ResumeProcess(_process);
 
     protected override void Begin() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
     {
@@ -122,12 +122,12 @@ internal sealed class AttachRequestActor(
     /// <summary>Releases the process first: the inspection waits for the start to finish, and the start waits for the held process.</summary>
     private void Inspect(Action then)
     {
-        if (_process is { IsCompletedSuccessfully: true, Result.HasGoneOn: { } hasGoneOn } && hasGoneOn())
+        if (_process is { IsCompletedSuccessfully: true, Result.HasResumed: { } hasResumed } && hasResumed())
         {
             WarnRanEarly("attaching it took longer than driver.start-patience");
         }
 
-        Starts.LetGo(_process);
+        Starts.ResumeProcess(_process);
         engine.InspectContainerAsync(_container.Id, CancellationToken.None).PipeTo(NextReply, success: details => new Inspected(details));
         Await<Inspected>("the engine", inspected =>
         {

@@ -67,7 +67,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     protected override void PostStop()
     {
         _watch?.Dispose();
-        _starts.LetGoAll();
+        _starts.ResumeAllProcesses();
     }
 
     /// <summary>A request actor that crashes sends no result, so stop it and treat its termination as the failure.</summary>
@@ -246,7 +246,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     {
         if (container.Request.Error.Length != 0)
         {
-            _starts.LetGo(container.Id);
+            _starts.ResumeProcess(container.Id);
             Fail(container, container.Request.Error);
             return;
         }
@@ -341,7 +341,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             case EngineEventKind.ContainerDied or EngineEventKind.ContainerDestroyed when _containers.TryGetValue(id, out LabelledContainer? ended):
                 // Short runs can outpace a release: the run that was waiting for it has ended too.
                 ended.Again = false;
-                _starts.LetGo(id);
+                _starts.ResumeProcess(id);
                 Release(ended);
                 break;
         }
@@ -379,7 +379,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void OnUnseen(Unseen unseen)
     {
-        _starts.LetGo(unseen.Id);
+        _starts.ResumeProcess(unseen.Id);
         Context.Parent.Tell(new ListingWanted());
     }
 

@@ -21,7 +21,7 @@ internal sealed class Starts(IContainerProcesses processes)
     public void Forget(string id)
     {
         _known.Remove(id);
-        LetGo(id);
+        ResumeProcess(id);
     }
 
     public void ForgetAllBut(Predicate<string> isThere)
@@ -50,25 +50,25 @@ internal sealed class Starts(IContainerProcesses processes)
         return process;
     }
 
-    public void LetGo(string id)
+    public void ResumeProcess(string id)
     {
         if (_processes.TryGetValue(id, out Task<StartingProcess>? process))
         {
             _processes.Remove(id);
-            LetGo(process);
+            ResumeProcess(process);
         }
     }
 
-    public void LetGoAll()
+    public void ResumeAllProcesses()
     {
         foreach (string id in _processes.Keys.ToArray())
         {
-            LetGo(id);
+            ResumeProcess(id);
         }
     }
 
     /// <summary>Releases the process once it is found. A failed search holds nothing.</summary>
-    public static void LetGo(Task<StartingProcess> process) => process.ContinueWith(
+    public static void ResumeProcess(Task<StartingProcess> process) => process.ContinueWith(
         found => found.Result.Dispose(),
         CancellationToken.None,
         TaskContinuationOptions.OnlyOnRanToCompletion | TaskContinuationOptions.ExecuteSynchronously,

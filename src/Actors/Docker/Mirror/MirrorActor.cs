@@ -65,7 +65,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
 
     private void OnView(MeshView view)
     {
-        if (_mirror.IsMoved(view))
+        if (_mirror.HasRelevantChange(view))
         {
             Step(() => _mirror.Observe(view));
         }
@@ -106,14 +106,14 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
             case MirrorStep.Discard { Engine.Id: var id }:
                 Remove(step, id);
                 break;
-            case MirrorStep.GiveWay { Engine.Id: var id }:
+            case MirrorStep.Evict { Engine.Id: var id }:
                 Remove(step, id);
                 break;
             case MirrorStep.Announce { Engine.Id: var id }:
                 RequestActor(step, id, Name);
                 break;
-            case MirrorStep.Lodge { Engine.Id: var id }:
-                RequestActor(step, id, Lodge);
+            case MirrorStep.RegisterIpamOnly { Engine.Id: var id }:
+                RequestActor(step, id, RegisterIpamOnly);
                 break;
             case MirrorStep.Rebind { Engine.Id: var id, Network: var mesh }:
                 RequestActor(step, id, network => new AdoptNetwork(network.Id, mesh));
@@ -134,7 +134,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         Context.ActorOf(PropsFactory.Create(() => new MirrorRequestActor(_engine, _mesh.Mesh, _options.Timeout, step, id, request)));
     }
 
-    private static AdoptIpamOnlyNetwork Lodge(EngineNetwork network) =>
+    private static AdoptIpamOnlyNetwork RegisterIpamOnly(EngineNetwork network) =>
         network.Subnets is [var text] && Block.TryParse(text, out Block subnet)
             ? new(network.Id, subnet, network.Auxiliary, network.Gateways is [var gateway] && Ipv4.TryParse(gateway, out uint parsed) ? parsed : null)
             {
@@ -158,7 +158,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
             Context.Parent.Tell(new Notice(
                 $"network {discard.Name}, which was created on this host, was removed from Docker again: {discard.Reason}"));
         }
-        if (step is MirrorStep.GiveWay path)
+        if (step is MirrorStep.Evict path)
         {
             Context.Parent.Tell(new Notice(path.Reason));
         }

@@ -19,17 +19,17 @@ public abstract record MirrorStep
 
     /// <summary>The error message for a failure of this step.</summary>
     /// <param name="namesake">A network of another driver with the same name.</param>
-    internal string Complaint(string reason, EngineNetwork? namesake) => this switch
+    internal string FailureMessage(string reason, EngineNetwork? namesake) => this switch
     {
         Create when namesake is { } other =>
             $"network {Name} is missing in Docker on this host, because a network with driver {other.Driver} has that name: "
             + $"remove that one with 'docker network rm {other.Id[..12]}', or the mesh's with 'meshnet network rm {ShellCommand.Word(Name)}'",
         Create => $"network {Name} cannot be created in Docker on this host: {reason}",
         Remove => $"network {Name} was deleted but still exists in Docker on this host: {reason}",
-        GiveWay path => $"{path.Cause}: it must be removed from Docker on this host, but is in use: {reason}",
+        Evict path => $"{path.Cause}: it must be removed from Docker on this host, but is in use: {reason}",
         Discard(_, var conflict) => $"network {Name} on this host is not part of the mesh: {conflict}. "
             + $"It cannot be removed, because it is in use: {reason}",
-        Lodge => $"network {Name} on this host gets no addresses from meshnet: {reason}",
+        RegisterIpamOnly => $"network {Name} on this host gets no addresses from meshnet: {reason}",
         _ => $"network {Name} on this host is not part of the mesh: {reason}",
     };
 
@@ -52,7 +52,7 @@ public abstract record MirrorStep
     /// <summary>Remove an unused network in favour of the winner of its name (R16), or of its own mirror (R15).</summary>
     /// <param name="Cause">Why it must be removed.</param>
     /// <param name="Outcome">The consequence, reported afterwards.</param>
-    public sealed record GiveWay(EngineNetwork Engine, string Cause, string Outcome) : MirrorStep
+    public sealed record Evict(EngineNetwork Engine, string Cause, string Outcome) : MirrorStep
     {
         /// <summary>What is reported when it is done.</summary>
         public string Reason => $"{Cause}: {Outcome}";
@@ -71,7 +71,7 @@ public abstract record MirrorStep
     }
 
     /// <summary>Register an IPAM-only network with the mesh.</summary>
-    public sealed record Lodge(EngineNetwork Engine) : MirrorStep
+    public sealed record RegisterIpamOnly(EngineNetwork Engine) : MirrorStep
     {
         public override string Key => KeyOf(Engine.Id);
 

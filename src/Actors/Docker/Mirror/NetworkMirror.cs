@@ -30,7 +30,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
     public void Observe(MeshView view) => _state = _state.With(view);
 
     /// <summary>False if the view changes only endpoints, as any container start does, and no step is pending.</summary>
-    public bool IsMoved(MeshView view) =>
+    public bool HasRelevantChange(MeshView view) =>
         _state.View is not { } last
         || _attempts.Count + _reported.Count + _losers.Count + _state.Unsettled.Count > 0
         || !ReferenceEquals(view.Bindings, last.Bindings)
@@ -124,13 +124,13 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
             case MirrorStep.Discard { Engine.Id: var id }:
                 Vanished(id);
                 break;
-            case MirrorStep.GiveWay { Engine.Id: var id }:
+            case MirrorStep.Evict { Engine.Id: var id }:
                 Vanished(id);
                 break;
             case MirrorStep.Announce { Engine.Id: var id }:
                 _reported[id] = _state.View?.Revision ?? 0;
                 break;
-            case MirrorStep.Lodge { Engine.Id: var id }:
+            case MirrorStep.RegisterIpamOnly { Engine.Id: var id }:
                 _reported[id] = _state.View?.Revision ?? 0;
                 break;
             case MirrorStep.Rebind { Engine.Id: var id }:
@@ -168,7 +168,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         }
 
         attempt.Failures++;
-        attempt.Error = step.Complaint(reason, Namesake(step.Name));
+        attempt.Error = step.FailureMessage(reason, Namesake(step.Name));
         attempt.NotBefore = now + retry.After(attempt.Failures);
         attempt.Running = null;
     }
@@ -209,7 +209,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         !_state.Unsettled.Contains(engineId) ? null
         : _state.Engine[engineId].Driver == EngineNames.Driver ? StepFor(_state.View!, _state.Engine[engineId])
         : AwaitsView(engineId) ? null
-        : new MirrorStep.Lodge(_state.Engine[engineId]);
+        : new MirrorStep.RegisterIpamOnly(_state.Engine[engineId]);
 
     private bool AwaitsView(string engineId) => _reported.TryGetValue(engineId, out ulong revision) && _state.View!.Revision <= revision;
 
@@ -219,7 +219,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         if (isBound && view.Networks.TryGetValue(id, out NetworkView? known))
         {
             return known.Closing ? new MirrorStep.Remove(engine)
-                : GiveWay(view, known, engine);
+                : Evict(view, known, engine);
         }
         if (isBound)
         {
@@ -251,7 +251,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
             : new MirrorStep.Announce(engine);
     }
 
-    private MirrorStep.GiveWay? GiveWay(MeshView view, NetworkView network, EngineNetwork engine)
+    private MirrorStep.Evict? Evict(MeshView view, NetworkView network, EngineNetwork engine)
     {
         if (network.Record.Name != engine.Name)
         {
@@ -280,7 +280,7 @@ public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage =
         && engine.Attachments.IsEmpty
         && _state.CopiesOf(network.Id).Any(id => id != engine.Id && _state.Engine.TryGetValue(id, out EngineNetwork? other) && stays(other));
 
-    private static MirrorStep.GiveWay Twice(EngineNetwork engine) =>
+    private static MirrorStep.Evict Twice(EngineNetwork engine) =>
         new(engine, $"network {engine.Name} existed twice in Docker on this host", "the one without containers was removed");
 
     private EngineNetwork? Namesake(string name) => _state.EngineNamed(name).FirstOrDefault(network => network.Driver != EngineNames.Driver);

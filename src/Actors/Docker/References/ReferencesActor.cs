@@ -179,7 +179,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
     private void OnView(MeshView view)
     {
-        bool changed = _view is not { } last || IsMoved(last, view);
+        bool changed = _view is not { } last || HasRelevantChange(last, view);
         _view = view;
         if (changed)
         {
@@ -188,7 +188,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     }
 
     /// <summary>Every container start in the mesh changes the view, but only networks and bindings affect references.</summary>
-    private static bool IsMoved(MeshView last, MeshView view) =>
+    private static bool HasRelevantChange(MeshView last, MeshView view) =>
         !ReferenceEquals(last.Bindings, view.Bindings)
         || last.Networks.Count != view.Networks.Count
         || view.Networks.KeysChangedSince(last.Networks, (former, now) => former.Closing == now.Closing && former.NameLoses == now.NameLoses).Count > 0;

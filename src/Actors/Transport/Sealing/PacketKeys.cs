@@ -22,10 +22,10 @@ internal sealed class PacketKeys : IDisposable
     }
 
     /// <summary>The key that is in use.</summary>
-    public KeyId Spoken => _ring.Spoken;
+    public KeyId Primary => _ring.Primary;
 
     /// <summary>The sealer of the key in use.</summary>
-    public PacketSealer Sealer => _sealers[_ring.Spoken.Fingerprint];
+    public PacketSealer Sealer => _sealers[_ring.Primary.Fingerprint];
 
     public void Use(Keyring ring)
     {
@@ -55,7 +55,7 @@ internal sealed class PacketKeys : IDisposable
     /// <param name="key">Authenticated only if decryption succeeds.</param>
     public OpenedPacket Open(PacketKind kind, ReadOnlySpan<byte> packet, out HeldKey key)
     {
-        key = _ring.Find(_ring.Spoken)!;
+        key = _ring.Find(_ring.Primary)!;
         if (packet.Length >= PacketHeader.ShortLength)
         {
             uint tag = PacketHeader.ReadTag(packet);
