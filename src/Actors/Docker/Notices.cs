@@ -29,4 +29,10 @@ internal sealed class Notices(int limit, TimeSpan age)
 }
 
 /// <summary>A message for the operator, shown in the log and the status. Sent by a child actor or published on the event stream.</summary>
-public sealed record Notice(string Text);
+public sealed record Notice(string Text)
+{
+    public Notice(Problem problem)
+        : this(problem.ToString())
+    {
+    }
+}

@@ -48,6 +48,9 @@ public sealed record ProblemType(string Code, Severity Severity, string Message,
 /// <summary>A problem that is present now. Made by <see cref="ProblemType.Raise"/>.</summary>
 public sealed record Problem(ProblemType Type, string Subject, string Message, string Remedy)
 {
+    /// <summary>Identifies it while its message changes.</summary>
+    public (string Code, string Subject) Key => (Type.Code, Subject);
+
     /// <summary>The message with its remedy, as one line of <c>meshnet status</c>.</summary>
     public override string ToString() => $"{Message}: run '{Remedy}'";
 }

@@ -7,7 +7,7 @@ namespace MeshNet.Node.Health;
 public sealed class BackgroundFailures : IDisposable
 {
     private readonly ILoggingAdapter _log;
-    private volatile string? _problem;
+    private volatile Problem? _problem;
 
     public BackgroundFailures(ILoggingAdapter log)
     {
@@ -16,7 +16,7 @@ public sealed class BackgroundFailures : IDisposable
     }
 
     /// <summary>Describes the last loop that failed; null if none has.</summary>
-    public string? Problem => _problem;
+    public Problem? Problem => _problem;
 
     public void Dispose() => BackgroundTasks.Failed -= OnFailed;
 
@@ -25,7 +25,7 @@ public sealed class BackgroundFailures : IDisposable
         _log.Error(failure.Cause, "{0} failed because of a bug", failure.What);
         if (failure.IsLoop)
         {
-            _problem = $"{failure.What} has stopped because of a bug ({failure.Cause.Message}): run 'systemctl restart meshnet', and report the log";
+            _problem = DaemonProblems.TaskFailed.Raise(failure.What, failure.What, failure.Cause.Message);
         }
     }
 }

@@ -3,6 +3,7 @@ using Akka.Event;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
 using MeshNet.Linux.Host;
@@ -74,10 +75,13 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
         string? descriptors = DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen());
+        ImmutableArray<Problem> shown = ProblemFilter.Shown(ProblemBoard.Of(_context.System).Read(), ProblemRegistry.Causes);
+        ILookup<bool, string> lines = shown.ToLookup(problem => problem.Type.Severity == Severity.Notice, problem => problem.ToString());
+        report = report with { Problems = [.. report.Problems, .. lines[false]], Notices = [.. report.Notices, .. lines[true]] };
         return new(answers, admin, report with
         {
             Admin = admin?.ToString(),
-            Problems = [.. report.Problems, .. new[] { _context.Reload.Problem, _context.Port.Problem, _context.Failures?.Problem, descriptors }.OfType<string>()],
+            Problems = [.. report.Problems, .. new[] { _context.Reload.Problem, _context.Port.Problem, _context.Failures?.Problem?.ToString(), descriptors }.OfType<string>()],
             Notices = _context.Reload.Notice is { } notice ? report.Notices.Add(notice) : report.Notices,
         });
     }

@@ -22,7 +22,7 @@ public sealed class BackgroundFailuresTests
         Assert.Null(failures.Problem);
         Task.FromException(new InvalidOperationException("all clients")).ObserveLoop("the listener");
 
-        Assert.StartsWith("the listener has stopped because of a bug (all clients)", failures.Problem, StringComparison.Ordinal);
+        Assert.StartsWith("the listener has stopped because of a bug (all clients)", failures.Problem?.ToString(), StringComparison.Ordinal);
         await system.Terminate();
         Assert.Contains("a connection failed because of a bug", lines.ToString(), StringComparison.Ordinal);
     }
