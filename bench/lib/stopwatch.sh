@@ -24,7 +24,7 @@ has_programmed() { [[ $(curl -s --unix-socket /run/meshnet/meshnet.sock http://m
 has_logged() {
   local line
   while ((found < $1)) && read -r -u "$log" line; do
-    if [[ $line = *"its overlay is in this host's kernel"* ]]; then found=$((found + 1)); fi
+    if [[ $line = *"overlay is up on this host"* ]]; then found=$((found + 1)); fi
   done
   ((found == $1))
 }

@@ -97,7 +97,7 @@ public sealed class IncludeTests : IDisposable
         HoconException failure = Assert.Throws<HoconException>(() => Read("include \"b\""));
 
         Assert.Contains("b.conf → ", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("in a circle", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("in a cycle", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class AuxiliaryAddressTests(DockerLab lab) : LabTest(lab)
     [Theory]
     [InlineData("--aux-address x=10.68.0.1", "10.68.0.1", "gateway")]
     [InlineData("--aux-address x=10.69.0.9", "10.69.0.9", "no matching subnet")]
-    [InlineData("--aux-address x=10.68.0.9 --aux-address y=10.68.0.9", "10.68.0.9", "asked for twice")]
+    [InlineData("--aux-address x=10.68.0.9 --aux-address y=10.68.0.9", "10.68.0.9", "requested twice")]
     public async Task One_that_cannot_be_kept_is_refused_in_words(string options, params string[] words)
     {
         (await Node1.CreateNetwork("demo", ["--subnet", "10.68.0.0/24", .. options.Split(' ')])).Complains(words);

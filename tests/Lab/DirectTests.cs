@@ -19,7 +19,7 @@ public sealed class DirectTests(DockerLab lab) : LabTest(lab)
         await Goes(Node1, Node2, "direct");
         await Goes(Node1, Node3, "direct");
         await ClusterOracle.Agrees(Hosts);
-        Assert.Contains($"without VXLAN, {(DockerLab.HasFastPath ? "past" : "over")} the bridge", (await Node1.MeshNet("trace", "c1", "c3")).Output);
+        Assert.Contains($"without VXLAN, {(DockerLab.HasFastPath ? "eBPF fast path" : "over the bridge")}", (await Node1.MeshNet("trace", "c1", "c3")).Output);
         string second = await Node2.AddressOf("c2", "fast"), third = await Node3.AddressOf("c3", "fast");
 
         string seen = await Capture(Node2, second);

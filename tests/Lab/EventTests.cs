@@ -33,7 +33,7 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("cut", ["2"])).Output;
         try
         {
-            await Sees("events-missing", Node2, "until it answers", () => Node2.RunIdle("alone", "--network", "demo"));
+            await Sees("events-missing", Node2, "until it responds", () => Node2.RunIdle("alone", "--network", "demo"));
             await Sees("member-lost", Node3, Node2.Name, () => Task.CompletedTask);
         }
         finally

@@ -127,7 +127,7 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
         await Start(Node1, "web1", Plugged);
         await Eventually.Prints("node 2 leads to web1", () => Lab.Outside("curl", "-sS", "-m", "2", $"http://{Node2.Address}/name"), name => name == "web1");
         await Eventually.Prints("node 3 says why it does not", () => Node3.MeshNet("status"), text =>
-            text.Contains("port 80/tcp does not lead to the service web on this host: it is in use by another program: see 'ss -lntup'", StringComparison.Ordinal));
+            text.Contains("port 80/tcp is not forwarded to the service web on this host: it is in use by another program: see 'ss -lntup'", StringComparison.Ordinal));
         Assert.NotEqual("web1", (await Ask(Node3, 1)).Single());
 
         // Docker hears it too where the port is the service's.
@@ -135,7 +135,7 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Node2.Docker("run", "-d", "--name", "shop", "--hostname", "shop", "--network", "demo", "--label", "meshnet.ingress=80:8080", "lab", "sh", "-c", Serve)).Output;
         await Eventually.Prints("the later service is told", () => Node2.MeshNet("status"), text =>
-            text.Contains("port 80/tcp does not lead to container shop, because the service web has it", StringComparison.Ordinal));
+            text.Contains("port 80/tcp is not forwarded to container shop, because the service web has it", StringComparison.Ordinal));
         Assert.Equal(["web1"], (await Ask(Node2, 20)).Distinct());
 
         _ = (await Node3.Docker("rm", "-f", "theirs")).Output;
@@ -150,7 +150,7 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
         await CreateNetworkEverywhere("demo");
         await Node1.RunIdle("wrong", "--network", "demo", "--label", "meshnet.ingress=http");
         await Eventually.Prints("the label is told", () => Node1.MeshNet("status"), text =>
-            text.Contains("the label meshnet.ingress has 'http', which publishes nothing: write it like '80:8080/tcp'", StringComparison.Ordinal));
+            text.Contains("the label meshnet.ingress has the invalid entry 'http', which is ignored: write it like '80:8080/tcp'", StringComparison.Ordinal));
         await Node1.RunIdle("alone", "--label", "meshnet.ingress=80");
         await Eventually.Prints("so is one that nothing can lead to", () => Node1.MeshNet("status"), text =>
             text.Contains("container alone: the label meshnet.ingress does nothing", StringComparison.Ordinal));

@@ -68,7 +68,7 @@ public sealed class MeshWideTests(DockerLab lab) : LabTest(lab)
         await Eventually.Becomes("the id in the log of its host", () => Task.FromResult(LinesWith(Node1, id)), lines =>
             lines.Contains("plugin: ") && lines.Contains("driver: ") && lines.Contains("names: "));
         await Eventually.Becomes("the id in the log of the other", () => Task.FromResult(LinesWith(Node2, id)), lines =>
-            lines.Contains($"is reached through {Node1.Address}"));
+            lines.Contains($"is reachable through {Node1.Address}"));
     }
 
     private static string LinesWith(LabHost host, string id) => string.Join('\n', host.Log.Split('\n').Where(line => line.Contains(id)));

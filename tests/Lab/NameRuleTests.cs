@@ -26,7 +26,7 @@ public sealed class NameRuleTests(DockerLab lab) : LabTest(lab)
         Stopwatch clock = Stopwatch.StartNew();
         await Eventually.Becomes("no second spelling on node 2", Node2.Networks, networks => networks is ["Demo"]);
         Figures.Print($"names: a network of another spelling is gone {Figures.Milliseconds(clock.Elapsed)} after its creation");
-        await Eventually.Becomes("why, in the status", Node2.Status, status => status.Contains("as Demo, and names that differ only in case"));
+        await Eventually.Becomes("why, in the status", Node2.Status, status => status.Contains("as Demo, since names are case-insensitive"));
         (await Node3.MeshNet("network", "create", "DEMO")).Complains("as Demo");
         Assert.All(await Task.WhenAll(Hosts.Select(host => host.Networks())), networks => Assert.Equal(["Demo"], networks));
     }

@@ -5,7 +5,7 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
 {
     [Theory]
     [InlineData("encrypted=yes", "true or false")]
-    [InlineData("vni=51", "numbers its networks itself")]
+    [InlineData("vni=51", "assigns VNIs itself")]
     [InlineData("com.docker.network.driver.mut=1400", "did you mean com.docker.network.driver.mtu?")]
     [InlineData("mtu=12", "from 576 to 65485")]
     [InlineData("colour=blue", "mtu, multicast, spoofing")]

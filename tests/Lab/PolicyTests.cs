@@ -31,7 +31,7 @@ public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(1, explained.ExitCode);
         Assert.Contains("--label 'meshnet.allow=from:shop tcp/5432, from:other tcp/5432'", explained.Stderr, StringComparison.Ordinal);
         CommandResult traced = await Node3.MeshNet("trace", "other", "db");
-        Assert.Contains("db does not let in pings from other", traced.Stderr, StringComparison.Ordinal);
+        Assert.Contains("db denies pings from other", traced.Stderr, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class RemovalTests : IAsyncLifetime
         _ = (await Node3.CreateNetwork("small", "--subnet", "10.65.0.0/29")).Output;
         await Node3.RunIdle("lost", "--network", "small", "--restart", "always");
         await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters", StringComparison.Ordinal));
-        (await Node1.MeshNet("node", "rm", "docker-node3", "--assert-off")).Complains("answers, so it is not off");
+        (await Node1.MeshNet("node", "rm", "docker-node3", "--assert-off")).Complains("is reachable, so it is not off");
         _ = (await _lab.Script("crash", ["3"])).Output;
 
         Assert.Contains("withdrawal of docker-node3", (await Node1.MeshNet("node", "rm", "docker-node3")).Output);

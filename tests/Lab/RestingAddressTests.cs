@@ -74,7 +74,7 @@ public sealed class RestingAddressTests(DockerLab lab) : LabTest(lab)
         }
 
         Assert.Equal(0, refused);
-        Assert.Matches("(?m)RESTING", (await Node1.MeshNet("address-space", "small")).Output);
+        Assert.Matches("(?m)RELEASED", (await Node1.MeshNet("address-space", "small")).Output);
         await Node2.RunIdle("next", "--network", "small");
         await Node3.RunIdle("elsewhere", "--network", "small");
         Figures.Print($"/28: of 20 containers that fail at once {refused} were refused for want of an address, and the next two run");

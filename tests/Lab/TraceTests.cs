@@ -28,7 +28,7 @@ public sealed class TraceTests(DockerLab lab) : LabTest(lab)
             "UDP 7948 from docker-node1, which carries the containers' packets, does not arrive at docker-node2",
             Node2,
             () => OnNode2("nft delete table inet shut"));
-        await Named(() => Node2.Docker("stop", "-t", "0", "redis"), "does not run", Node2, () => Node2.Docker("start", "redis"));
+        await Named(() => Node2.Docker("stop", "-t", "0", "redis"), "is not running", Node2, () => Node2.Docker("start", "redis"));
 
         Task<CommandResult> InContainer(string command) => OnNode2($"nsenter -t {process} -n {command}");
     }
@@ -40,9 +40,9 @@ public sealed class TraceTests(DockerLab lab) : LabTest(lab)
         await Named(
             () => Lab.Script("cut", ["1", "2"]), "docker-node2 (192.168.205.11) cannot be reached from docker-node1", Node1, () => Lab.Script("heal", []));
         await Named(
-            () => Lab.Script("stop", ["2", LabHost.MeshNetDaemon]), "docker-node2 did not say what it has", Node2,
+            () => Lab.Script("stop", ["2", LabHost.MeshNetDaemon]), "docker-node2 did not report its state", Node2,
             () => Lab.Script("start", ["2", LabHost.MeshNetDaemon]));
-        await Named(() => Signal("STOP"), "docker-node2 did not say what it has", Node2, () => Signal("CONT"));
+        await Named(() => Signal("STOP"), "docker-node2 did not report its state", Node2, () => Signal("CONT"));
 
         Task<CommandResult> Signal(string name) => OnNode2($"kill -{name} $(cat /run/lab/meshnet.pid)");
     }

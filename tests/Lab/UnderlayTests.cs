@@ -74,7 +74,7 @@ public sealed class UnderlayTests : IAsyncLifetime
         _ = (await Node2.Exec("ip", "address", "add", $"{Node2.Address}/24", "dev", "eth0")).Output;
 
         await Task.WhenAll(Reaches(Node1, "c1", "c2"), Reaches(Node2, "c2", "c3"));
-        Assert.DoesNotContain("has become", Node2.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("announcing it to the other hosts", Node2.Log, StringComparison.Ordinal);
     }
 
     [Fact]

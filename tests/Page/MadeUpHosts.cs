@@ -27,7 +27,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
         Member asked = mesh.Members.Single(member => member.Name == host || member.Id.ToString() == host);
         if (asked == mesh.Dead)
         {
-            return new(asked, null, $"{host} does not answer the mesh");
+            return new(asked, null, $"{host} is unreachable");
         }
 
         string[] path = question.Path.Split('/')[2..];
@@ -37,7 +37,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
 
     public StatusReport StatusOf(Member member)
     {
-        string silence = $"{mesh.Dead.Name} ({mesh.Dead.Address}) does not answer; its containers stay connected while the underlay carries their packets: see 'meshnet doctor'";
+        string silence = $"{mesh.Dead.Name} ({mesh.Dead.Address}) is unreachable. If only its daemon is down, its containers still work: see 'meshnet doctor'";
         string disk = "the disk under /var/lib/meshnet is full: nothing was written. Free some space";
         return new(
             "0.1.0",

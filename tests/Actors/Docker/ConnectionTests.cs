@@ -233,7 +233,7 @@ public sealed class ConnectionTests : EngineTestKit
         Answers[typeof(ReconcileEngine)] = _ => new Refused("the store takes nothing: no space left on device");
         Start();
         Assert.Equal(
-            "the engine's list could not be compared with the mesh: the store takes nothing: no space left on device",
+            "Docker's state could not be reconciled with the mesh: the store takes nothing: no space left on device",
             Assert.Single(Status.Notices));
     }
 

@@ -195,7 +195,7 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal(64, Assert.Single(Questions<DescribeEndpoint>()).Ports.Length);
-        Assert.Contains("exposes 65 ranges of ports", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("exposes 65 port ranges", Assert.Single(Status.Notices), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -75,9 +75,9 @@ public sealed class LabelTests
     }
 
     [Theory]
-    [InlineData("meshnet.alais", "www", "did you mean meshnet.alias? To mend it: ")]
+    [InlineData("meshnet.alais", "www", "did you mean meshnet.alias? To fix it: ")]
     [InlineData("meshnet.port", "80:80", "is not known and does nothing")]
-    [InlineData("meshnet.publish", "80:80:80:80", "write it like 8080:80/tcp. To mend it: ")]
+    [InlineData("meshnet.publish", "80:80:80:80", "write it like 8080:80/tcp. To fix it: ")]
     [InlineData("meshnet.publish", "8000-8010:80", "write it like 8080:80/tcp")]
     [InlineData("meshnet.publish", "80:web", "write it like 8080:80/tcp")]
     [InlineData("meshnet.publish", "80:80/tcp/udp", "write it like 8080:80/tcp")]
@@ -105,7 +105,7 @@ public sealed class LabelTests
     public void A_mac_that_no_interface_can_have_is_said(string mac)
     {
         LabelRequest? request = LabelRequest.Read("web", "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.mac", mac)));
-        Assert.Contains("not the MAC address of an interface", request!.Error, StringComparison.Ordinal);
+        Assert.Contains("not a unicast MAC address", request!.Error, StringComparison.Ordinal);
     }
 
     [Fact]

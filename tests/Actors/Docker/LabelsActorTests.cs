@@ -120,7 +120,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Start();
         Do(() => Engine.HideStarts("watch /run/containerd: No space left on device (ENOSPC)"));
         Assert.EndsWith(
-            "may run a moment without their network: watch /run/containerd: No space left on device (ENOSPC)",
+            "may run briefly without their network: watch /run/containerd: No space left on device (ENOSPC)",
             Assert.Single(Status.Notices),
             StringComparison.Ordinal);
     }
@@ -166,7 +166,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     {
         Answers[typeof(ConnectGatewayBridge)] = question => ((ConnectGatewayBridge)question).Ports.IsEmpty
             ? Acknowledged.Instance
-            : new Refused("the container cannot reach the outside: host port 8080/tcp is taken");
+            : new Refused("the container has no egress: host port 8080/tcp is taken");
         Start();
         Engine.Containers.Add(Mesh.Container('c', "web", labels: [("meshnet.network", "demo"), ("meshnet.publish", "8080:80")]));
         Engine.Details[Web] = Mesh.Details('c', "web", 77);

@@ -89,7 +89,7 @@ public sealed class MirrorActorTests : EngineTestKit
         Assert.Contains($"remove {EngineDemo[0]}", Engine.Calls);
         Assert.Equal("demo", Assert.Single(Engine.Created).Name);
         Assert.Equal(
-            "network demo, which was made on this host, was removed from its engine again: "
+            "network demo, which was created on this host, was removed from Docker again: "
             + "network with name demo already exists in the mesh (made on node2)",
             Assert.Single(Status.Notices));
     }
@@ -142,7 +142,7 @@ public sealed class MirrorActorTests : EngineTestKit
         Engine.Refusals["create demo"] = "server misbehaving";
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
         Assert.Equal(
-            "network demo cannot be made in this host's engine: server misbehaving", Assert.Single(Status.Networks).Error);
+            "network demo cannot be created in Docker on this host: server misbehaving", Assert.Single(Status.Networks).Error);
         Engine.Refusals.Clear();
         Advance(TimeSpan.FromSeconds(1.1));
         Assert.Single(Engine.Created);

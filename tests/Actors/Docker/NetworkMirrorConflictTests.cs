@@ -10,10 +10,10 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
         _mirror.Observe([Mesh.Engine(EngineDemo, "mine")]);
         _mirror.Observe(Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo));
         MirrorStep.Evict path = Assert.IsType<MirrorStep.Evict>(Assert.Single(_mirror.Begin(Now)));
-        Assert.EndsWith("was being made here: use another subnet", path.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("was being created here: use another subnet", path.Reason, StringComparison.Ordinal);
         _mirror.Failed(path, "it has active endpoints", Now);
         Assert.Contains(_mirror.Status(), status => status.Error.EndsWith(
-            "was being made here: it has to go from this host's engine, but is in use: it has active endpoints", StringComparison.Ordinal));
+            "was being created here: it must be removed from Docker on this host, but is in use: it has active endpoints", StringComparison.Ordinal));
     }
 
     /// <summary>The engine's requests for them could not be told apart.</summary>
@@ -93,7 +93,7 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
         Assert.Empty(_mirror.Begin(Now));
         Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(Now + TimeSpan.FromSeconds(1))));
         Assert.Equal(
-            "network demo in this host's engine is not part of the mesh: the disk is full", Assert.Single(_mirror.Status()).Error);
+            "network demo on this host is not part of the mesh: the disk is full", Assert.Single(_mirror.Status()).Error);
     }
 
     [Fact]

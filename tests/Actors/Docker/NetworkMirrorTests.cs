@@ -130,7 +130,7 @@ public sealed class NetworkMirrorTests : NetworkMirrorTest
         _mirror.Failed(Assert.Single(_mirror.Begin(Now)), "network demo has active endpoints", Now);
 
         Assert.Equal(
-            "network demo was deleted but is still in this host's engine: network demo has active endpoints",
+            "network demo was deleted but still exists in Docker on this host: network demo has active endpoints",
             Assert.Single(_mirror.Status()).Error);
         Assert.Empty(_mirror.Begin(Now));
         Assert.IsType<MirrorStep.Remove>(Assert.Single(_mirror.Begin(Now + TimeSpan.FromSeconds(1))));
@@ -171,7 +171,7 @@ public sealed class NetworkMirrorTests : NetworkMirrorTest
         Assert.Equal(new(0x0A320000, 24), Assert.Single(_mirror.Subnets().IpamOnlyNetworks));
 
         _mirror.Failed(step, "it has no subnet", Now);
-        Assert.Equal("network lan in this host's engine gets no addresses from meshnet: it has no subnet", Assert.Single(_mirror.Status()).Error);
+        Assert.Equal("network lan on this host gets no addresses from meshnet: it has no subnet", Assert.Single(_mirror.Status()).Error);
         _mirror.Observe(Mesh.Empty.Bound(EngineDemo, Demo));
         Assert.Empty(_mirror.Begin(Now));
         Assert.Empty(_mirror.Status());

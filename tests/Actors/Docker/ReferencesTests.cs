@@ -126,7 +126,7 @@ public sealed class ReferencesTests : EngineTestKit
 
         Assert.Contains("reconnect a demo d", Engine.Calls);
         Assert.DoesNotContain("start a", Engine.Calls);
-        Assert.Contains(Status.Notices, notice => notice.Contains("web") && notice.Contains("put right"));
+        Assert.Contains(Status.Notices, notice => notice.Contains("web") && notice.Contains("was reconnected"));
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class ReferencesTests : EngineTestKit
         Engine.Refusals["reconnect a demo d"] = "invalid address 10.99.0.5";
         Start();
         string problem = Assert.Single(Status.Broken);
-        Assert.Contains("container web refers to network demo as it was before", problem);
+        Assert.Contains("container web refers to an old copy of network demo", problem);
         Assert.Contains("invalid address 10.99.0.5", problem);
 
         Engine.Containers.Clear();

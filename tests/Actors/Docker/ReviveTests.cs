@@ -32,7 +32,7 @@ public sealed class ReviveTests : EngineTestKit
         Start();
         Advance(TimeSpan.FromMinutes(10));
         Assert.InRange(Engine.Calls.Count(call => call == "start c"), 15, 30);
-        Assert.Equal("container web should perhaps be running, but could not be started: remote: network demo is full", Assert.Single(Status.Notices));
+        Assert.Equal("container web may need to be running, but could not be started: remote: network demo is full", Assert.Single(Status.Notices));
 
         Engine.Refusals.Clear();
         int before = Engine.Calls.Count(call => call == "start c");

@@ -42,7 +42,7 @@ public sealed class DirectModeTests : ActorTestKit
         DirectPeer peer = Plan(Direct.WithNode(2)).Direct!.Peers[0];
 
         Assert.False(peer.IsReached);
-        Assert.Contains("an earlier one", peer.Error, StringComparison.Ordinal);
+        Assert.Contains("an earlier version", peer.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class DirectModeTests : ActorTestKit
         NetworkPlan plan = new NetworkPlanner().Plan(
             Direct.View(), Direct.Networks[Mesh.Demo], [], survey: (_, hosts) => new("eth0", Mesh.Mac(99), [.. hosts.Select(_ => "")]))!;
 
-        Assert.All(plan.Direct!.Peers, peer => Assert.Contains("have not been told", peer.Error, StringComparison.Ordinal));
+        Assert.All(plan.Direct!.Peers, peer => Assert.Contains("has not announced its MAC yet", peer.Error, StringComparison.Ordinal));
     }
 
     [Fact]

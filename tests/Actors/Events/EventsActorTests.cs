@@ -81,7 +81,7 @@ public sealed class EventsActorTests : ActorTestKit
         Publish(Members(MemberStatus.Suspect));
         Tells();
         Publish(Members(MemberStatus.Dead));
-        Tells("member-lost node2: node2 (192.0.2.2:7947) does not answer; its containers stay connected while the underlay carries their packets");
+        Tells("member-lost node2: node2 (192.0.2.2:7947) is unreachable; if only its daemon is down, its containers still work");
         Publish(Members(MemberStatus.Alive));
         Tells("member-returned node2: node2 (192.0.2.2:7947) answers again");
         Publish(Members(MemberStatus.Alive, "192.0.2.22"));

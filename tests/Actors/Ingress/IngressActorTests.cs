@@ -60,10 +60,10 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         _place = new(0x0A090002);
         Advance(TimeSpan.FromSeconds(6));
         Assert.Equal("10.9.0.2:8080", Targets());
-        _place = new(null, "has no way out");
+        _place = new(null, "has no default route");
         Advance(TimeSpan.FromSeconds(6));
         Assert.Equal("", Targets());
-        Assert.Equal("port 80/tcp does not lead to container web: it has no way out", Assert.Single(Status(actor).Problems));
+        Assert.Equal("port 80/tcp is not forwarded to container web: it has no default route", Assert.Single(Status(actor).Problems));
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         _fault = new(KernelObject.Port, "80/tcp", "is in use");
         Advance(TimeSpan.FromSeconds(6));
         Assert.Empty(ExpectMsg<DescribeIngress>().Open);
-        Assert.Equal("port 80/tcp does not lead to the service web on this host: it is in use", Assert.Single(Status(actor).Problems));
+        Assert.Equal("port 80/tcp is not forwarded to the service web on this host: it is in use", Assert.Single(Status(actor).Problems));
         _fault = null;
         Advance(TimeSpan.FromSeconds(6));
         Assert.Single(ExpectMsg<DescribeIngress>().Open);

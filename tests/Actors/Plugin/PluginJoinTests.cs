@@ -180,7 +180,7 @@ public sealed class PluginJoinTests : PluginTestKit
     public void A_veth_that_cannot_be_made_is_refused_in_the_drivers_words()
     {
         MakeInside();
-        Answers[typeof(PrepareLink)] = _ => new Refused("the endpoint's interface could not be made on this host: no buffer space");
+        Answers[typeof(PrepareLink)] = _ => new Refused("the endpoint's interface could not be created on this host: no buffer space");
         Ask(Join);
         Assert.Contains("no buffer space", ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
     }

@@ -163,7 +163,7 @@ public class DirectTests
         Attach(lab, isReached: true);
         OverlayPlan plan = Plan(lab, 0, isReached: true);
         OverlayOutcome report = lab.Networks[0].Apply(plan with { Direct = plan.Direct! with { LinkName = "gone0" } });
-        Assert.StartsWith("packets cannot be sent without VXLAN, so all go through it: ", Assert.Single(report.Errors), StringComparison.Ordinal);
+        Assert.StartsWith("the direct path cannot be set up, so all traffic uses VXLAN: ", Assert.Single(report.Errors), StringComparison.Ordinal);
         Assert.True(lab.CanPing("10.0.0.2"));
     }
 

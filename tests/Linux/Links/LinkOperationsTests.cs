@@ -206,7 +206,7 @@ public sealed class LinkOperationsTests
     {
         using TestNamespace host = new("link");
         ArgumentException refusal = Assert.Throws<ArgumentException>(() => host.Netlink.Links.CreateBridge(new NewLink { Name = "sixteen-letters-" }));
-        Assert.Contains("longer than a link's name can be, 15 bytes", refusal.Message);
+        Assert.Contains("too long for a link name: the limit is 15 bytes", refusal.Message);
         Assert.Throws<ArgumentException>(() => host.Netlink.Links.Find(""));
     }
 

@@ -41,7 +41,7 @@ public sealed class ActorSystemsTests : IAsyncLifetime
         Akka.Serialization.Serializer serializer = _system.Serialization.FindSerializerForType(typeof(object));
 
         Assert.Contains("System.Text.StringBuilder", Assert.Throws<NotSupportedException>(() => serializer.ToBinary(new StringBuilder())).Message);
-        Assert.Contains("by the name of a type", Assert.Throws<NotSupportedException>(() => serializer.FromBinary<StringBuilder>([])).Message);
+        Assert.Contains("deserialization by type name", Assert.Throws<NotSupportedException>(() => serializer.FromBinary<StringBuilder>([])).Message);
     }
 
     [Fact]

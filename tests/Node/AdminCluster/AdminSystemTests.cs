@@ -66,7 +66,7 @@ public sealed class AdminSystemTests : IAsyncLifetime
         })
         {
             string refusal = await AskAsync(asking, Second, 403, new HostQuestion(method, path, default));
-            Assert.Contains("cannot be asked from another host", refusal, StringComparison.Ordinal);
+            Assert.Contains("cannot be called from another host", refusal, StringComparison.Ordinal);
         }
 
         Assert.Empty(asked.Control.Commands);

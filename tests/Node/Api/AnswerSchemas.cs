@@ -6,6 +6,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Json.Schema;
 using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Tests.Api;
 
@@ -18,7 +19,7 @@ internal static class AnswerSchemas
     private static readonly string[] s_remarks = ["description", "examples", "enum", "format"];
 
     private static readonly Dictionary<string, JsonTypeInfo> s_types = typeof(ManagementServer).Assembly.GetTypes()
-        .Where(type => type.IsSubclassOf(typeof(JsonSerializerContext)) && type.Namespace!.StartsWith(typeof(ManagementServer).Namespace!, StringComparison.Ordinal))
+        .Where(type => type.IsSubclassOf(typeof(JsonSerializerContext)) && IsOfApi(type))
         .Select(type => type.GetProperty("Default", BindingFlags.Public | BindingFlags.Static)!.GetValue(null)!)
         .SelectMany(context => context.GetType().GetProperties()
             .Where(property => property.PropertyType.IsAssignableTo(typeof(JsonTypeInfo)))
@@ -71,6 +72,9 @@ internal static class AnswerSchemas
     private static bool LeavesOut(JsonPropertyInfo property) =>
         property.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: true)
             .Any(attribute => attribute is JsonIgnoreAttribute { Condition: JsonIgnoreCondition.WhenWritingNull }) == true;
+
+    private static bool IsOfApi(Type context) =>
+        context.Namespace == typeof(ModelJson).Namespace || context.Namespace!.StartsWith(typeof(ManagementServer).Namespace!, StringComparison.Ordinal);
 
     private static bool IsOurs(JsonTypeInfo type) =>
         type.Kind == JsonTypeInfoKind.Object && type.Type.Namespace!.StartsWith(nameof(MeshNet), StringComparison.Ordinal);

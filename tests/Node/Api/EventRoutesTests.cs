@@ -42,9 +42,9 @@ public sealed class EventRoutesTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("?since=soon", "'soon' is no time")]
-    [InlineData("?since=9999-01-01T00:00:00Z", "is still to come")]
-    [InlineData("?after=one", "'one' is not the number of an event")]
-    [InlineData("?after=-1", "'-1' is not the number of an event")]
+    [InlineData("?since=9999-01-01T00:00:00Z", "is in the future")]
+    [InlineData("?after=one", "'one' is not an event number")]
+    [InlineData("?after=-1", "'-1' is not an event number")]
     [InlineData("?until=now", "takes no parameter 'until'")]
     public async Task What_cannot_be_read_is_refused(string query, string says)
     {

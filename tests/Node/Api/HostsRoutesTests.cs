@@ -37,7 +37,7 @@ public sealed class HostsRoutesTests : IAsyncLifetime
 
         Assert.Equal("""{"Host":"a","Node":"00000000000000000000000000000001","Status":200,"Answer":{"State":"ready"}}""", lines[0]);
         Assert.Equal("""{"Host":"b","Node":"00000000000000000000000000000002","Error":"b is silent"}""", lines[1]);
-        Assert.Contains("its answer is no JSON", lines[2], StringComparison.Ordinal);
+        Assert.Contains("its response is not JSON", lines[2], StringComparison.Ordinal);
         Assert.Equal("", lines[3]);
         Assert.Equal(("GET", "/meshnet/networks/x%20y?network=a%26b", TimeSpan.FromSeconds(1.5)), (_hosts.Asked!.Method, _hosts.Asked.Path, _hosts.Timeout));
     }

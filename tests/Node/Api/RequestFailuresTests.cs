@@ -55,7 +55,7 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
     [InlineData("POST", "/meshnet/init", "{} {}", HttpStatusCode.BadRequest, "not the JSON")]
     [InlineData("POST", "/meshnet/join", """{"Token":"t"}""", HttpStatusCode.BadRequest, "Address")]
     [InlineData("POST", "/meshnet/nodes/remove", """{"Nodes":"a","AssertOff":false}""", HttpStatusCode.BadRequest, "Nodes")]
-    [InlineData("POST", "/meshnet/networks", """{"Name":"a","FurtherSubnets":["10.1.0.0/24"]}""", HttpStatusCode.BadRequest, "give Subnet as well")]
+    [InlineData("POST", "/meshnet/networks", """{"Name":"a","FurtherSubnets":["10.1.0.0/24"]}""", HttpStatusCode.BadRequest, "set Subnet as well")]
     [InlineData("POST", "/meshnet/networks", """{"Name":"a","Subnet":"","Internal":false,"Labels":{"x":null},"Options":{}}""", HttpStatusCode.BadRequest, "'x'")]
     [InlineData(
         "POST",
@@ -118,8 +118,8 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
 
     public static TheoryData<Exception, HttpStatusCode, string> Troubles => new()
     {
-        { new AskTimeoutException("after 5 s"), HttpStatusCode.GatewayTimeout, "gave no answer in time" },
-        { ControlException.Late("the driver gave no answer within 2 s"), HttpStatusCode.GatewayTimeout, "the driver gave no answer" },
+        { new AskTimeoutException("after 5 s"), HttpStatusCode.GatewayTimeout, "timed out" },
+        { ControlException.Late("the driver did not respond within 2 s"), HttpStatusCode.GatewayTimeout, "the driver did not respond" },
         { new StoreException("the disk is full"), HttpStatusCode.ServiceUnavailable, "the disk is full" },
         { ControlException.NotInMesh(), HttpStatusCode.Conflict, "meshnet join" },
     };

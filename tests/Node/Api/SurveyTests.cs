@@ -46,7 +46,7 @@ public sealed class SurveyTests : IAsyncLifetime
         Assert.Equal(
             ["c does not answer: a b", "c is silent: c", "e is busy: e", "the disk is full: a"],
             problems.Where(problem => !problem.Hosts.Contains("d")).Select(problem => $"{problem.Text}: {string.Join(' ', problem.Hosts)}"));
-        Assert.StartsWith("its answer cannot be read", problems.Single(problem => problem.Hosts.Contains("d")).Text, StringComparison.Ordinal);
+        Assert.StartsWith("its response cannot be read", problems.Single(problem => problem.Hosts.Contains("d")).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class SurveyTests : IAsyncLifetime
         TraceReport report = await Get("/meshnet/survey/trace/web/db", ModelJson.Default.TraceReport);
 
         Assert.False(report.Works);
-        Assert.Equal("node1 did not say what it has: the kernel refuses", report.Fault!.What);
+        Assert.Equal("node1 did not report its state: the kernel refuses", report.Fault!.What);
         Assert.Equal(report.Fault.What, report.Steps.Last().Fault!.What);
         using HttpResponseMessage unknown = await _client.GetAsync(new Uri("/meshnet/survey/trace/web/nobody", UriKind.Relative));
         Assert.Equal(HttpStatusCode.NotFound, unknown.StatusCode);

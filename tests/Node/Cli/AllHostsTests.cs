@@ -11,7 +11,7 @@ namespace MeshNet.Node.Tests.Cli;
 /// <summary>What commands make of the answers of all hosts, and of those that do not answer.</summary>
 public sealed class AllHostsTests : IDisposable
 {
-    private const string Silent = """{"Host":"c","Node":"33333333","Error":"c (192.0.2.3:7947) gave no answer within 2 s"}""";
+    private const string Silent = """{"Host":"c","Node":"33333333","Error":"c (192.0.2.3:7947) did not respond within 2 s"}""";
 
     private readonly TemporaryDirectory _directory = new();
     private readonly StringWriter _output = new();
@@ -31,7 +31,7 @@ public sealed class AllHostsTests : IDisposable
         Assert.Equal(
             [
                 "a: ready; hosts alive: 2 of 3, networks: 4, endpoints: 5, docker: version 28",
-                "c (192.0.2.3:7947) gave no answer within 2 s",
+                "c (192.0.2.3:7947) did not respond within 2 s",
                 "b: ready; hosts alive: 2 of 3, networks: 4, endpoints: 5, docker: version 28",
                 "problem on a: the disk is full",
                 "problem on a, b: c is away",
@@ -57,7 +57,7 @@ public sealed class AllHostsTests : IDisposable
         HostLine[] lines = [.. Lines.Select(line => JsonSerializer.Deserialize(line, LineJson.Default.HostLine)!)];
         Assert.Equal(["a", "c"], lines.Select(line => line.Host));
         Assert.Equal("ready", lines[0].Answer!.Value.GetProperty("State").GetString());
-        Assert.Contains("gave no answer", lines[1].Error, StringComparison.Ordinal);
+        Assert.Contains("did not respond", lines[1].Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class AllHostsTests : IDisposable
 
         Assert.Equal(1, await Run("status", [line], "status", "--all"));
 
-        Assert.StartsWith("c runs meshnet 0.0.9, which does not know this question", Assert.Single(Lines), StringComparison.Ordinal);
+        Assert.StartsWith("c runs meshnet 0.0.9, which does not support this request", Assert.Single(Lines), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -130,14 +130,14 @@ public sealed class AllHostsTests : IDisposable
     public async Task A_daemon_that_stalls_itself_is_not_waited_for()
     {
         Assert.Equal(1, await Run("another", [], "status", "--all", "--patience", "1ms"));
-        Assert.Equal("meshnet: the daemon of this host does not say who else answers: see 'meshnet status' and its log\n", _error.ToString());
+        Assert.Equal("meshnet: the daemon of this host timed out while querying the other hosts: see 'meshnet status' and its log\n", _error.ToString());
     }
 
     [Theory]
     [InlineData("--patience is '2 h': give a time up to 1m", "status", "--all", "--patience", "2 h")]
     [InlineData("--patience is 'soon': give a time up to 1m", "status", "--all", "--patience", "soon")]
     [InlineData("--patience is 'soon': give a time up to 1m", "node", "ls", "--patience", "soon")]
-    [InlineData("add --all to ask them", "status", "--patience", "2s")]
+    [InlineData("add --all to query them", "status", "--patience", "2s")]
     [InlineData("name two containers", "trace", "web", "")]
     [InlineData("--gossip-port is for this host only", "doctor", "--all", "--gossip-port", "1")]
     public async Task What_cannot_be_is_refused_with_a_sentence(string says, params string[] command)

@@ -21,7 +21,7 @@ public sealed class DaemonClientTests : IDisposable
 
         Assert.Equal(1, exit);
         Assert.Equal(
-            $"meshnet: the meshnet daemon is not running on this host, or is still starting (nobody listens at {SocketPath}): "
+            $"meshnet: the meshnet daemon is not running on this host, or is still starting (nothing is listening on {SocketPath}): "
             + "start it with 'systemctl start meshnet', or with 'meshnet node' as root\n",
             words);
     }
@@ -30,7 +30,7 @@ public sealed class DaemonClientTests : IDisposable
     [InlineData("/nowhere/at/all/meshnet.sock", "is not running")]
     [InlineData("/etc/passwd", "is not running")]
     [InlineData("/tmp", "is not running")]
-    [InlineData("/tmp/0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567", "has 107 bytes at most")]
+    [InlineData("/tmp/0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567", "is too long for a socket path (107 bytes at most)")]
     public async Task A_path_at_which_no_daemon_can_be_says_so_in_words(string path, string says)
     {
         StringWriter error = new();
@@ -56,10 +56,10 @@ public sealed class DaemonClientTests : IDisposable
 
     [Theory]
     [InlineData("", "is not running")]
-    [InlineData("SSH-2.0-OpenSSH\r\n", "broke off before it answered")]
-    [InlineData("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 5\r\n\r\nhello", "does not speak this meshnet's language")]
+    [InlineData("SSH-2.0-OpenSSH\r\n", "closed the connection before it answered")]
+    [InlineData("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 5\r\n\r\nhello", "sent a response that this meshnet cannot parse")]
     [InlineData("HTTP/1.1 500 Internal Server Error\r\nContent-Length: 0\r\n\r\n", "answered 500 without a reason")]
-    [InlineData("HTTP/1.1 503 Busy\r\nContent-Type: application/json\r\nContent-Length: 15\r\n\r\n{\"Error\":\"full\"}", "does not speak this meshnet's language")]
+    [InlineData("HTTP/1.1 503 Busy\r\nContent-Type: application/json\r\nContent-Length: 15\r\n\r\n{\"Error\":\"full\"}", "sent a response that this meshnet cannot parse")]
     [InlineData("HTTP/1.1 503 Busy\r\nContent-Type: application/json\r\nContent-Length: 16\r\n\r\n{\"Error\":\"full\"}", "meshnet: full\n")]
     public async Task What_answers_otherwise_is_told_in_a_sentence(string answer, string says)
     {
@@ -88,7 +88,7 @@ public sealed class DaemonClientTests : IDisposable
 
         interrupt.Cancel();
 
-        Assert.Equal((130, "meshnet: interrupted: 'meshnet status' shows what has come of it\n"), await running);
+        Assert.Equal((130, "meshnet: interrupted: 'meshnet status' shows whether the command took effect\n"), await running);
     }
 
     private static async Task ServeAsync(Socket listener, string answer)

@@ -73,7 +73,7 @@ public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
         Assert.EndsWith(" one", await _output.NextAsync(), StringComparison.Ordinal);
 
         await _server!.DisposeAsync();
-        Assert.StartsWith("meshnet: events go on when the daemon answers again: the meshnet daemon is not running", await _error.NextAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("meshnet: events will resume when the daemon is reachable again: the meshnet daemon is not running", await _error.NextAsync(), StringComparison.Ordinal);
         _control.Journal = Open();
         Happens("two");
         await StartAsync();
@@ -88,7 +88,7 @@ public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
     {
         Assert.Equal(1, await Run("events", "--since", "yesterday").WaitAsync(Timeout));
 
-        Assert.StartsWith("meshnet: 'yesterday' is no time to begin at: ", _error.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("meshnet: 'yesterday' is not a valid start time: ", _error.ToString(), StringComparison.Ordinal);
     }
 
     private async Task StartAsync() => _server = await ManagementServer.StartAsync(SocketPath, null, _control, (_, _, _) => { });

@@ -79,7 +79,7 @@ public sealed class EventsOfAllTests : IAsyncLifetime, IDisposable
         Run("--since", "1h");
         await Next("before");
         _hosts.Journals.TryRemove(new NodeId(2), out EventJournal? silent);
-        await Next("events of node2 are missing until it answers: it is off");
+        await Next("events of node2 are missing until it responds: it is off");
 
         silent!.Add([new(EventKind.Repaired, "demo", "meanwhile")]);
         _hosts.Journals[new NodeId(2)] = silent;

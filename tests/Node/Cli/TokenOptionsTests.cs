@@ -39,7 +39,7 @@ public sealed class TokenOptionsTests : IDisposable
     public async Task As_an_argument_it_is_taken_with_a_warning()
     {
         Assert.Equal(Token, await Read("", "--token", Token));
-        Assert.Contains("stood in the process list for a moment", _error.ToString(), StringComparison.Ordinal);
+        Assert.Contains("was visible in the process list for a moment", _error.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>Whatever this test was called with stands there, and nobody has hidden it.</summary>
@@ -48,7 +48,7 @@ public sealed class TokenOptionsTests : IDisposable
     {
         string shown = (await File.ReadAllTextAsync("/proc/self/cmdline")).Split('\0')[0];
         Assert.Equal(shown, await Read("", "--token", shown));
-        Assert.Contains("stands in the process list until this command ends", _error.ToString(), StringComparison.Ordinal);
+        Assert.Contains("is visible in the process list until this command ends", _error.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -47,7 +47,7 @@ public sealed class SettingsReloadTests : IDisposable
         Assert.Equal(1000, settings.GossipPort);
         Assert.Null(reload.Problem);
         Assert.Contains("meshnet.gossip-port; run 'systemctl restart meshnet'", reload.Notice, StringComparison.Ordinal);
-        Assert.Contains("in force now: meshnet.dns.upstreams, meshnet.driver.underlay-mtu, meshnet.log-level", _log.ToString(), StringComparison.Ordinal);
+        Assert.Contains("applied: meshnet.dns.upstreams, meshnet.driver.underlay-mtu, meshnet.log-level", _log.ToString(), StringComparison.Ordinal);
 
         File.WriteAllText(ConfigFile, "meshnet.gossip-port = 1000");
         reload.Run();
@@ -134,7 +134,7 @@ public sealed class SettingsReloadTests : IDisposable
         reload.Run();
         Assert.Equal(LogLevel.InfoLevel, _applied[^1].LogLevel);
         Assert.Equal("default", reload.InForce["meshnet.log-level"].From);
-        Assert.Contains("in force now: meshnet.log-level", _log.ToString(), StringComparison.Ordinal);
+        Assert.Contains("applied: meshnet.log-level", _log.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -173,6 +173,6 @@ public sealed class EngineFailureTests
         EngineException failure = await Assert.ThrowsAsync<EngineException>(() => daemon.Engine().InspectNetworkAsync("n1", default));
 
         Assert.Equal(EngineFault.Unreachable, failure.Fault);
-        Assert.StartsWith("the answer is not the Docker Engine's", failure.Message, StringComparison.Ordinal);
+        Assert.StartsWith("not a valid Docker Engine API response", failure.Message, StringComparison.Ordinal);
     }
 }

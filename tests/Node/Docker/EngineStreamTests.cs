@@ -168,7 +168,7 @@ public sealed class EngineStreamTests
 
         (_, EngineException end) = await WatchAsync(daemon.Engine(), null);
 
-        Assert.StartsWith("the answer is not the Docker Engine's", end.Message, StringComparison.Ordinal);
+        Assert.StartsWith("not a valid Docker Engine API response", end.Message, StringComparison.Ordinal);
     }
 
     [Fact]

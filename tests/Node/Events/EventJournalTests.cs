@@ -153,7 +153,7 @@ public sealed class EventJournalTests : IDisposable
         ControlException refused = Assert.Throws<ControlException>(() => Open().Since(since));
 
         Assert.Equal(400, refused.Status);
-        Assert.Contains("give how long ago, as in 90s, 10m", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("give a duration, as in 90s, 10m", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class ImportCommandTests
     [InlineData("import --from kv demo", "scope swarm")]
     [InlineData("import --from kv shop", "Docker 23 and later")]
     [InlineData("import --from mesh shop", "meshnet network ls")]
-    [InlineData("import --from mesh shop --as Shop --disconnect", "another name than the old one")]
+    [InlineData("import --from mesh shop --as Shop --disconnect", "a different name from the old one")]
     [InlineData("import --from swarm demo --as bridge", "choose another name for the new one with --as")]
     public async Task What_cannot_be_imported_is_refused_with_the_reason(string command, string reason)
     {

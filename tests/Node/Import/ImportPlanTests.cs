@@ -62,7 +62,7 @@ public sealed class ImportPlanTests
             "",
             exists: false);
 
-        string[] matters = ["option strange=1", "label com.docker.stack.namespace", "10.8.0.200, which was set aside for printer", "10.8.0.0/16", "10.8.0.7 of container db", "service api"];
+        string[] matters = ["option strange=1", "label com.docker.stack.namespace", "10.8.0.200, which was reserved for printer", "10.8.0.0/16", "10.8.0.7 of container db", "service api"];
         Assert.Equal(matters.Length, plan.Remarks.Length);
         Assert.All(matters.Zip(plan.Remarks), pair => Assert.Contains(pair.First, pair.Second, StringComparison.Ordinal));
         Assert.DoesNotContain("stack", plan.Steps[0].Command, StringComparison.Ordinal);

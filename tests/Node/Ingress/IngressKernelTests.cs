@@ -25,7 +25,7 @@ public sealed class IngressKernelTests : IDisposable
     {
         Assert.Equal(new IngressLocation(AddressOf(0)), _kernel.Locate(_world.Containers[0].ProcessId));
         _world.Containers[0].Inside.Execute("ip", "route", "delete", "default");
-        Assert.StartsWith("has no way out", _kernel.Locate(_world.Containers[0].ProcessId).Error, StringComparison.Ordinal);
+        Assert.StartsWith("has no default route", _kernel.Locate(_world.Containers[0].ProcessId).Error, StringComparison.Ordinal);
         _world.Containers[0].Inside.Execute("ip", "route", "add", "default", "via", "172.31.240.77");
         Assert.Contains("which is not this host", _kernel.Locate(_world.Containers[0].ProcessId).Error, StringComparison.Ordinal);
     }

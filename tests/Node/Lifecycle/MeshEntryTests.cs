@@ -14,15 +14,15 @@ public sealed class MeshEntryTests : DaemonTest
 
     [Theory]
     [InlineData("sockets", 409, "in use by another program")]
-    [InlineData("overlays", 503, "could not be made ready for a mesh: overlays: permission denied")]
+    [InlineData("overlays", 503, "could not be prepared for a mesh: overlays: permission denied")]
     [InlineData("names", 503, "names: permission denied")]
     [InlineData("disk node.founds", 0, "the disk is full")]
     [InlineData("disk identity.node", 0, "the disk is full")]
     [InlineData("disk identity.epoch", 0, "the disk is full")]
     [InlineData("disk settled", 0, "the disk is full")]
     [InlineData("actors", 500, "could not be started")]
-    [InlineData("guardian", 504, "the node that is starting gave no answer within 0.2 s")]
-    [InlineData("gossip", 504, "the mesh's state gave no answer within 0.2 s")]
+    [InlineData("guardian", 504, "the starting daemon did not respond within 0.2 s")]
+    [InlineData("gossip", 504, "the mesh state did not respond within 0.2 s")]
     public async Task Whichever_step_fails_nothing_is_left_and_the_next_attempt_succeeds(string step, int status, string says)
     {
         _world.Times = new() { Start = Short, Answer = Short };
@@ -86,7 +86,7 @@ public sealed class MeshEntryTests : DaemonTest
         _world.Node.Answers[typeof(JoinCluster)] = () => null;
         NodeDaemon daemon = _world.Start();
 
-        Assert.Equal(504, (await Fails(daemon.JoinAsync(Join, default), "the membership gave no answer within 0.2 s")).Status);
+        Assert.Equal(504, (await Fails(daemon.JoinAsync(Join, default), "the membership actor did not respond within 0.2 s")).Status);
 
         Assert.Contains(LeaveCluster.Instance, _world.Node.Asked);
         await _world.AssertNothingIsLeftAsync(daemon);

@@ -40,7 +40,7 @@ public sealed class MeshPresenceTests : DaemonTest
 
         string problem = await ProblemAsync(daemon, problem => problem.Length > 0);
 
-        Assert.StartsWith("the others know that this host is at 192.0.2.77 on eth0, but a restart does not", problem, StringComparison.Ordinal);
+        Assert.StartsWith("this host's address 192.0.2.77 on eth0 was announced, but will not survive a restart", problem, StringComparison.Ordinal);
         Assert.EndsWith("the disk is full", problem, StringComparison.Ordinal);
         Assert.Equal(moved, _world.Node.Asked.OfType<ChangeAddress>().Last().Address);
         Assert.Equal(moved.Address, _world.Node.Asked.OfType<DescribeHost>().Last().Record.Vtep);

@@ -100,8 +100,8 @@ public sealed class NodeDaemonTests : DaemonTest
         StatusReport status = await daemon.StatusAsync(default);
 
         Assert.Equal(("ready", 1, "not known"), (status.State, status.NodesAlive, status.Docker));
-        Assert.StartsWith("the driver gave no answer within 3 s: ", status.Problems[0], StringComparison.Ordinal);
-        Assert.StartsWith("the watch over docker gave no answer within 3 s: ", status.Problems[1], StringComparison.Ordinal);
+        Assert.StartsWith("the driver did not respond within 3 s: ", status.Problems[0], StringComparison.Ordinal);
+        Assert.StartsWith("the Docker watcher did not respond within 3 s: ", status.Problems[1], StringComparison.Ordinal);
         Assert.Equal("two networks clash", status.Problems[2]);
         Assert.Equal((3, 11), (status.Counters["logs"], status.Counters["dns-queries"]));
         Assert.DoesNotContain("kernel-repairs", status.Counters.Keys);
@@ -122,7 +122,7 @@ public sealed class NodeDaemonTests : DaemonTest
         StatusReport status = await daemon.StatusAsync(default);
 
         Assert.Equal("not answering", status.State);
-        Assert.Equal(4, status.Problems.Count(problem => problem.Contains("gave no answer", StringComparison.Ordinal)));
+        Assert.Equal(4, status.Problems.Count(problem => problem.Contains("did not respond", StringComparison.Ordinal)));
         Assert.Equal("version 29.1", status.Docker);
         await daemon.DisposeAsync();
     }
@@ -137,7 +137,7 @@ public sealed class NodeDaemonTests : DaemonTest
 
         StatusReport status = await daemon.StatusAsync(default);
 
-        Assert.Contains(status.Problems, problem => problem.StartsWith("the driver gave no answer", StringComparison.Ordinal));
+        Assert.Contains(status.Problems, problem => problem.StartsWith("the driver did not respond", StringComparison.Ordinal));
         Assert.Equal("ready", status.State);
         await daemon.DisposeAsync();
     }

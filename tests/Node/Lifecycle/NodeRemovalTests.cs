@@ -21,7 +21,7 @@ public sealed class NodeRemovalTests : DaemonTest
 
         string answer = await daemon.JoinAsync(Join with { Replace = "former" }, default);
 
-        Assert.Contains(removed ? "; removed former" : "former (192.0.2.30:7946) answers, so it is not off", answer, StringComparison.Ordinal);
+        Assert.Contains(removed ? "; removed former" : "former (192.0.2.30:7946) is reachable, so it is not off", answer, StringComparison.Ordinal);
         Assert.Equal(removed, _world.Node.Asked.Any(asked => asked is RemoveNodes { AssertOff: true }));
         Assert.Equal("ready", (await daemon.StatusAsync(default)).State);
         await daemon.DisposeAsync();
@@ -48,7 +48,7 @@ public sealed class NodeRemovalTests : DaemonTest
         await daemon.InitAsync("", default);
 
         ControlException refused = await Fails(
-            daemon.RemoveNodesAsync(new(["other"], AssertOff: false), default), "other (192.0.2.30:7946) answers, and removing it would cut its containers off");
+            daemon.RemoveNodesAsync(new(["other"], AssertOff: false), default), "other (192.0.2.30:7946) is reachable, and removing it would cut its containers off");
         Assert.Equal(409, refused.Status);
         Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
         Assert.Equal("removed other", await daemon.RemoveNodesAsync(new(["other"], AssertOff: false, Force: true), default));
@@ -89,7 +89,7 @@ public sealed class NodeRemovalTests : DaemonTest
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
 
-        await Fails(daemon.RemoveNodesAsync(new(["other"], AssertOff: true), default), "answers, so it is not off: leave out --assert-off");
+        await Fails(daemon.RemoveNodesAsync(new(["other"], AssertOff: true), default), "is reachable, so it is not off: leave out --assert-off");
 
         Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
         await daemon.DisposeAsync();

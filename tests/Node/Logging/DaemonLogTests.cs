@@ -55,7 +55,7 @@ public sealed class DaemonLogTests : IDisposable
         log("GET /meshnet/status", 500, new InvalidOperationException("the sky fell"));
 
         Assert.Equal(4, Lines.Length);
-        Assert.EndsWith(" WARNING daemon: GET /cluster/domain-events from 192.0.2.1 is answered with 503: 64 streams are open", Lines[0], StringComparison.Ordinal);
+        Assert.EndsWith(" WARNING daemon: GET /cluster/domain-events from 192.0.2.1 failed with status 503: 64 streams are open", Lines[0], StringComparison.Ordinal);
         Assert.EndsWith(" WARNING daemon: POST /meshnet/leave from 192.0.2.1 is refused: this interface is read-only", Lines[1], StringComparison.Ordinal);
         Assert.EndsWith(" ERROR daemon: GET /meshnet/status is answered with 500", Lines[2], StringComparison.Ordinal);
         Assert.Equal("    System.InvalidOperationException: the sky fell", Lines[3]);
@@ -133,7 +133,7 @@ public sealed class DaemonLogTests : IDisposable
         Assert.EndsWith("the disk is full", Lines[^1], StringComparison.Ordinal);
 
         _log!.EndPeriod();
-        Assert.EndsWith("WARNING daemon: 900 more lines like this one were left out within a minute: packet 1000 is odd", Lines[^1], StringComparison.Ordinal);
+        Assert.EndsWith("WARNING daemon: 900 more lines like this one were suppressed within a minute: packet 1000 is odd", Lines[^1], StringComparison.Ordinal);
 
         log.Warning("packet {0} is odd", 1001);
         Assert.EndsWith("packet 1001 is odd", Lines[^1], StringComparison.Ordinal);

@@ -36,7 +36,7 @@ public sealed class DispatcherTests
         PluginReply reply = await DispatchAsync(handler, method, "");
 
         Assert.Equal(200, reply.Status);
-        Assert.Equal($"{method} came without its request, as Docker's repeated calls do after a broken connection; "
+        Assert.Equal($"{method} arrived with an empty body, as Docker's retries do after a broken connection; "
             + "nothing was done, run the command again.", Sentence(method, reply));
         Assert.Empty(handler.Asked);
     }

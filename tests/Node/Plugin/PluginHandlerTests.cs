@@ -43,8 +43,8 @@ public sealed class PluginHandlerTests : PluginHandlerTest
     }
 
     [Theory]
-    [InlineData(true, "keep an IPv4 address")]
-    [InlineData(false, "a network without IPv4 keeps no addresses")]
+    [InlineData(true, "reserve an IPv4 address")]
+    [InlineData(false, "a network without IPv4 cannot reserve addresses")]
     public async Task An_ipv6_address_is_not_kept_by_itself(bool hasIpv4, string words)
     {
         CreateNetworkRequest request = Network("""{"com.docker.network.enable_ipv6":true}""", "meshnet-local");

@@ -28,7 +28,7 @@ public sealed class PluginSocketTests
         PluginSocketException refusal = await Assert.ThrowsAsync<PluginSocketException>(() => PluginServer.StartAsync(
             new() { SocketPath = plugin.SocketPath }, second.Handler, (_, _) => { }, CancellationToken.None));
 
-        Assert.StartsWith($"another process answers on {plugin.SocketPath}", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"another process is listening on {plugin.SocketPath}", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(200, (await plugin.CallAsync("Plugin.Activate", "")).Status);
     }
 

@@ -35,8 +35,8 @@ public sealed class TraceCheckTests
     public void On_an_encrypted_network_hosts_that_never_agreed_on_keys_do_not_hear_each_other()
     {
         TraceStep path = TraceCheck.Evaluate(new("host1", Sealed(Web, DateTimeOffset.UnixEpoch)), new("host2", Sealed(Redis, DateTimeOffset.UnixEpoch), ""))
-            .Single(step => step.Matter == "way from host1");
-        Assert.Equal("WireGuard packets are let in", path.Seen);
+            .Single(step => step.Matter == "path from host1");
+        Assert.Equal("WireGuard packets are accepted", path.Seen);
         Assert.Contains("UDP 7949 from host1", First(Sealed(Web, null) with { Probe = Silent }, Sealed(Redis, null))!.Fault!.What, StringComparison.Ordinal);
 
         static TraceHalf Sealed(TraceHalf half, DateTimeOffset? agreed) =>
@@ -105,8 +105,8 @@ public sealed class TraceCheckTests
     {
         TraceStep silent = First(Web, null)!;
         Assert.Equal("host2", silent.Node);
-        Assert.Contains("the containers hear each other, but host2 did not say what it has: no answer", silent.Fault!.What, StringComparison.Ordinal);
-        Assert.StartsWith("host2 did not say", First(Tried(Web, Open with { Stream = false }), null)!.Fault!.What, StringComparison.Ordinal);
+        Assert.Contains("the containers reach each other, but host2 did not report its state: no answer", silent.Fault!.What, StringComparison.Ordinal);
+        Assert.StartsWith("host2 did not report", First(Tried(Web, Open with { Stream = false }), null)!.Fault!.What, StringComparison.Ordinal);
         TraceHalf ill = Web with { Container = Web.Container with { IsUp = false } };
         Assert.Contains("eth0 of web is down", First(ill, null)!.Fault!.What, StringComparison.Ordinal);
     }
@@ -131,7 +131,7 @@ public sealed class TraceCheckTests
     [Fact]
     public void A_ping_that_nothing_explains_is_told_as_that()
     {
-        Assert.Contains("do not arrive at redis, although nothing was found on the way", First(Tried(Web, Open), Tried(Redis, Open))!.Fault!.What, StringComparison.Ordinal);
+        Assert.Contains("do not arrive at redis, although no fault was found on the path", First(Tried(Web, Open), Tried(Redis, Open))!.Fault!.What, StringComparison.Ordinal);
         TraceHalf small = Web with { Probe = new(new(84, 0.3), new(1450, null)) };
         Assert.Contains("answers small pings from web, but none of 1450 bytes", First(small, Redis)!.Fault!.What, StringComparison.Ordinal);
     }

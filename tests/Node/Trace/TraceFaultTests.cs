@@ -32,7 +32,7 @@ public sealed class TraceFaultTests
         new(world => world.InContainer(There, "ip link set eth0 down"), There, "eth0 of redis is down"),
         new(world => world.InContainer(There, "ip address del 10.0.0.2/24 dev eth0"), There, "lost its address 10.0.0.2"),
         new(world => world.InContainer(Here, "ip route del 10.0.0.0/24"), Here, "web has no route to 10.0.0.2 over eth0: packets go nowhere"),
-        new(world => world.InContainer(Here, "ip link set eth0 address 02:42:0a:00:00:99"), Here, "dropped as forged"),
+        new(world => world.InContainer(Here, "ip link set eth0 address 02:42:0a:00:00:99"), Here, "dropped as spoofed"),
         new(world => world.InContainer(Here, "ip route add blackhole 10.0.0.2"), Here, "web has no route to 10.0.0.2 over eth0: packets go nowhere"),
         new(world => world.InContainer(There, "ip route add prohibit 10.0.0.1"), There, "redis has no route to 10.0.0.1 over eth0: packets go nowhere"),
         new(world => world.InContainer(Here, "ip address add 10.0.0.2/32 dev eth0"), Here, "web has the address of redis itself"),
@@ -42,8 +42,8 @@ public sealed class TraceFaultTests
             "10.0.0.1 has the MAC 02:42:0a:00:00:99, but web has 02:42:0a:00:00:01"),
         new(world => world.InContainer(Here, "ip link set eth0 mtu 9000"), Here, "eth0 of web has an MTU of 9000 bytes"),
         new(world => world.InContainer(There, "ip link set eth0 mtu 600"), There, "eth0 of redis has an MTU of 600 bytes"),
-        new(world => world.OnHost(Here, "ip route add blackhole 192.0.2.2"), Here, "host1 has a route that refuses what is for host2 (192.0.2.2)"),
-        new(world => world.OnHost(There, "ip route add unreachable 192.0.2.1"), There, "host2 has a route that refuses what is for host1 (192.0.2.1)"),
+        new(world => world.OnHost(Here, "ip route add blackhole 192.0.2.2"), Here, "host1 has a route that rejects packets for host2 (192.0.2.2)"),
+        new(world => world.OnHost(There, "ip route add unreachable 192.0.2.1"), There, "host2 has a route that rejects packets for host1 (192.0.2.1)"),
         new(world => world.InContainer(There, "iptables -A INPUT -p icmp -j DROP"), There, "rules within redis drop what it gets from web"),
         new(
             world => world.InContainer(There, "iptables -F; iptables -A INPUT -p icmp --icmp-type echo-request -j DROP"),
@@ -60,7 +60,7 @@ public sealed class TraceFaultTests
         new(
             world => world.InOverlay(There, "nft add table bridge evil; nft 'add chain bridge evil through { type filter hook forward priority 0; policy drop; }'"),
             There,
-            "pings from web do not arrive at redis, and somebody has put rules into the network's namespace: table bridge evil"),
+            "pings from web do not arrive at redis, and the network's namespace has foreign nftables rules: table bridge evil"),
         new(
             world => world.OnHost(There, "nft add table inet own; nft 'add chain inet own out { type filter hook output priority 0; policy drop; }'"),
             There,

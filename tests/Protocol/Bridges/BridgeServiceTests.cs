@@ -30,11 +30,11 @@ public sealed class BridgeServiceTests
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
         Assert.StartsWith(
-            "docker0 has the subnet 172.30.0.0/16, which overlaps 172.30.1.0/24 of bridge docker0 on host1: give one of them another.",
+            "docker0 has the subnet 172.30.0.0/16, which overlaps 172.30.1.0/24 of bridge docker0 on host1: change one of the two.",
             _cluster.Ask<Refused>(1, Export("docker0", "172.30.0.0/16")).Reason,
             StringComparison.Ordinal);
         Assert.StartsWith(
-            "docker0 has the subnet 172.17.0.0/16, which overlaps 172.17.0.0/16 of network bridge (driver bridge) on host3: give one of them another.",
+            "docker0 has the subnet 172.17.0.0/16, which overlaps 172.17.0.0/16 of network bridge (driver bridge) on host3: change one of the two.",
             _cluster.Ask<Refused>(1, Export("docker0", "172.17.0.0/16")).Reason,
             StringComparison.Ordinal);
     }

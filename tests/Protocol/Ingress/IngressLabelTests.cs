@@ -16,7 +16,7 @@ public sealed class IngressLabelTests
     }
 
     [Theory]
-    [InlineData("http", "has 'http', which publishes nothing: write it like '80:8080/tcp', the hosts' port first")]
+    [InlineData("http", "has the invalid entry 'http', which is ignored: write it like '80:8080/tcp', host port first")]
     [InlineData("80, 127.0.0.1:81:81", "has '127.0.0.1:81:81', which")]
     [InlineData("80, 0:81", "has '0:81', which")]
     [InlineData("80, 81:65536", "has '81:65536', which")]
@@ -24,7 +24,7 @@ public sealed class IngressLabelTests
     [InlineData("80, 81/sctp", "has '81/sctp', which")]
     [InlineData("80, 81/tcp/udp", "has '81/tcp/udp', which")]
     [InlineData("80, :81", "has ':81', which")]
-    [InlineData("80:1, 80:2", "has port 80/tcp twice, of which the first holds")]
+    [InlineData("80:1, 80:2", "has port 80/tcp twice, and only the first applies")]
     [InlineData(" , ", "is empty")]
     [InlineData("1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17", "has 17 ports, of which the first 16 hold")]
     public void What_cannot_be_had_is_said_and_the_rest_holds(string label, string expected)

@@ -32,8 +32,8 @@ public sealed class Keys_change
         cluster.Pass(Soon);
         Assert.All([0, 1], i => Assert.Equal(old, cluster.Keys(i).Primary));
         Refused refused = cluster.Ask<Refused>(0, GetJoinSecret.Instance);
-        Assert.StartsWith("the mesh's key is being changed", refused.Reason, StringComparison.Ordinal);
-        Assert.StartsWith("the mesh's key is being changed already", cluster.Ask<Refused>(1, RotateKey.Instance).Reason, StringComparison.Ordinal);
+        Assert.StartsWith("the mesh's key is being rotated", refused.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("the mesh's key is already being rotated", cluster.Ask<Refused>(1, RotateKey.Instance).Reason, StringComparison.Ordinal);
 
         cluster.Cut.Clear();
         cluster.Pass(Soon);
@@ -115,7 +115,7 @@ public sealed class Keys_change
         KeyReport report = cluster.Ask<KeyReport>(0, GetKeyReport.Instance);
         Assert.Equal(KeyProgress.LeftOut, report.Hosts.Single(host => host.Node == cluster.Nodes[joiner]).Progress);
         Assert.StartsWith(
-            "the mesh's key was changed without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Error, StringComparison.Ordinal);
+            "the mesh's key was rotated without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Error, StringComparison.Ordinal);
         Assert.All([0, 1, 2], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Primary.Stamp: 1 }));
     }
 
@@ -135,7 +135,7 @@ public sealed class Keys_change
         Assert.Null(cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error);
         cluster.Pass(Soon);
         cluster.Machine(2).Refused(cluster.Now);
-        Assert.StartsWith("the mesh's key was changed without this host", cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error, StringComparison.Ordinal);
+        Assert.StartsWith("the mesh's key was rotated without this host", cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -197,7 +197,7 @@ public sealed class Keys_change
         LogEntry entry = new(RecordKey.Node, new LogVersion(1, 1), new NodeRecord("docker-node7", IPAddress.Parse("192.0.2.7"), 1500, "0.1").Encode());
         cluster.Machine(0).Receive(old, new Push(new LogDelta(old, LogVersion.Zero, new LogVersion(1, 1), Reset: false, [entry]), 0, 1, 0), cluster.Now);
         Refused refused = cluster.Ask<Refused>(0, RotateKey.Instance);
-        Assert.StartsWith("docker-node7 runs meshnet 0.1, which cannot change keys", refused.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("docker-node7 runs meshnet 0.1, which cannot rotate keys", refused.Reason, StringComparison.Ordinal);
         Assert.True(cluster.Keys(0) is { IsSettled: true, Primary.Stamp: 0 });
     }
 
@@ -214,7 +214,7 @@ public sealed class Keys_change
         LogDelta delta = new(log.Owner, log.Watermark, next, Reset: false, [new LogEntry(RecordKey.Key, next, forged.Encode())]);
         cluster.Machine(0).Receive(cluster.Nodes[1], new Push(delta, 0, 1, 0), cluster.Now);
         cluster.Pass(Soon);
-        Assert.Contains(cluster.Told, told => told.Text.Contains("shows another public key than before", StringComparison.Ordinal));
+        Assert.Contains(cluster.Told, told => told.Text.Contains("shows a changed public key", StringComparison.Ordinal));
 
         Rotate(cluster, 0);
         KeyNews news = cluster.News(0)!;

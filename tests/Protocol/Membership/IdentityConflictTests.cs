@@ -21,7 +21,7 @@ public sealed class IdentityConflictTests
 
         AssertIsContained(cluster, original, clone);
         string problem = Assert.Single(original.View.Problems);
-        Assert.All(["two machines use node id", $"{original.Address}", $"{CloneAddress}"], part => Assert.Contains(part, problem, StringComparison.Ordinal));
+        Assert.All(["two machines use host id", $"{original.Address}", $"{CloneAddress}"], part => Assert.Contains(part, problem, StringComparison.Ordinal));
 
         clone.Crash();
         cluster.RunFor(TimeSpan.FromSeconds(35));

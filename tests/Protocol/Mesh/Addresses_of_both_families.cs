@@ -41,7 +41,7 @@ public sealed class Addresses_of_both_families
         Assert.Equal(Reason, _cluster.Ask<Refused>(0, new RequestIpv6Address(Subnet("fd00:1::/64"), IPAddress.Parse("fd00:1::9"))).Reason);
         Assert.Equal(Reason, _cluster.Ask<Refused>(0, Bind(0, "web", address) with { Ipv6 = IPAddress.Parse("fd00:1::9") }).Reason);
         Assert.Contains(
-            "goes with no address of 172.30.0.0/24",
+            "pairs with no address of 172.30.0.0/24",
             _cluster.Ask<Refused>(0, new RequestIpv6Address(Subnet("fd00:1::/64"), IPAddress.Parse("fd00:1::abcd"))).Reason,
             StringComparison.Ordinal);
         Assert.Equal("fd00:1::2", $"{_cluster.Ask<Ipv6AddressGranted>(0, new RequestIpv6Address(Subnet("fd00:1::/64"), IPAddress.Parse("fd00:1::2"))).Address}");
@@ -49,7 +49,7 @@ public sealed class Addresses_of_both_families
 
     [Theory]
     [InlineData("fd00:1::/120", "", "fewer addresses than 172.30.0.0/16")]
-    [InlineData("fe80::/64", "", "not for containers")]
+    [InlineData("fe80::/64", "", "cannot be used for containers")]
     [InlineData("fd00:1::5/64", "", "is not an IPv6 subnet")]
     [InlineData("fd00:2::/48", "", "overlaps fd00:2::/64 of network other")]
     [InlineData("fd00:1::/64", "1200", "an MTU of at least 1280 bytes, not 1200")]

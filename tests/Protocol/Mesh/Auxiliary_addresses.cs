@@ -31,7 +31,7 @@ public sealed class Auxiliary_addresses
         {
             Assert.Contains("has no free address", Assert.IsType<Refused>(_cluster.Run(host, id, "demo", "more")).Reason, StringComparison.Ordinal);
             Assert.Equal(
-                "address 172.30.0.5 is reserved for router, which is outside of Docker: the network was made with --aux-address router=172.30.0.5",
+                "address 172.30.0.5 is reserved for router, which is outside of Docker: the network was created with --aux-address router=172.30.0.5",
                 Assert.IsType<Refused>(_cluster.Run(host, id, "demo", "thief", Router)).Reason);
             string[] reserved = [.. _cluster.Ask<AddressSpaceReport>(host, new GetAddressSpace("demo")).Blocks.SelectMany(block => block.Reserved)];
             Assert.Equal(["172.30.0.1 gateway", "172.30.0.5 router", "172.30.0.6 printer"], reserved);
@@ -69,7 +69,7 @@ public sealed class Auxiliary_addresses
         RequestAddress router = new(pool.PoolId, Router, ForGateway: false);
         _cluster.Ask<AddressGranted>(0, router);
         Assert.Equal(
-            "address 172.30.0.5 is asked for twice: each --aux-address needs an address of its own", _cluster.Ask<Refused>(0, router).Reason);
+            "address 172.30.0.5 is requested twice: each --aux-address needs an address of its own", _cluster.Ask<Refused>(0, router).Reason);
     }
 
     private NetworkId Make(params (string Name, string Address)[] auxiliary)

@@ -46,7 +46,7 @@ public sealed class Encrypted_networks
         Run(1, revision);
 
         Assert.StartsWith("host host2 runs an earlier version of MeshNet", Refusal(0), StringComparison.Ordinal);
-        Assert.Matches("host2 .*payroll.* in clear", Assert.Single(Encryption.Problems(_cluster.Machine(0).View)));
+        Assert.Matches("host2 .*payroll.* is not encrypted", Assert.Single(Encryption.Problems(_cluster.Machine(0).View)));
         Run(1, ProtocolRevision.SyntheticNonces);
         Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
     }

@@ -14,7 +14,7 @@ public sealed class First_addresses_wait
 
         object?[] answers = [cluster.Answer(first), cluster.Answer(second)];
         Assert.Single(answers.OfType<AddressGranted>());
-        Assert.Contains("made on two hosts at once", Assert.Single(answers.OfType<Refused>()).Reason, StringComparison.Ordinal);
+        Assert.Contains("created on two hosts at once", Assert.Single(answers.OfType<Refused>()).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

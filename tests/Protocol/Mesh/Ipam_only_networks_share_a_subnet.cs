@@ -51,7 +51,7 @@ public sealed class Ipam_only_networks_share_a_subnet
     {
         long waiting = _cluster.Send(0, new RequestAddress(Pool(0).PoolId, null, ForGateway: false));
         _cluster.Pass(TimeSpan.FromSeconds(11));
-        Assert.Equal("meshnet could not take up this network: see 'meshnet status'", Assert.IsType<Refused>(_cluster.Answer(waiting)).Reason);
+        Assert.Equal("meshnet could not adopt this network: see 'meshnet status'", Assert.IsType<Refused>(_cluster.Answer(waiting)).Reason);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class Ipam_only_networks_share_a_subnet
     public void What_is_refused_is_said_of_the_subnet_and_the_hosts()
     {
         string pool = Host(0);
-        Assert.Equal("address 192.168.205.2 is that of host host2: choose another --ip", Ask<Refused>(0, pool, Subnet.Start + 2).Reason);
+        Assert.Equal("address 192.168.205.2 belongs to host host2: choose another --ip", Ask<Refused>(0, pool, Subnet.Start + 2).Reason);
         Assert.Equal("address 10.0.0.1 is outside of subnet 192.168.205.0/24: choose one in it", Ask<Refused>(0, pool, 0x0A000001).Reason);
         Assert.Equal(
             "subnet 192.168.205.0/25 overlaps another driver's network (192.168.205.0/24), made on host1: choose another --subnet, or remove that one",

@@ -47,7 +47,7 @@ public sealed class Macs_follow_addresses
 
         Refused refused = cluster.Ask<Refused>(0, new BindAddress("engine-0-demo", StateMachineCluster.EndpointOf("web", 0), granted.Address, gateway));
 
-        Assert.Contains("is that of the network's gateway", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains("belongs to the network's gateway", refused.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

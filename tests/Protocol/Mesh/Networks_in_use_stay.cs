@@ -19,7 +19,7 @@ public sealed class Networks_in_use_stay
     {
         Refused refused = _cluster.Ask<Refused>(2, new CloseNetwork("demo"));
         Assert.Equal(
-            "network demo is in use by containers that do not run: db, web on n0. Remove them with 'docker rm', then try again",
+            "network demo is in use by stopped containers: db, web on n0. Remove them with 'docker rm', then try again",
             Neutral(refused.Reason));
         Refused unbinding = _cluster.Ask<Refused>(1, new UnbindNetwork("engine-1-demo"));
         Assert.Equal(refused.Reason, unbinding.Reason);
@@ -33,7 +33,7 @@ public sealed class Networks_in_use_stay
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
         string reason = Neutral(_cluster.Ask<Refused>(2, new CloseNetwork("demo")).Reason);
-        Assert.StartsWith("network demo has active endpoints: web on n0; and containers that do not run use it too: db on n0.", reason);
+        Assert.StartsWith("network demo has active endpoints: web on n0; and stopped containers use it too: db on n0.", reason);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class Networks_in_use_stay
         _cluster.SetPeers(2, 1);
         _cluster.Pass(TimeSpan.FromSeconds(5));
         Refused refused = _cluster.Ask<Refused>(2, new CloseNetwork("demo"));
-        Assert.Contains("which does not answer (if it is gone for good: 'meshnet node rm", refused.Reason);
+        Assert.Contains("which is unreachable (if it is gone for good: 'meshnet node rm", refused.Reason);
 
         _cluster.Start(_cluster.Nodes[0]);
         Assert.Equal("db web", string.Join(" ", _cluster.Machine(0).View.Networks[_demo].Uses[_cluster.Nodes[0]].Containers));

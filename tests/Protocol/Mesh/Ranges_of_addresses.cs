@@ -51,7 +51,7 @@ public sealed class Ranges_of_addresses
 
     [Fact]
     public void A_range_of_ipv6_is_refused_with_what_to_give_instead() => Assert.Contains(
-        "--ip-range fd00:1::100/120 is not possible: IPv6 addresses go with IPv4 addresses",
+        "--ip-range fd00:1::100/120 is not possible: IPv6 addresses are derived from IPv4 addresses",
         _cluster.Ask<Refused>(0, new RequestPool("fd00:1::/64", "fd00:1::100/120", StateMachineCluster.NoOptions, V6: true)).Reason,
         StringComparison.Ordinal);
 

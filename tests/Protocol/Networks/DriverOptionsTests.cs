@@ -31,7 +31,7 @@ public sealed class DriverOptionsTests
     [Theory]
     [InlineData("encrypted", "yes", "true or false")]
     [InlineData("icc", "never", "true or false")]
-    [InlineData("vni", "51", "numbers its networks itself")]
+    [InlineData("vni", "51", "assigns VNIs itself")]
     [InlineData("com.docker.network.bridge.name", "br7", "driver bridge")]
     [InlineData("parent", "eth0", "macvlan")]
     [InlineData("meshnet.network", "1", "not an option for users")]
@@ -40,7 +40,7 @@ public sealed class DriverOptionsTests
     [InlineData("com.docker.network.driver.mut", "1400", "did you mean com.docker.network.driver.mtu?")]
     [InlineData("encrypt", "true", "did you mean encrypted?")]
     [InlineData("meshnet.netwrk", "1", "it is not an option for users: leave it out")]
-    [InlineData("vxlanid_list", "51", "numbers its networks itself")]
+    [InlineData("vxlanid_list", "51", "assigns VNIs itself")]
     [InlineData("spoof", "allow", "did you mean spoofing?")]
     [InlineData("colour", "blue", "there are mtu, multicast, spoofing, endpoint-mode, icc, mode, encrypted")]
     [InlineData("", "", "there are mtu, multicast, spoofing, endpoint-mode, icc, mode, encrypted")]
@@ -78,7 +78,7 @@ public sealed class DriverOptionsTests
     [InlineData("direct")]
     [InlineData("routed")]
     public void What_travels_in_clear_cannot_be_encrypted(string mode) =>
-        Assert.Contains("travel in clear", DriverOptions.Check(Of(("mode", mode), ("encrypted", ""))), StringComparison.Ordinal);
+        Assert.Contains("sent unencrypted", DriverOptions.Check(Of(("mode", mode), ("encrypted", ""))), StringComparison.Ordinal);
 
     [Fact]
     public void Direct_mode_and_floating_addresses_exclude_each_other() =>

@@ -31,7 +31,7 @@ public sealed class AllowLabelTests
     {
         (ImmutableArray<AllowRule> read, string? problem) = AllowLabel.Read($"from:shop, {text}");
         Assert.Equal([new AllowRule("shop", "", 0)], read.AsEnumerable());
-        Assert.Contains($"has {quoted}, which lets nobody in", problem, StringComparison.Ordinal);
+        Assert.Contains($"{quoted}, which allows nothing", problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class AllowLabelTests
     {
         (ImmutableArray<AllowRule> read, string? problem) = AllowLabel.Read(string.Join(',', Enumerable.Range(1, 65).Select(port => $"tcp/{port}")));
         Assert.Equal((64, 64), (read.Length, read[^1].Port));
-        Assert.Contains("has 65 rules, of which the first 64 hold", problem, StringComparison.Ordinal);
+        Assert.Contains("has 65 rules, and only the first 64 apply", problem, StringComparison.Ordinal);
     }
 
     [Theory]

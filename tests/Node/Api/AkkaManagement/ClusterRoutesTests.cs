@@ -101,8 +101,8 @@ public sealed class ClusterRoutesTests : IAsyncLifetime, IDisposable
     {
         _control.State = state;
 
-        Assert.Equal($"Not Healthy: this node is {state}", await Get("/ready", HttpStatusCode.InternalServerError));
-        Assert.Equal($"Not Healthy: this node is {state}", await Get("/health", HttpStatusCode.InternalServerError));
+        Assert.Equal($"Not Healthy: this host is {state}", await Get("/ready", HttpStatusCode.InternalServerError));
+        Assert.Equal($"Not Healthy: this host is {state}", await Get("/health", HttpStatusCode.InternalServerError));
         Assert.Equal("", await Get("/alive"));
     }
 

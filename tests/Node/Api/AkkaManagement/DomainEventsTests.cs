@@ -94,7 +94,7 @@ public sealed class DomainEventsTests
         }
 
         await Assert.ThrowsAnyAsync<Exception>(() => response.Content.CopyToAsync(Stream.Null));
-        Assert.Contains(served.Failures, failure => failure.Status == 408 && failure.Cause.Contains("waited for it to read", StringComparison.Ordinal));
+        Assert.Contains(served.Failures, failure => failure.Status == 408 && failure.Cause.Contains("reads too slowly", StringComparison.Ordinal));
     }
 
     [Fact]
