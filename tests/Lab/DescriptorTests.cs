@@ -28,7 +28,7 @@ public sealed class DescriptorTests(DockerLab lab) : LabTest(lab)
             }
 
             await Eventually.Becomes(
-                "the refusals are reported", () => Node1.MeshNet("status"), status => status.Stdout.Contains("carries 128 at most", StringComparison.Ordinal));
+                "the refusals are reported", () => Node1.MeshNet("status"), status => status.Stdout.Contains("limit of 128 connections was reached", StringComparison.Ordinal));
             _ = (await Node1.Docker("run", "--rm", "--network", "demo", "lab", "ping", "-c", "1", "-W", "5", "cache")).Output;
         }
         finally

@@ -159,7 +159,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
         {
             CommandResult said = await Node1.MeshNet("doctor");
             Assert.Contains($"{Node2.Name} does not answer through WireGuard", said.Stdout, StringComparison.Ordinal);
-            Assert.DoesNotContain($"{Node3.Name} is unreachable", said.Stdout, StringComparison.Ordinal);
+            Assert.DoesNotContain($"{Node3.Name} does not answer", said.Stdout, StringComparison.Ordinal);
             (await Node1.MeshNet("trace", "c1", "c2")).Complains("--dport 7949 -j ACCEPT");
         }
         finally

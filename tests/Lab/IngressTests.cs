@@ -135,7 +135,7 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Node2.Docker("run", "-d", "--name", "shop", "--hostname", "shop", "--network", "demo", "--label", "meshnet.ingress=80:8080", "lab", "sh", "-c", Serve)).Output;
         await Eventually.Prints("the later service is told", () => Node2.MeshNet("status"), text =>
-            text.Contains("port 80/tcp is not forwarded to container shop, because the service web has it", StringComparison.Ordinal));
+            text.Contains("port 80/tcp is not forwarded to container shop, because the service web uses it", StringComparison.Ordinal));
         Assert.Equal(["web1"], (await Ask(Node2, 20)).Distinct());
 
         _ = (await Node3.Docker("rm", "-f", "theirs")).Output;

@@ -75,7 +75,7 @@ public sealed class RemovalTests : IAsyncLifetime
         }
 
         await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters", StringComparison.Ordinal));
-        (await Node1.MeshNet("node", "rm", "docker-node3")).Complains("docker-node3 (192.168.205.12:7947) answers", "--force");
+        (await Node1.MeshNet("node", "rm", "docker-node3")).Complains("docker-node3 (192.168.205.12:7947) is reachable", "--force");
         Assert.Contains("docker-node3", (await Node1.MeshNet("node", "ls")).Output);
         Assert.Contains("was removed", (await Node1.MeshNet("node", "rm", "docker-node3", "--force")).Output);
         await Eventually.Prints("node 3 says what to do", () => Node3.MeshNet("status"),

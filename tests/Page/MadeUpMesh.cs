@@ -54,7 +54,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     public static async Task<MadeUpMesh> StartAsync(int hosts, int containers)
     {
         MadeUpMesh mesh = new(hosts, containers);
-        mesh.Happens(EventKind.MemberLost, mesh.Dead.Name, $"{mesh.Dead.Name} does not answer. Its containers stay connected");
+        mesh.Happens(EventKind.MemberLost, mesh.Dead.Name, $"{mesh.Dead.Name} is unreachable; if only its daemon is down, its containers still work");
         mesh._server = await ManagementServer.StartAsync(
             Path.Combine(mesh._directory.Path, "cli.sock"), new(new IPEndPoint(IPAddress.Loopback, 0), IsReadOnly: true, Token: null), mesh._control, (_, _, _) => { });
         return mesh;

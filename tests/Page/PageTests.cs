@@ -21,7 +21,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await Expect(page.Locator("#verdict")).ToHaveTextAsync("3 problems");
         await Expect(problems.Nth(0)).ToContainTextAsync("packets from docker-node1 do not arrive at docker-node3");
-        await Expect(problems.Nth(1)).ToContainTextAsync("docker-node2 (192.168.205.11:7947) does not answer");
+        await Expect(problems.Nth(1)).ToContainTextAsync("docker-node2 (192.168.205.11:7947) is unreachable");
         await Expect(problems.Nth(2)).ToContainTextAsync("the disk under /var/lib/meshnet is full");
         await Expect(problems.Nth(2)).ToContainTextAsync("on docker-node3");
         await problems.Nth(1).GetByRole(AriaRole.Button).ClickAsync();
@@ -34,7 +34,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     {
         IPage page = await browser.OpenAsync(_mesh);
 
-        await Expect(page.Locator("#ways")).ToHaveTextAsync("1 broken way");
+        await Expect(page.Locator("#ways")).ToHaveTextAsync("1 broken path");
         await Expect(page.Locator("#ring path.broken")).ToHaveAttributeAsync("d", new Regex("^M[^M]+$"));
         await Expect(page.Locator("#ring circle.dead title")).ToHaveTextAsync("docker-node2: dead");
     }
@@ -122,7 +122,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await Expect(page.Locator("#containers-title")).ToHaveTextAsync("Containers of backend");
         await Expect(page.Locator("#page-range")).ToHaveTextAsync("1–8 of 8");
         await Expect(page.Locator("#space-title")).ToHaveTextAsync("Who owns the addresses of backend");
-        await Expect(page.Locator("#owner-list li").First).ToHaveTextAsync("docker-node1 128 addresses, 3 used, 1 resting, 124 free");
+        await Expect(page.Locator("#owner-list li").First).ToHaveTextAsync("docker-node1 128 addresses, 3 used, 1 recently released, 124 free");
         await Expect(page.Locator("#space div")).ToHaveCountAsync(4);
     }
 
@@ -134,6 +134,6 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await page.Context.SetOfflineAsync(true);
 
-        await Expect(page.Locator("#connection")).ToContainTextAsync("the daemon does not answer", new() { Timeout = 20_000 });
+        await Expect(page.Locator("#connection")).ToContainTextAsync("the daemon is unreachable", new() { Timeout = 20_000 });
     }
 }

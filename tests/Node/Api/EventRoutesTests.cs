@@ -41,7 +41,7 @@ public sealed class EventRoutesTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("?since=soon", "'soon' is no time")]
+    [InlineData("?since=soon", "'soon' is not a valid start time")]
     [InlineData("?since=9999-01-01T00:00:00Z", "is in the future")]
     [InlineData("?after=one", "'one' is not an event number")]
     [InlineData("?after=-1", "'-1' is not an event number")]

@@ -22,7 +22,7 @@ public sealed class TopScreenTests
     [Fact]
     public void Rates_are_what_was_counted_between_the_samples_by_the_second() => Assert.Equal(
         """
-        docker-node1: ready, hosts: 1 of 2 answer, networks: 2, endpoints: 13
+        docker-node1: ready, hosts: 1 of 2 reachable, networks: 2, endpoints: 13
         problem: the disk is full
 
         HOST           STATUS   ENDPOINTS   GOSSIP OUT/s   GOSSIP IN/s   DNS/s

@@ -57,7 +57,7 @@ public sealed class DaemonLogTests : IDisposable
         Assert.Equal(4, Lines.Length);
         Assert.EndsWith(" WARNING daemon: GET /cluster/domain-events from 192.0.2.1 failed with status 503: 64 streams are open", Lines[0], StringComparison.Ordinal);
         Assert.EndsWith(" WARNING daemon: POST /meshnet/leave from 192.0.2.1 is refused: this interface is read-only", Lines[1], StringComparison.Ordinal);
-        Assert.EndsWith(" ERROR daemon: GET /meshnet/status is answered with 500", Lines[2], StringComparison.Ordinal);
+        Assert.EndsWith(" ERROR daemon: GET /meshnet/status failed with status 500", Lines[2], StringComparison.Ordinal);
         Assert.Equal("    System.InvalidOperationException: the sky fell", Lines[3]);
     }
 

@@ -28,7 +28,7 @@ public sealed class PluginServerTests
         (int Status, string? ContentType, string Body) answer = await plugin.CallAsync("IpamDriver.RequestAddress", "");
 
         Assert.Equal(200, answer.Status);
-        Assert.StartsWith("""{"Error":"IpamDriver.RequestAddress came without its request""", answer.Body, StringComparison.Ordinal);
+        Assert.StartsWith("""{"Error":"IpamDriver.RequestAddress arrived with an empty body""", answer.Body, StringComparison.Ordinal);
         Assert.Empty(plugin.Handler.Asked);
     }
 

@@ -38,7 +38,7 @@ public sealed class SqliteErrorsTests
         using TemporaryDirectory small = Stored();
         string[] before = Directory.GetFiles(small.Path);
 
-        Assert.Contains("fails (disk I/O error, SQLite 3850)", Explain(small), StringComparison.Ordinal);
+        Assert.Contains("is failing (disk I/O error, SQLite 3850)", Explain(small), StringComparison.Ordinal);
         Assert.Equal(before, Directory.GetFiles(small.Path));
     }
 

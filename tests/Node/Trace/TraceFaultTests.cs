@@ -39,7 +39,7 @@ public sealed class TraceFaultTests
         new(
             world => world.InContainer(There, "ip neigh replace 10.0.0.1 lladdr 02:42:0a:00:00:99 dev eth0 nud permanent"),
             There,
-            "10.0.0.1 has the MAC 02:42:0a:00:00:99, but web has 02:42:0a:00:00:01"),
+            "maps 10.0.0.1 to 02:42:0a:00:00:99, but web has 02:42:0a:00:00:01"),
         new(world => world.InContainer(Here, "ip link set eth0 mtu 9000"), Here, "eth0 of web has an MTU of 9000 bytes"),
         new(world => world.InContainer(There, "ip link set eth0 mtu 600"), There, "eth0 of redis has an MTU of 600 bytes"),
         new(world => world.OnHost(Here, "ip route add blackhole 192.0.2.2"), Here, "host1 has a route that rejects packets for host2 (192.0.2.2)"),

@@ -31,7 +31,7 @@ public sealed class AllowLabelTests
     {
         (ImmutableArray<AllowRule> read, string? problem) = AllowLabel.Read($"from:shop, {text}");
         Assert.Equal([new AllowRule("shop", "", 0)], read.AsEnumerable());
-        Assert.Contains($"{quoted}, which allows nothing", problem, StringComparison.Ordinal);
+        Assert.Contains($"has the invalid entry {quoted}, which allows nothing", problem, StringComparison.Ordinal);
     }
 
     [Fact]
