@@ -206,7 +206,7 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal([new("shop", "tcp", 80)], Assert.Single(Questions<DescribeEndpoint>()).Allow!.Value.AsEnumerable());
-        Assert.Contains("the label meshnet.allow has 'everybody'", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("the label meshnet.allow has the invalid entry 'everybody'", Assert.Single(Status.Notices), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal([new("tcp", 80, 8080)], Assert.Single(Questions<DescribeEndpoint>()).Ingress.AsEnumerable());
-        Assert.Contains("the label meshnet.ingress has 'http'", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("the label meshnet.ingress has the invalid entry 'http'", Assert.Single(Status.Notices), StringComparison.Ordinal);
 
         string alone = Mesh.EngineId('d');
         Engine.Details[alone] = Mesh.Details('d', "alone") with { Labels = Mesh.Labels(("meshnet.ingress", "80")) };

@@ -83,9 +83,9 @@ public sealed class EventsActorTests : ActorTestKit
         Publish(Members(MemberStatus.Dead));
         Tells("member-lost node2: node2 (192.0.2.2:7947) is unreachable; if only its daemon is down, its containers still work");
         Publish(Members(MemberStatus.Alive));
-        Tells("member-returned node2: node2 (192.0.2.2:7947) answers again");
+        Tells("member-returned node2: node2 (192.0.2.2:7947) is reachable again");
         Publish(Members(MemberStatus.Alive, "192.0.2.22"));
-        Tells("member-moved node2: node2 (192.0.2.22:7947) was at 192.0.2.2:7947 before");
+        Tells("member-moved node2: node2 (192.0.2.22:7947) moved from 192.0.2.2:7947");
         Publish(Members(MemberStatus.Left));
         Tells("member-left node2: node2 (192.0.2.2:7947) left the mesh");
         Publish(Members(MemberStatus.Alive));
@@ -131,7 +131,7 @@ public sealed class EventsActorTests : ActorTestKit
         Look([], new EpochReport(7, [], [removal]));
         Tells("removal-began node3: node3 was removed by node2: node1 takes over its addresses and networks after node2 to acknowledge, node3 to withdraw");
         Look([], new EpochReport(7, [], [removal with { WaitsFor = ["node3 to withdraw"] }]));
-        Tells("removal-continued node3: the removal of node3 goes on: node1 takes over its addresses and networks after node3 to withdraw");
+        Tells("removal-continued node3: the removal of node3 continues: node1 takes over its addresses and networks after node3 to withdraw");
         Look([], new EpochReport(7, [], [removal with { Settled = true, WaitsFor = [] }]));
         Tells("removal-ended node3: the removal of node3 is complete: node1 has taken over its addresses and networks");
     }

@@ -100,8 +100,8 @@ public sealed class NodeDaemonTests : DaemonTest
         StatusReport status = await daemon.StatusAsync(default);
 
         Assert.Equal(("ready", 1, "not known"), (status.State, status.NodesAlive, status.Docker));
-        Assert.StartsWith("the driver did not respond within 3 s: ", status.Problems[0], StringComparison.Ordinal);
-        Assert.StartsWith("the Docker watcher did not respond within 3 s: ", status.Problems[1], StringComparison.Ordinal);
+        Assert.StartsWith("the Docker watcher did not respond within 3 s: ", status.Problems[0], StringComparison.Ordinal);
+        Assert.StartsWith("the driver did not respond within 3 s: ", status.Problems[1], StringComparison.Ordinal);
         Assert.Equal("two networks clash", status.Problems[2]);
         Assert.Equal((3, 11), (status.Counters["logs"], status.Counters["dns-queries"]));
         Assert.DoesNotContain("kernel-repairs", status.Counters.Keys);

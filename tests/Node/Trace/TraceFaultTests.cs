@@ -44,18 +44,18 @@ public sealed class TraceFaultTests
         new(world => world.InContainer(There, "ip link set eth0 mtu 600"), There, "eth0 of redis has an MTU of 600 bytes"),
         new(world => world.OnHost(Here, "ip route add blackhole 192.0.2.2"), Here, "host1 has a route that rejects packets for host2 (192.0.2.2)"),
         new(world => world.OnHost(There, "ip route add unreachable 192.0.2.1"), There, "host2 has a route that rejects packets for host1 (192.0.2.1)"),
-        new(world => world.InContainer(There, "iptables -A INPUT -p icmp -j DROP"), There, "rules within redis drop what it gets from web"),
+        new(world => world.InContainer(There, "iptables -A INPUT -p icmp -j DROP"), There, "firewall rules in redis drop what it gets from web"),
         new(
             world => world.InContainer(There, "iptables -F; iptables -A INPUT -p icmp --icmp-type echo-request -j DROP"),
             There,
-            "rules within redis drop what it gets from web"),
-        new(world => world.InContainer(There, "iptables -P OUTPUT DROP"), There, "rules within redis drop what it sends to web"),
-        new(world => world.InContainer(Here, "iptables -P INPUT DROP"), Here, "rules within web drop what it gets from redis"),
-        new(world => world.InContainer(Here, "iptables -A OUTPUT -d 10.0.0.2 -j DROP"), Here, "rules within web drop what it sends to redis"),
+            "firewall rules in redis drop what it gets from web"),
+        new(world => world.InContainer(There, "iptables -P OUTPUT DROP"), There, "firewall rules in redis drop what it sends to web"),
+        new(world => world.InContainer(Here, "iptables -P INPUT DROP"), Here, "firewall rules in web drop what it gets from redis"),
+        new(world => world.InContainer(Here, "iptables -A OUTPUT -d 10.0.0.2 -j DROP"), Here, "firewall rules in web drop what it sends to redis"),
         new(
             world => world.InContainer(There, "nft add table inet own; nft 'add chain inet own in { type filter hook input priority 0; policy drop; }'"),
             There,
-            "rules within redis drop what it gets from web"),
+            "firewall rules in redis drop what it gets from web"),
         new(world => world.InContainer(There, "echo 1 >/proc/sys/net/ipv4/icmp_echo_ignore_all"), There, "redis ignores all pings"),
         new(
             world => world.InOverlay(There, "nft add table bridge evil; nft 'add chain bridge evil through { type filter hook forward priority 0; policy drop; }'"),
@@ -64,12 +64,12 @@ public sealed class TraceFaultTests
         new(
             world => world.OnHost(There, "nft add table inet own; nft 'add chain inet own out { type filter hook output priority 0; policy drop; }'"),
             There,
-            "rules of host2 itself drop UDP 7948 to host1 (192.0.2.1)",
+            "firewall rules on host2 drop UDP 7948 to host1 (192.0.2.1)",
             world => world.OnHost(There, "nft delete table inet own")),
         new(
             world => world.OnHost(Here, "iptables -A OUTPUT -p udp --dport 7948 -j DROP"),
             Here,
-            "rules of host1 itself drop UDP 7948 to host2 (192.0.2.2), which carries the containers' packets"),
+            "firewall rules on host1 drop UDP 7948 to host2 (192.0.2.2), which carries the containers' packets"),
         new(world => world.OnHost(Here, "ip link set under down"), Here, "under of host1, which has its address 192.0.2.1, is down"),
         new(
             world => world.OnHost(Here, "ip route del 192.0.2.0/24"),
@@ -93,7 +93,7 @@ public sealed class TraceFaultTests
 
         // These two stay.
         world.StopContainer(There);
-        await NamedAsync(world, There, "redis does not run");
+        await NamedAsync(world, There, "redis is not running");
         world.OnHost(Here, "ip link set under mtu 1400");
         await NamedAsync(world, Here, "packets of 1500 bytes do not reach host2 (192.0.2.2), but packets of 1400 do");
     }

@@ -17,16 +17,16 @@ public sealed class IngressLabelTests
 
     [Theory]
     [InlineData("http", "has the invalid entry 'http', which is ignored: write it like '80:8080/tcp', host port first")]
-    [InlineData("80, 127.0.0.1:81:81", "has '127.0.0.1:81:81', which")]
-    [InlineData("80, 0:81", "has '0:81', which")]
-    [InlineData("80, 81:65536", "has '81:65536', which")]
-    [InlineData("80, 8000-8010", "has '8000-8010', which")]
-    [InlineData("80, 81/sctp", "has '81/sctp', which")]
-    [InlineData("80, 81/tcp/udp", "has '81/tcp/udp', which")]
-    [InlineData("80, :81", "has ':81', which")]
+    [InlineData("80, 127.0.0.1:81:81", "has the invalid entry '127.0.0.1:81:81', which")]
+    [InlineData("80, 0:81", "has the invalid entry '0:81', which")]
+    [InlineData("80, 81:65536", "has the invalid entry '81:65536', which")]
+    [InlineData("80, 8000-8010", "has the invalid entry '8000-8010', which")]
+    [InlineData("80, 81/sctp", "has the invalid entry '81/sctp', which")]
+    [InlineData("80, 81/tcp/udp", "has the invalid entry '81/tcp/udp', which")]
+    [InlineData("80, :81", "has the invalid entry ':81', which")]
     [InlineData("80:1, 80:2", "has port 80/tcp twice, and only the first applies")]
     [InlineData(" , ", "is empty")]
-    [InlineData("1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17", "has 17 ports, of which the first 16 hold")]
+    [InlineData("1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17", "has 17 ports, and only the first 16 apply")]
     public void What_cannot_be_had_is_said_and_the_rest_holds(string label, string expected)
     {
         (ImmutableArray<IngressPort> ports, string? problem) = IngressLabel.Read(label);

@@ -36,7 +36,7 @@ public sealed class Addresses_of_both_families
     {
         NetworkId demo = Make("demo", "fd00:1::/64");
         uint address = _cluster.Ask<AddressGranted>(0, new RequestAddress(demo.ToString(), 0xAC1E0002, ForGateway: false)).Address;
-        const string Reason = "address fd00:1::9 goes with 172.30.0.9: add --ip 172.30.0.9, or leave out --ip6";
+        const string Reason = "address fd00:1::9 is paired with 172.30.0.9: add --ip 172.30.0.9, or leave out --ip6";
 
         Assert.Equal(Reason, _cluster.Ask<Refused>(0, new RequestIpv6Address(Subnet("fd00:1::/64"), IPAddress.Parse("fd00:1::9"))).Reason);
         Assert.Equal(Reason, _cluster.Ask<Refused>(0, Bind(0, "web", address) with { Ipv6 = IPAddress.Parse("fd00:1::9") }).Reason);

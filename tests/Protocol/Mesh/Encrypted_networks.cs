@@ -111,7 +111,7 @@ public sealed class Encrypted_networks
         foreach (MeshView view in new[] { _cluster.Machine(0).View, _cluster.Machine(1).View })
         {
             Assert.All(made, id => Assert.Equal(id != made[encrypting], view.Networks[id].NameLoses));
-            Assert.Equal(2, view.Conflicts.Count(conflict => conflict.Contains($"made on host{2 - encrypting}", StringComparison.Ordinal)));
+            Assert.Equal(2, view.Conflicts.Count(conflict => conflict.Contains($" on host{2 - encrypting}", StringComparison.Ordinal)));
         }
     }
 

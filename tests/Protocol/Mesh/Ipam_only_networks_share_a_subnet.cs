@@ -75,7 +75,7 @@ public sealed class Ipam_only_networks_share_a_subnet
         Assert.Equal("address 192.168.205.2 belongs to host host2: choose another --ip", Ask<Refused>(0, pool, Subnet.Start + 2).Reason);
         Assert.Equal("address 10.0.0.1 is outside of subnet 192.168.205.0/24: choose one in it", Ask<Refused>(0, pool, 0x0A000001).Reason);
         Assert.Equal(
-            "subnet 192.168.205.0/25 overlaps another driver's network (192.168.205.0/24), made on host1: choose another --subnet, or remove that one",
+            "subnet 192.168.205.0/25 overlaps another driver's network (192.168.205.0/24), created on host1: choose another --subnet, or remove that one",
             _cluster.Ask<Refused>(1, new RequestPool("192.168.205.0/25", "", StateMachineCluster.NoOptions, V6: false)).Reason);
     }
 

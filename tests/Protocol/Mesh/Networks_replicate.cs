@@ -166,7 +166,7 @@ public sealed class Networks_replicate
         StateMachineCluster cluster = new(2);
         cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         Refused network = cluster.Ask<Refused>(1, new RequestPool("172.30.0.0/16", "", StateMachineCluster.NoOptions, V6: false));
-        Assert.Equal("subnet 172.30.0.0/16 overlaps network demo (172.30.0.0/24), made on host1: choose another --subnet, or remove that one", network.Reason);
+        Assert.Equal("subnet 172.30.0.0/16 overlaps network demo (172.30.0.0/24), created on host1: choose another --subnet, or remove that one", network.Reason);
         PoolGranted pool = cluster.Ask<PoolGranted>(1, new RequestPool("192.168.0.0/16", "", StateMachineCluster.NoOptions, V6: false));
         Refused underlay = cluster.Ask<Refused>(1, new BindNetwork("engine", pool.Subnet, pool.Gateway, Internal: false, StateMachineCluster.NoOptions));
         Assert.Equal("subnet 192.168.0.0/16 overlaps the underlay: host1 has the address 192.168.205.1 in it: choose another --subnet", underlay.Reason);

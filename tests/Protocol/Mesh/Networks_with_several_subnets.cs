@@ -81,8 +81,8 @@ public sealed class Networks_with_several_subnets
     }
 
     [Theory]
-    [InlineData("172.31.0.0/24", "subnet 172.31.0.0/24 overlaps network demo (172.30.0.0/29, 172.31.0.0/29), made on host1")]
-    [InlineData("172.30.0.0/15", "subnet 172.30.0.0/15 overlaps network demo (172.30.0.0/29, 172.31.0.0/29), made on host1")]
+    [InlineData("172.31.0.0/24", "subnet 172.31.0.0/24 overlaps network demo (172.30.0.0/29, 172.31.0.0/29), created on host1")]
+    [InlineData("172.30.0.0/15", "subnet 172.30.0.0/15 overlaps network demo (172.30.0.0/29, 172.31.0.0/29), created on host1")]
     public void No_other_network_gets_any_of_them(string subnet, string words)
     {
         Make(s_two);
