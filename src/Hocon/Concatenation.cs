@@ -16,7 +16,7 @@ internal static class Concatenation
 
         if (values.Any(piece => piece.Value is HoconArray))
         {
-            return JoinLists(whole, values);
+            return JoinLists(whole, values, budget);
         }
 
         bool hasText = values.Length > 0 || pieces.Any(piece => piece.Value is HoconSpace);
@@ -33,13 +33,14 @@ internal static class Concatenation
         return Reduction.Of([.. values.Reverse().SelectMany(piece => piece.Layers)]);
     }
 
-    private static Reduction JoinLists(HoconConcatenation whole, Reduction[] values)
+    private static Reduction JoinLists(HoconConcatenation whole, Reduction[] values, ResolveBudget budget)
     {
         if (values.FirstOrDefault(piece => piece.Value is not HoconArray) is { Value: { } odd })
         {
             throw Mixed(whole, odd, "a list");
         }
 
+        budget.Spend(values.Sum(piece => ((HoconArray)piece.Value!).Items.Count), whole.Origin);
         return Reduction.Of(new HoconArray(whole.Origin, [.. values.SelectMany(piece => ((HoconArray)piece.Value!).Items)]));
     }
 

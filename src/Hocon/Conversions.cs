@@ -19,7 +19,7 @@ internal static class Conversions
             ? (int)number
             : throw Wrong(value, path, $"a whole number between {int.MinValue} and {int.MaxValue}");
 
-    public static bool ToBoolean(HoconValue value, string path) => Scalar(value, path, "true or false") switch
+    public static bool ToBoolean(HoconValue value, string path) => Scalar(value, path, "true or false").ToLowerInvariant() switch
     {
         "true" or "yes" or "on" => true,
         "false" or "no" or "off" => false,

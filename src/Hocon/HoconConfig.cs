@@ -3,7 +3,9 @@ namespace MeshNet.Hocon;
 /// <summary>Read-only values by path. A missing path returns the caller's default; a wrong type throws an error with its location.</summary>
 public sealed class HoconConfig
 {
-    internal HoconConfig(HoconObject root) => Root = root;
+    private readonly HashSet<string> _substituted;
+
+    internal HoconConfig(HoconObject root, HashSet<string> substituted) => (Root, _substituted) = (root, substituted);
 
     public HoconObject Root { get; }
 
@@ -26,7 +28,12 @@ public sealed class HoconConfig
     public HoconValue? GetValue(string path) => Find(path);
 
     /// <summary>This configuration, with another's values where it has none; objects merge.</summary>
-    public HoconConfig WithFallback(HoconConfig fallback) => new(new HoconResolver([Root, fallback.Root], _ => null).Resolve());
+    public HoconConfig WithFallback(HoconConfig fallback) =>
+        new(new HoconResolver([Root, fallback.Root], _ => null).Resolve().Root, [.. _substituted, .. fallback._substituted]);
+
+    /// <summary>Whether a substitution has taken the value of this path, or of an object that contains it.</summary>
+    public bool IsSubstituted(string path) =>
+        _substituted.Contains(path) || (path.LastIndexOf('.') is > 0 and var dot && IsSubstituted(path[..dot]));
 
     /// <summary>The path of every value that is not an object, in the order in which they were first written.</summary>
     public IEnumerable<string> LeafPaths() => Leaves(Root, []).Select(keys => new HoconPath([.. keys]).ToString());

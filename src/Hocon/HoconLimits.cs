@@ -9,6 +9,9 @@ internal static class HoconLimits
     /// <summary>Nesting depth of objects, arrays and path elements, counted together.</summary>
     public const int MaxDepth = 100;
 
+    /// <summary>The keys of one path together. Every value below them repeats them, so a long one would make the work quadratic.</summary>
+    public const int MaxPathLength = 1024;
+
     /// <summary>Depth of chained substitutions and nested values during resolution.</summary>
     public const int MaxResolveDepth = 300;
 

@@ -36,13 +36,13 @@ public static class HoconReader
     /// <param name="value">The text.</param>
     /// <param name="description">What error messages call its origin.</param>
     public static HoconConfig FromValue(string path, string value, string description) =>
-        new(HoconObject.Around(HoconPath.Parse(path), new HoconScalar(new(description, 0, 0), value)));
+        new(HoconObject.Around(HoconPath.Parse(path), new HoconScalar(new(description, 0, 0), value)), []);
 
     private static HoconConfig Parse(HoconSource source, HoconOptions options)
     {
         HoconObject root = new HoconParser(source).Parse();
         HoconObject[] layers = options.Fallback is { } fallback ? [root, fallback.Root] : [root];
-        return new(new HoconResolver(layers, options.Environment).Resolve());
+        return new HoconResolver(layers, options.Environment).Resolve();
     }
 }
 

@@ -8,6 +8,9 @@ internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string
 {
     private readonly HashSet<HoconEntry> _reducing = [];
 
+    /// <summary>The paths that substitutions have taken a value from.</summary>
+    public HashSet<string> Substituted { get; } = new(StringComparer.Ordinal);
+
     public Reduction Reduce(HoconValue value) => value switch
     {
         HoconSubstitution substitution => Deeper(substitution.Origin, () => Substitute(substitution)),
@@ -114,6 +117,7 @@ internal sealed class HoconReducer(IReadOnlyList<HoconObject> roots, Func<string
             Reduction found = Lookup(candidate);
             if (found.IsDefined)
             {
+                Substituted.Add(candidate.ToString());
                 return found;
             }
 

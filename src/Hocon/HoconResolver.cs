@@ -18,7 +18,7 @@ internal sealed class HoconResolver
         _reducer = new(roots, environment, _budget);
     }
 
-    public HoconObject Resolve() => BuildObject(_roots);
+    public HoconConfig Resolve() => new(BuildObject(_roots), _reducer.Substituted);
 
     private HoconObject BuildObject(IReadOnlyList<HoconObject> layers)
     {

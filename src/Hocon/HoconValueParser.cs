@@ -23,7 +23,7 @@ internal sealed class HoconValueParser(
         return pieces switch
         {
             [] => throw new HoconException(
-                tokens.Current.Origin, $"a value is needed here, not {tokens.Current.Describe()}"),
+                tokens.Current.Origin, $"a value is needed here, not {tokens.Current.Describe()}{Hint(tokens.Current)}"),
             [var single] => single,
             _ when pieces.All(piece => piece is HoconScalar or HoconSpace) => new HoconScalar(origin, Join(pieces)),
             _ => new HoconConcatenation(origin, pieces),
@@ -43,7 +43,7 @@ internal sealed class HoconValueParser(
         }
         else if (end.Kind is not (TokenKind.NewLine or TokenKind.End) && end.Kind != close)
         {
-            throw new HoconException(end.Origin, $"a comma or a new line is needed before {end.Describe()}");
+            throw new HoconException(end.Origin, $"a comma or a new line is needed before {end.Describe()}{Hint(end)}");
         }
     }
 
@@ -104,6 +104,9 @@ internal sealed class HoconValueParser(
         HoconPath[] candidates = includedAt.IsEmpty ? [path] : [new(includedAt.AddRange(path.Keys)), path];
         return new(open.Origin, candidates, open.Kind == TokenKind.OptionalSubstitution);
     }
+
+    private static string Hint(Token token) =>
+        token is { Kind: TokenKind.Separator, Text: ":" } ? ": put a value that contains a colon, such as an IPv6 address, in double quotes" : "";
 
     private static string Join(List<HoconValue> pieces) =>
         string.Concat(pieces.Select(piece => piece is HoconSpace space ? space.Text : ((HoconScalar)piece).Text));

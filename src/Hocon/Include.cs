@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace MeshNet.Hocon;
 
 /// <summary>An include statement.</summary>
@@ -80,14 +82,14 @@ internal static class IncludeReader
     /// <summary>The words up to the next quoted text or the end of the line, blanks left out.</summary>
     private static string ReadWords(TokenReader tokens)
     {
-        string words = "";
+        StringBuilder words = new();
         while (tokens.Current.Kind is TokenKind.Space or TokenKind.Unquoted)
         {
             Token token = tokens.Take();
-            words += token.Kind == TokenKind.Space ? "" : token.Text;
+            words.Append(token.Kind == TokenKind.Space ? "" : token.Text);
         }
 
-        return words;
+        return words.ToString();
     }
 
     private static bool TakePrefix(ref string text, string prefix)

@@ -24,7 +24,7 @@ internal sealed class ParsePlace
     public ParsePlace InsideList(HoconOrigin origin) => Deeper(null, 1, origin);
 
     private ParsePlace Deeper(ImmutableArray<string>? keys, int by, HoconOrigin origin) =>
-        _depth + by <= HoconLimits.MaxDepth
-            ? new(keys, _depth + by)
-            : throw new HoconException(origin, $"values are nested more than {HoconLimits.MaxDepth} deep");
+        _depth + by > HoconLimits.MaxDepth ? throw new HoconException(origin, $"values are nested more than {HoconLimits.MaxDepth} deep")
+        : keys?.Sum(key => key.Length) > HoconLimits.MaxPathLength ? throw new HoconException(origin, $"the key is longer than {HoconLimits.MaxPathLength} characters")
+        : new(keys, _depth + by);
 }

@@ -68,7 +68,7 @@ public sealed class UnitTests
     public void A_truth_value_has_three_spellings(string text, bool value) => Assert.Equal(value, Read(text).GetBoolean("a", !value));
 
     [Theory]
-    [InlineData("True")]
+    [InlineData("Treu")]
     [InlineData("1")]
     [InlineData("\"\"")]
     public void What_is_no_truth_value_is_refused(string text) =>

@@ -34,11 +34,9 @@ public static class ConfigCommand
             DefaultValueFactory = _ => SettingsLoader.DefaultFile,
         };
         Command command = new("check", "Validate a settings file and show what it changes; needs no daemon") { file };
-        command.SetAction(CliContext.Run((parsed, _) =>
-        {
-            Check(parsed.GetValue(file)!, parsed.InvocationConfiguration.Output);
-            return Task.CompletedTask;
-        }));
+        // On a thread of its own, so that Ctrl-C ends the command even while the file blocks, as a named pipe does.
+        command.SetAction(CliContext.Run((parsed, cancellation) =>
+            Task.Run(() => Check(parsed.GetValue(file)!, parsed.InvocationConfiguration.Output), cancellation).WaitAsync(cancellation)));
         return command;
     }
 

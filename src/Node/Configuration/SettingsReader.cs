@@ -31,7 +31,10 @@ internal sealed class SettingsReader
 
     public SettingsReader Section(string name) => new(_config, Prefix(_config, _prefix + name), _read, _secret);
 
-    public string Text(string key) => _config.GetString(Path(key))!;
+    /// <summary>HOCON would keep any quotes but straight double ones as part of the value. The error omits the value, which may be a secret.</summary>
+    public string Text(string key) => _config.GetString(Path(key))! is var text && text is not ['\'' or '“' or '”' or '„' or '‘' or '’' or '«', ..]
+        ? text
+        : throw new HoconException(OriginOf(key), $"{_prefix}{key} begins with the quotation mark {text[0]}, which would become part of the value: use straight double quotes");
 
     /// <summary>Reads a string that must never be displayed.</summary>
     public string Secret(string key)
@@ -40,12 +43,18 @@ internal sealed class SettingsReader
         return Text(key);
     }
 
+    /// <summary>The key to read of a setting that has two names: the former one only if the user has set no other.</summary>
+    public string Renamed(string key, string former) =>
+        (SettingsLoader.IsDefault(_config.GetValue(Path(key))!), SettingsLoader.IsDefault(_config.GetValue(Path(former))!)) is (true, false) ? former : key;
+
     public bool Flag(string key) => _config.GetBoolean(Path(key));
 
     public int Number(string key, int min, int max)
     {
         int value = _config.GetInt(Path(key));
-        return value >= min && value <= max ? value : throw Refuse(key, $"{min} to {max}");
+        return Text(key) is [.., '.', _, _, _] ? throw Refuse(key, "written without a thousands separator or decimals")
+            : value >= min && value <= max ? value
+            : throw Refuse(key, $"{min} to {max}");
     }
 
     public int Port(string key) => Number(key, 1, ushort.MaxValue);
@@ -70,8 +79,7 @@ internal sealed class SettingsReader
     public IPAddress? Address(string key) => Text(key) switch
     {
         "" => null,
-        var text when IPAddress.TryParse(text, out IPAddress? address) && IsWhole(text, address) => address,
-        _ => throw Refuse(key, "an IPv4 or IPv6 address, or nothing"),
+        var text => AddressText.Address(text) ?? throw Refuse(key, $"an IPv4 or IPv6 address, or nothing{AddressText.Hint(text)}"),
     };
 
     /// <summary>Null when the value is empty.</summary>
@@ -79,7 +87,7 @@ internal sealed class SettingsReader
     {
         "" => null,
         var text when Block.TryParse(text, out Block block) && block.PrefixLength >= prefixMin && block.PrefixLength <= prefixMax => block,
-        _ => throw Refuse(key, $"an IPv4 subnet from /{prefixMin} to /{prefixMax} without host bits, such as 10.0.0.0/8"),
+        var text => throw Refuse(key, $"an IPv4 subnet from /{prefixMin} to /{prefixMax} without host bits, such as 10.0.0.0/8{AddressText.Hint(text)}"),
     };
 
     /// <summary>Null for an empty text.</summary>
@@ -95,7 +103,7 @@ internal sealed class SettingsReader
         string text = Text(key);
         foreach ((string name, T? value) in choices)
         {
-            if (text == name)
+            if (text.Trim().Equals(name, StringComparison.OrdinalIgnoreCase))
             {
                 return value;
             }
@@ -107,9 +115,9 @@ internal sealed class SettingsReader
     /// <summary>Reads addresses with an optional port, which defaults to 53.</summary>
     public IReadOnlyList<IPEndPoint> Resolvers(string key) =>
     [
-        .. _config.GetStringList(Path(key)).Select(text => IPEndPoint.TryParse(text, out IPEndPoint? endPoint) && IsWhole(text, endPoint.Address)
+        .. _config.GetStringList(Path(key)).Select(text => AddressText.EndPoint(text) is { } endPoint
             ? new IPEndPoint(endPoint.Address, endPoint.Port == 0 ? DnsPort : endPoint.Port)
-            : throw Refuse(key, $"a list of addresses, with or without port, which '{text}' is not")),
+            : throw Refuse(key, $"a list of addresses, with or without port, which '{text}' is not{AddressText.Hint(text)}")),
     ];
 
     /// <summary>The error for a value that is not allowed.</summary>
@@ -138,10 +146,6 @@ internal sealed class SettingsReader
 
     /// <summary>Where the value of a key was written.</summary>
     public HoconOrigin OriginOf(string key) => _config.GetValue(_prefix + key)!.Origin;
-
-    /// <summary>Rejects short forms: .NET reads 10.1 as 10.0.0.1 and 5 as 0.0.0.5.</summary>
-    private static bool IsWhole(string text, IPAddress address) =>
-        address.AddressFamily != AddressFamily.InterNetwork || text.Count(character => character == '.') == 3;
 
     /// <summary>What the keys of a section begin with.</summary>
     private static string Prefix(HoconConfig config, string section) => config.GetValue(section) is { } value and not HoconObject
