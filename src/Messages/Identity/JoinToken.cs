@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace MeshNet.Messages;
 
@@ -15,18 +16,21 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
     private const int PayloadLength = 16 + ClusterSecret.Length;
     private const int TextLength = (((PayloadLength + ChecksumLength) * 8) + 4) / 5;
 
+    /// <summary>Whether the text holds all characters of a token, so that a reader need not wait for a further line.</summary>
+    public static bool IsComplete(string text) => Body(text)?.Length >= TextLength;
+
+    /// <summary>Finds the token in a text as it was pasted: in quotes, wrapped over lines, or with the command around it.</summary>
     /// <exception cref="FormatException">The token is invalid; the message is for the user.</exception>
     public static JoinToken Parse(string text)
     {
-        string token = text.Trim();
-        if (!token.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+        if (Body(text) is not { } body)
         {
+            string token = text.Trim();
             throw new FormatException(token.StartsWith(AnyPrefix, StringComparison.OrdinalIgnoreCase)
                 ? $"the token begins with '{token[..Math.Min(6, token.Length)]}', which this version of meshnet does not know; it knows {Prefix}…"
                 : $"this is not a join token: one begins with {Prefix}; copy it from the line that 'meshnet init' printed");
         }
 
-        string body = token[Prefix.Length..];
         if (body.Length != TextLength)
         {
             throw new FormatException(
@@ -53,6 +57,36 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
         Secret.Bytes.CopyTo(bytes.AsSpan(16));
         Checksum(bytes.AsSpan(0, PayloadLength)).CopyTo(bytes.AsSpan(PayloadLength));
         return Prefix + Base32.Encode(bytes);
+    }
+
+    /// <summary>The word after the prefix, joined across line breaks until it is long enough; null without the prefix.</summary>
+    private static string? Body(string text)
+    {
+        // UTF-16 on standard input arrives with NULs, and word processors add invisible characters and change hyphens.
+        string plain = string.Concat(text.Where(character => character != '\0' && char.GetUnicodeCategory(character) != UnicodeCategory.Format)
+            .Select(character => char.GetUnicodeCategory(character) == UnicodeCategory.DashPunctuation ? '-' : character));
+        int start = plain.IndexOf(Prefix, StringComparison.OrdinalIgnoreCase);
+        if (start < 0)
+        {
+            return null;
+        }
+
+        StringBuilder body = new();
+        foreach (char character in plain.AsSpan(start + Prefix.Length))
+        {
+            bool isBreak = char.IsWhiteSpace(character) || character is '\\' or '>';
+            if (body.Length >= TextLength ? !char.IsLetterOrDigit(character) : "|\"'`“”‘’".Contains(character, StringComparison.Ordinal))
+            {
+                break;
+            }
+
+            if (!isBreak)
+            {
+                body.Append(character);
+            }
+        }
+
+        return body.ToString();
     }
 
     private static ReadOnlySpan<byte> Checksum(ReadOnlySpan<byte> payload) => SHA256.HashData(payload).AsSpan(0, ChecksumLength);

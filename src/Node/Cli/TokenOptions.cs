@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using OwnCommandLine = MeshNet.Linux.Processes.OwnCommandLine;
 
 namespace MeshNet.Node.Cli;
@@ -89,29 +88,31 @@ public sealed class TokenOptions
 
     private static async Task<string> ReadInputAsync(TextReader input, TextWriter error, CancellationToken cancellation)
     {
-        if (ReferenceEquals(input, Console.In) && !Console.IsInputRedirected)
+        bool isTerminal = ReferenceEquals(input, Console.In) && !Console.IsInputRedirected;
+        if (isTerminal)
         {
             await error.WriteAsync("token: ").ConfigureAwait(false);
         }
 
-        // A terminal sends EOF only on Ctrl-D, so take the first non-blank line as the token.
-        StringBuilder line = new();
+        // A wrapped token takes several lines. A terminal sends EOF only on Ctrl-D, so there an empty line ends one that is too short.
+        string text = "";
         char[] next = new char[1];
-        for (int read = 0; read < CharactersMax; read++)
+        while (text.Length < CharactersMax)
         {
             bool isEnd = await input.ReadAsync(next, cancellation).ConfigureAwait(false) == 0;
-            if (!isEnd && next[0] is not ('\n' or '\r'))
+            if (isEnd || (next[0] is '\n' or '\r' && (JoinToken.IsComplete(text) || (isTerminal && text.EndsWith('\n')))))
             {
-                line.Append(next[0]);
+                return text.Trim() is { Length: > 0 } token
+                    ? token
+                    : throw new CliException("standard input holds no token: give it as in 'echo MNET1-… | meshnet join --token - ADDRESS'");
             }
-            else if (line.ToString().Trim() is { Length: > 0 } token)
+
+            if (isTerminal && next[0] == '\n')
             {
-                return token;
+                await error.WriteAsync("the rest of the token, or Enter: ").ConfigureAwait(false);
             }
-            else if (isEnd)
-            {
-                throw new CliException("standard input holds no token: give it as in 'echo MNET1-… | meshnet join --token - ADDRESS'");
-            }
+
+            text += next[0];
         }
 
         throw new CliException("standard input holds more than a token: give only the word that begins with MNET1-");

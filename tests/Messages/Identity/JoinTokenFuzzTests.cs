@@ -24,7 +24,7 @@ public sealed class JoinTokenFuzzTests
             taken += Fuzz.Takes<FormatException>(pasted, bytes =>
             {
                 string text = Encoding.UTF8.GetString(bytes);
-                Assert.Equal(JoinToken.Parse(text).Print(), text.Trim(), ignoreCase: true);
+                Assert.Equal(Encoding.UTF8.GetString(Sound), JoinToken.Parse(text).Print());
             }) ? 1 : 0;
         }
 

@@ -19,6 +19,23 @@ public sealed class JoinTokenTests
     public void Spaces_around_it_and_lower_case_do_no_harm() =>
         Assert.Equal(Token, JoinToken.Parse($"  {Token.Print().ToLowerInvariant()}\n"));
 
+    [Theory]
+    [InlineData("\uFEFF{0}{1}\r\n")]
+    [InlineData("'{0}{1}'")]
+    [InlineData("“{0}{1}”")]
+    [InlineData("{0}\n  {1}")]
+    [InlineData("{0}\\\n> {1}")]
+    [InlineData("{0}\u200B{1}.")]
+    [InlineData("On each other host, run:\n\n  echo {0}\n{1} | sudo meshnet join --token - 192.0.2.10:7947")]
+    [InlineData("meshnet join --token {0}{1} 234.0.2.10")]
+    public void It_is_found_however_it_was_pasted(string around)
+    {
+        string text = string.Format(CultureInfo.InvariantCulture, around, Token.Print()[..40], Token.Print()[40..]);
+
+        Assert.True(JoinToken.IsComplete(text));
+        Assert.Equal(Token, JoinToken.Parse(text));
+    }
+
     [Fact]
     public void Every_single_wrong_character_is_noticed()
     {

@@ -18,13 +18,20 @@ public sealed class TokenOptionsTests : IDisposable
 
     [Theory]
     [InlineData("MNET1-ABC\n")]
-    [InlineData("\n  MNET1-ABC  \nnever read")]
+    [InlineData("\n  MNET1-ABC  \n")]
     [InlineData("MNET1-ABC")]
     public async Task It_comes_from_standard_input(string input)
     {
         Assert.Equal(Token, await Read(input, "--token", "-"));
         Assert.Equal(Token, await Read(input, "--token-file", "-"));
         Assert.Equal("", _error.ToString());
+    }
+
+    [Fact]
+    public async Task A_wrapped_token_is_read_to_its_end_and_no_further()
+    {
+        string token = new JoinToken(new(1), new(new byte[ClusterSecret.Length])).Print();
+        Assert.Equal($"{token[..50]}\n{token[50..]}", await Read($"{token[..50]}\n{token[50..]}\nnever read", "--token", "-"));
     }
 
     [Fact]
