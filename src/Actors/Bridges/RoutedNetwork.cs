@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Networks;
-
 namespace MeshNet.Actors.Bridges;
 
 /// <summary>One subnet of a routed network. Every host has routes to its containers, even a host that runs none of them.</summary>
@@ -42,7 +40,7 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
         });
     }
 
-    public static bool IsRouted(NetworkView network) => DriverOptions.Of(network.Record.Options).IsRouted;
+    public static bool IsRouted(NetworkView network) => network.Record.DriverOptions.IsRouted;
 
     private static IEnumerable<(Block Block, NodeId Host)> Paths(Block subnet, (uint Address, NodeId Host)[] endpoints, bool isGateway)
     {

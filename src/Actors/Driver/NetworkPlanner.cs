@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using MeshNet.Protocol.Endpoints;
-using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Driver;
 
@@ -38,7 +37,7 @@ public sealed class NetworkPlanner
             return null;
         }
 
-        DriverOptions options = DriverOptions.Of(network.Record.Options);
+        DriverOptions options = network.Record.DriverOptions;
         _remotes.Follow(view, network);
         _localPorts.Follow(network, locals, claimed ?? ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty);
         ImmutableArray<NodeRecord> hosts = _remotes.Hosts;

@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -119,8 +118,8 @@ internal sealed class JoinRequestActor(
                     Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => Answer(
                         created,
                         prepared,
-                        prepared.HasMulticast && IsFirst(view, created.Network, network => DriverOptions.Of(network.Options).Multicast),
-                        IsFirst(view, created.Network, network => network.Ipv6 is not null && DriverOptions.Of(network.Options).IsRouted) ? gateway : null));
+                        prepared.HasMulticast && IsFirst(view, created.Network, network => network.DriverOptions.Multicast),
+                        IsFirst(view, created.Network, network => network.Ipv6 is not null && network.DriverOptions.IsRouted) ? gateway : null));
                 }
                 else
                 {

@@ -104,8 +104,7 @@ public static class Ipv4
     public static bool TryParse(string? text, out uint unit)
     {
         unit = 0;
-        if (!IPAddress.TryParse(text, out IPAddress? address)
-            || address.AddressFamily != System.Net.Sockets.AddressFamily.InterNetwork)
+        if (AddressText.Address(text ?? "") is not { AddressFamily: System.Net.Sockets.AddressFamily.InterNetwork } address)
         {
             return false;
         }

@@ -25,6 +25,13 @@ public sealed record NetworkRecord(
     ImmutableSortedDictionary<string, string> Labels,
     ImmutableSortedDictionary<string, string> Options)
 {
+    public ImmutableSortedDictionary<string, string> Options { get; init => (field, DriverOptions) = (value, DriverOptions.Of(value)); } = Options;
+
+    public DriverOptions DriverOptions { get; private init; } = DriverOptions.Of(Options);
+
+    /// <summary>The record is from a version that stored any option and obeyed only <c>mtu</c> and <c>multicast</c>.</summary>
+    public bool HasUncheckedOptions { get; init; }
+
     /// <summary>An earlier version does not write them; they are then read as none.</summary>
     public NetworkTraits Traits { get; init; }
 
@@ -79,7 +86,8 @@ public sealed record NetworkRecord(
     /// <summary>The auxiliary addresses with their names, ascending.</summary>
     public IEnumerable<(uint Address, string Name)> Excluded =>
         from entry in Auxiliary
-        let address = Ipv4.TryParse(entry.Value, out uint parsed) ? parsed : (uint?)null
+        // Not Ipv4.TryParse: earlier versions accepted short and octal forms, and what they reserved stays reserved.
+        let address = IPAddress.TryParse(entry.Value, out IPAddress? parsed) && parsed.GetAddressBytes().Length == 4 ? Ipv4.ToUnit(parsed) : (uint?)null
         where address is not null
         orderby address
         select (address.Value, entry.Key);
@@ -134,6 +142,7 @@ public sealed record NetworkRecord(
             reader.Map(),
             reader.Map())
         {
+            HasUncheckedOptions = reader.AtEnd,
             Traits = reader.AtEnd ? NetworkTraits.None : (NetworkTraits)reader.Varint(),
             // An earlier version ends here.
             Auxiliary = reader.AtEnd ? ImmutableSortedDictionary<string, string>.Empty : reader.Map(),

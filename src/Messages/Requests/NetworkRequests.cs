@@ -9,6 +9,10 @@ public sealed record CreateNetwork(
     ImmutableSortedDictionary<string, string> Labels,
     ImmutableSortedDictionary<string, string> Options) : IMeshRequest
 {
+    public ImmutableSortedDictionary<string, string> Options { get; } = DriverOption.Normalize(Options);
+
+    public DriverOptions DriverOptions { get; } = DriverOptions.Of(DriverOption.Normalize(Options));
+
     /// <summary>CIDR notation, or empty for an automatic one; null: the network carries only IPv4.</summary>
     public string? Ipv6 { get; init; }
 
@@ -40,6 +44,10 @@ public sealed record BindNetwork(
     bool Internal,
     ImmutableSortedDictionary<string, string> Options) : IMeshRequest
 {
+    public ImmutableSortedDictionary<string, string> Options { get; } = DriverOption.Normalize(Options);
+
+    public DriverOptions DriverOptions { get; } = DriverOptions.Of(DriverOption.Normalize(Options));
+
     /// <summary>Docker's auxiliary addresses by name, without prefix length.</summary>
     public ImmutableSortedDictionary<string, string> Auxiliary { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 

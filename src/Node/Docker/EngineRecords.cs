@@ -93,7 +93,7 @@ internal static class EngineRecords
             network.Driver ?? "",
             network.IPAM?.Driver ?? "",
             network.Internal,
-            [.. pools.Select(pool => pool.Subnet ?? "")],
+            [.. pools.Select(pool => AddressText.Subnet(pool.Subnet ?? ""))],
             [.. pools.Select(pool => WithoutPrefix(pool.Gateway))],
             Sorted(network.IPAM?.Options),
             Sorted(network.Options),
@@ -110,7 +110,7 @@ internal static class EngineRecords
             [
                 .. pools.SelectMany(pool => Sorted(pool.AuxAddress)).Select(entry => KeyValuePair.Create(entry.Key, WithoutPrefix(entry.Value))),
             ],
-            Range = pools.Select(pool => pool.IPRange ?? "").FirstOrDefault(range => range.Length > 0) ?? "",
+            Range = pools.Select(pool => AddressText.Subnet(pool.IPRange ?? "")).FirstOrDefault(range => range.Length > 0) ?? "",
             Scope = network.Scope ?? "",
             Ingress = network.Ingress,
         };

@@ -6,6 +6,7 @@ public static class ProblemRegistry
     public static ImmutableArray<ProblemFeature> Features { get; } =
     [
         new("Daemon", [DaemonProblems.TaskFailed]),
+        new("Network options", [Protocol.Networks.OptionProblems.Unchecked]),
     ];
 
     public static ImmutableArray<ProblemCause> Causes { get; } =

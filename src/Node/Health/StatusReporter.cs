@@ -41,6 +41,7 @@ public static class StatusReporter
                 .. (answers.Gossip?.Notices ?? []).Concat(answers.Docker?.Notices ?? []).Except(problems),
                 .. key?.Notices() ?? [],
                 .. Encryption(answers),
+                .. Protocol.Networks.StoredOptions.Notices(answers.View?.Networks.Values ?? []).Select(notice => $"{notice}"),
                 .. settings.Mesh.EncryptsAll ? Unencrypted(answers) : [],
                 .. Repairs(answers),
             ],

@@ -194,9 +194,9 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
     private IPEndPoint ParseContact(string text)
     {
-        if (!IPEndPoint.TryParse(text, out IPEndPoint? contact))
+        if (AddressText.EndPoint(text) is not { } contact)
         {
-            throw ControlException.BadRequest($"'{text}' is not an IP address: give the address of a member, with or without a port");
+            throw ControlException.BadRequest($"'{text}' is not an IP address: give the address of a member, with or without a port{AddressText.Hint(text)}");
         }
 
         return contact.Port == 0 ? new IPEndPoint(contact.Address, context.Settings.GossipPort) : contact;

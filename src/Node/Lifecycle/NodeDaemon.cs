@@ -229,7 +229,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 
     public string SetLogLevel(string level)
     {
-        if (LogLevels.All.Where(known => known.Name == level).Select(known => (LogLevel?)known.Level).FirstOrDefault() is not { } found)
+        if (LogLevels.All.Where(known => known.Name.Equals(level, StringComparison.OrdinalIgnoreCase)).Select(known => (LogLevel?)known.Level).FirstOrDefault() is not { } found)
         {
             throw ControlException.BadRequest($"'{level}' is not a log level: use debug, info, warning or error");
         }

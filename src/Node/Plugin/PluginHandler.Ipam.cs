@@ -15,7 +15,7 @@ public sealed partial class PluginHandler
 
     public async Task<RequestPoolResponse> RequestPoolAsync(RequestPoolRequest request, CancellationToken cancellationToken)
     {
-        RequestPool asked = new(request.Pool, request.SubPool, Sorted(request.Options), request.V6);
+        RequestPool asked = new(AddressText.Subnet(request.Pool), AddressText.Subnet(request.SubPool), Sorted(request.Options), request.V6);
         if (request.V6)
         {
             Ipv6Subnet subnet = (await calls.AskAsync<Ipv6PoolGranted>(asked, cancellationToken)).Subnet;

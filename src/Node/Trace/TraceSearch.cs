@@ -105,7 +105,7 @@ public static class TraceSearch
 
         public bool IsCalled(string text) =>
             Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network))
-            || (IPAddress.TryParse(text, out IPAddress? address) && Network.Record.HolderOf(address) == Endpoint.Address);
+            || (AddressText.Address(text) is { } address && Network.Record.HolderOf(address) == Endpoint.Address);
 
         public bool HasId(string text) =>
             new[] { Endpoint.Record.ContainerId, Endpoint.Id.ToString() }.Any(id => id.StartsWith(text, StringComparison.OrdinalIgnoreCase));

@@ -46,6 +46,12 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <exception cref="ControlException">The address is not one of this host's, or there is none to choose.</exception>
     public static UnderlayLink Find(string advertise, IPAddress? contact, MeshNetSettings settings)
     {
+        // Only for a new choice: an address that an earlier version has stored in such a form stays valid.
+        if (IPEndPoint.TryParse(advertise, out _) && AddressText.EndPoint(advertise) is null)
+        {
+            throw ControlException.BadRequest($"--advertise {advertise} is not an IP address of four decimal numbers{AddressText.Hint(advertise)}");
+        }
+
         using HostView host = new();
         IPEndPoint? given = Parse(advertise);
         ushort port = PortOf(given, settings);

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Networks;
-
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>
@@ -29,7 +27,7 @@ public sealed class NetworkNames
         NameIndex known = former is null ? NameIndex.Empty : former._index.IsValueCreated ? former._index.Value : former._former;
         _view = view;
         Name = NameComparer.Fold(view.Record.Name);
-        _answersOne = DriverOptions.Of(view.Record.Options).EndpointMode == EndpointMode.One;
+        _answersOne = view.Record.DriverOptions.EndpointMode == EndpointMode.One;
         _former = known;
         _index = new(() => known.Next(view.Endpoints));
         _auxiliary = view.Record.Excluded.DistinctBy(excluded => NameComparer.Fold(excluded.Name))

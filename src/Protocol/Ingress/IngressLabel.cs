@@ -41,7 +41,7 @@ public static class IngressLabel
     /// <summary>Null if the entry is invalid.</summary>
     private static IngressPort? Port(string entry)
     {
-        string[] halves = entry.Split('/');
+        string[] halves = entry.ToLowerInvariant().Split('/');
         string protocol = halves.Length == 1 ? "tcp" : halves[1];
         ushort[] numbers = [.. halves[0].Split(':').Select(Number)];
         return halves.Length > 2 || protocol is not ("tcp" or "udp") || numbers.Length > 2 || numbers.Contains((ushort)0)

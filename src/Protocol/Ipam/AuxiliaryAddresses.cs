@@ -12,7 +12,7 @@ internal static class AuxiliaryAddresses
             string option = $"--aux-address {name}={text}";
             if (!Ipv4.TryParse(text, out uint address))
             {
-                return $"{option} is not an IPv4 address";
+                return $"{option} is not an IPv4 address{AddressText.Hint(text)}";
             }
 
             NetworkSubnet[] holding = [.. pool.Further.Prepend(new(pool.Subnet, pool.Gateway)).Where(part => part.Subnet.Contains(address))];

@@ -88,7 +88,7 @@ public sealed class Ipv6Subnets(MeshContext context)
 
         if (!Ipv6Subnet.TryParse(wanted, out subnet))
         {
-            return $"'{wanted}' is not an IPv6 subnet: write it like fd12:3456:789a:1::/64, with all host bits zero";
+            return $"'{wanted}' is not an IPv6 subnet: write it like fd12:3456:789a:1::/64";
         }
 
         Ipv6Subnet found = subnet;

@@ -83,7 +83,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
 
         if (!Block.TryParse(text, out Block part))
         {
-            return $"--ip-range {text} is not a part of an IPv4 subnet in CIDR notation: write it like 10.50.0.64/26";
+            return $"--ip-range {text} is not a part of an IPv4 subnet in CIDR notation: write it like 10.50.0.64/26{AddressText.Hint(text)}";
         }
 
         if (!Block.TryParse(subnetText, out Block subnet) || !subnet.Contains(part))

@@ -169,7 +169,7 @@ public sealed class Subnets(MeshContext context)
     {
         if (!Block.TryParse(text, out subnet))
         {
-            return $"'{text}' is not an IPv4 subnet in CIDR notation with zero host bits: write it like 10.50.0.0/24";
+            return $"'{text}' is not an IPv4 subnet in CIDR notation: write it like 10.50.0.0/24{AddressText.Hint(text)}";
         }
 
         if (subnet.PrefixLength is < PrefixMin or > PrefixMax)

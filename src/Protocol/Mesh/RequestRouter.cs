@@ -79,8 +79,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     /// <summary>Whether only tunnel records are missing. On timeout the request still runs, and reports the reason if it fails.</summary>
     private bool WaitsForEncryption(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch
     {
-        CreateNetwork network => services.Encryption.IsAwaited(network.Options),
-        BindNetwork network => services.Encryption.IsAwaited(network.Options),
+        CreateNetwork network => services.Encryption.IsAwaited(network.DriverOptions),
+        BindNetwork network => services.Encryption.IsAwaited(network.DriverOptions),
         _ => false,
     };
 

@@ -9,21 +9,20 @@ public sealed class Encryption(MeshContext context)
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
-    public NetworkTraits TraitsOf(ImmutableSortedDictionary<string, string> options) =>
-        context.Settings.EncryptsAll || DriverOptions.Of(options).IsEncrypted == true ? NetworkTraits.Encrypted : NetworkTraits.None;
+    public NetworkTraits TraitsOf(DriverOptions options) =>
+        context.Settings.EncryptsAll || options.Encrypted == true ? NetworkTraits.Encrypted : NetworkTraits.None;
 
     /// <summary>Whether an encrypted network must wait for the tunnel record of a host that has just started or joined.</summary>
-    public bool IsAwaited(ImmutableSortedDictionary<string, string> options) =>
+    public bool IsAwaited(DriverOptions options) =>
         TraitsOf(options) != NetworkTraits.None && (!context.Table.Tunnels.ContainsKey(context.Self) || Earlier != default);
 
     /// <summary>Why a network with these options cannot be made here, as a sentence; null when it can.</summary>
-    public string? Error(ImmutableSortedDictionary<string, string> options)
+    public string? Error(DriverOptions options)
     {
-        DriverOptions asked = DriverOptions.Of(options);
-        if (context.Settings.EncryptsAll && (asked.IsDirect || asked.IsEncrypted == false))
+        if (context.Settings.EncryptsAll && (options.IsDirect || options.Encrypted == false))
         {
             return "this host creates only encrypted networks (meshnet.overlay.encrypted = always): leave out "
-                + (asked.IsDirect ? "-o mode, whose packets are sent unencrypted" : "-o encrypted=false");
+                + (options.IsDirect ? "-o mode, whose packets are sent unencrypted" : "-o encrypted=false");
         }
 
         if (TraitsOf(options) == NetworkTraits.None)

@@ -30,13 +30,14 @@ internal sealed class NetworkDrafts(MeshContext context, PoolService pools, Subn
         }
 
         NetworkRecord draft = new(
-            "", 0, pool.Subnet, pool.Gateway, _vnis.Take(), DriverOptions.Of(options).Mtu, isInternal, pool.FromPool,
+            "", 0, pool.Subnet, pool.Gateway, _vnis.Take(), Mtu: 0, isInternal, pool.FromPool,
             ImmutableSortedDictionary<string, string>.Empty, options)
         {
             Auxiliary = auxiliary,
             Range = pool.Range,
             Further = pool.Further,
         };
+        draft = draft with { Mtu = draft.DriverOptions.Mtu };
         context.Allocators.Find(pool.Id)?.Exclude(draft.Excluded.Select(excluded => excluded.Address));
         Occupy(draft);
         pools.Bind(pool);

@@ -66,7 +66,7 @@ public sealed class NetworkService(
         {
             BindMirror(request, asked.EngineNetworkId, mirrored);
         }
-        else if ((DriverOptions.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.Options)) is { } wrong)
+        else if ((DriverOptionRules.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.DriverOptions)) is { } wrong)
         {
             context.Outbox.Refuse(request, wrong);
         }
@@ -164,7 +164,7 @@ public sealed class NetworkService(
 
     public void Create(long request, CreateNetwork asked)
     {
-        if ((NameTaken(asked.Name) ?? DriverOptions.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.Options)) is { } reason)
+        if ((NameTaken(asked.Name) ?? DriverOptionRules.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.DriverOptions)) is { } reason)
         {
             context.Outbox.Refuse(request, reason);
             return;
@@ -197,7 +197,7 @@ public sealed class NetworkService(
             return;
         }
 
-        string? ipv6Fault = ipv6.Find(asked.Ipv6, pool, gateway: null, DriverOptions.Of(asked.Options).Mtu, out Ipv6Subnet? ipv6Subnet);
+        string? ipv6Fault = ipv6.Find(asked.Ipv6, pool, gateway: null, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet);
         if ((subnets.Error(pool.Subnets) ?? AuxiliaryAddresses.FindFault(pool, asked.Auxiliary) ?? ipv6Fault) is { } error)
         {
             pools.Drop(pool);
@@ -323,7 +323,7 @@ public sealed class NetworkService(
         }
 
         ProvisionalPool whole = pools.WithAll(pool, asked.Further);
-        string? ipv6Fault = ipv6.Find(asked.Ipv6, whole, asked.Ipv6Gateway, DriverOptions.Of(asked.Options).Mtu, out Ipv6Subnet? ipv6Subnet);
+        string? ipv6Fault = ipv6.Find(asked.Ipv6, whole, asked.Ipv6Gateway, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet);
         if ((AuxiliaryAddresses.FindFault(whole, asked.Auxiliary) ?? ipv6Fault) is { } fault)
         {
             context.Outbox.Refuse(request, fault);
@@ -348,7 +348,7 @@ public sealed class NetworkService(
     {
         if (draft is not null)
         {
-            done(draft with { Traits = encryption.TraitsOf(options) });
+            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) });
         }
         else
         {

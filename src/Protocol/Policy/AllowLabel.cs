@@ -50,7 +50,7 @@ public static class AllowLabel
     private static bool TryRead(string entry, out ImmutableArray<AllowRule> rules)
     {
         string[] words = entry.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        bool hasName = words[0].StartsWith(From, StringComparison.Ordinal);
+        bool hasName = words[0].StartsWith(From, StringComparison.OrdinalIgnoreCase);
         string name = hasName ? NameComparer.Fold(words[0][From.Length..]) : AllowRule.AnySource;
         (string Protocol, ushort Port)?[] ports = [.. words.Skip(hasName ? 1 : 0).Select(Port)];
         string from = name == AllowRule.AnySource ? "" : name;
@@ -62,7 +62,7 @@ public static class AllowLabel
     }
 
     /// <summary>Reads "tcp/5432", and "5432/tcp" and "5432" as Docker has them; null when it is none of these.</summary>
-    public static (string Protocol, ushort Port)? Port(string word) => word.Split('/') switch
+    public static (string Protocol, ushort Port)? Port(string word) => word.ToLowerInvariant().Split('/') switch
     {
         [("tcp" or "udp" or "sctp") and var protocol, var digits] => Port(protocol, digits),
         [var digits, ("tcp" or "udp" or "sctp") and var protocol] => Port(protocol, digits),

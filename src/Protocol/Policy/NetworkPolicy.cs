@@ -1,5 +1,4 @@
 using MeshNet.Protocol.Dns;
-using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Protocol.Policy;
 
@@ -9,13 +8,13 @@ namespace MeshNet.Protocol.Policy;
 /// </summary>
 public sealed class NetworkPolicy
 {
-    private readonly bool _isOpen;
+    private readonly bool _icc;
     private readonly Lazy<NameIndex> _names;
 
     /// <param name="names">An earlier index of the same network, to reuse.</param>
     public NetworkPolicy(NetworkView network, NameIndex? names = null)
     {
-        _isOpen = DriverOptions.Of(network.Record.Options).IsOpen;
+        _icc = network.Record.DriverOptions.Icc;
         _names = new(() => (names ?? NameIndex.Empty).Next(network.Endpoints));
     }
 
@@ -25,7 +24,7 @@ public sealed class NetworkPolicy
     {
         { } rules when rules.Contains(AllowRule.Everything) => null,
         { } rules => [.. rules.SelectMany(AllowEntries).Distinct().Order()],
-        null => _isOpen ? null : [],
+        null => _icc ? null : [],
     };
 
     /// <summary>Whether all traffic is allowed, which pings require.</summary>

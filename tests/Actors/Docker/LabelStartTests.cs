@@ -142,6 +142,6 @@ public sealed class LabelStartTests : EngineTestKit
         Start();
         Do(() => Engine.Begin(Web));
         Assert.Equal("attached", Assert.Single(Status.Containers).State);
-        Assert.Contains("driver.start-patience", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("driver.start-timeout", Assert.Single(Status.Notices), StringComparison.Ordinal);
     }
 }

@@ -24,6 +24,19 @@ public sealed class LabelTests
     }
 
     [Theory]
+    [InlineData("www shop")]
+    [InlineData("[www, shop]")]
+    [InlineData("[\"www\",\"shop\"]")]
+    [InlineData("www;shop")]
+    public void Aliases_and_ports_are_read_as_people_type_them(string aliases)
+    {
+        LabelRequest request = LabelRequest.Read("web", "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.alias", aliases), ("meshnet.publish", "53:53/UDP")))!;
+        Assert.Equal(["www", "shop"], request.Aliases.AsEnumerable());
+        Assert.Equal("53/udp", Assert.Single(request.Ports).ContainerPort);
+    }
+
+    [Theory]
+    [InlineData("none", "demo", "10.50.0.09", "leading zeros")]
     [InlineData("host", "demo", "10.50.0.9", "use --network none or a network")]
     [InlineData("container:0123", "demo", "10.50.0.9", "use --network none or a network")]
     [InlineData("none", "demo", "10.50.0.9,10.50.0.10", "at most one entry for each network")]

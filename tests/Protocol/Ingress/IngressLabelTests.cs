@@ -7,6 +7,7 @@ public sealed class IngressLabelTests
     [Theory]
     [InlineData("80:8080/tcp", "80/tcp 8080")]
     [InlineData("80:8080", "80/tcp 8080")]
+    [InlineData("80/TCP", "80/tcp 80")]
     [InlineData(" 443 , 53/udp,53", "443/tcp 443, 53/udp 53, 53/tcp 53")]
     public void Ports_are_written_as_for_docker(string label, string expected)
     {

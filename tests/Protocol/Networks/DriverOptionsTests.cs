@@ -17,8 +17,8 @@ public sealed class DriverOptionsTests
     public void An_option_counts_in_its_short_and_in_its_long_spelling(
         string name, string value, int mtu, bool multicast, bool spoofing, EndpointMode mode)
     {
-        Assert.Null(DriverOptions.Check(Of((name, value))));
-        Assert.Equal(new DriverOptions(mtu, multicast, spoofing, mode, IsOpen: true, IsDirect: false, IsRouted: false, IsEncrypted: null), DriverOptions.Of(Of((name, value))));
+        Assert.Null(DriverOptionRules.Check(Of((name, value))));
+        Assert.Equal(new DriverOptions(mtu, multicast, spoofing, mode, Icc: true, NetworkMode.Vxlan, Encrypted: null), DriverOptions.Of(Of((name, value))));
     }
 
     [Theory]
@@ -26,10 +26,11 @@ public sealed class DriverOptionsTests
     [InlineData("icc", "true")]
     [InlineData("com.docker.network.bridge.enable_icc", "1")]
     [InlineData("com.docker.network.bridge.enable_ip_masquerade", "true")]
-    public void An_option_that_asks_for_what_is_so_anyway_is_taken(string name, string value) => Assert.Null(DriverOptions.Check(Of((name, value))));
+    public void An_option_that_asks_for_what_is_so_anyway_is_taken(string name, string value) => Assert.Null(DriverOptionRules.Check(Of((name, value))));
 
     [Theory]
-    [InlineData("encrypted", "yes", "true or false")]
+    [InlineData("encrypted", "always", "true or false")]
+    [InlineData("icc", "", "true or false")]
     [InlineData("icc", "never", "true or false")]
     [InlineData("vni", "51", "assigns VNIs itself")]
     [InlineData("com.docker.network.bridge.name", "br7", "driver bridge")]
@@ -52,7 +53,7 @@ public sealed class DriverOptionsTests
     [InlineData("endpoint-mode", "vip", "dnsrr or one")]
     [InlineData("mode", "host-gw", "vxlan, direct or routed")]
     public void An_option_that_cannot_be_kept_is_refused_with_what_to_do(string name, string value, string words) =>
-        Assert.Contains(words, DriverOptions.Check(Of((name, value))), StringComparison.Ordinal);
+        Assert.Contains(words, DriverOptionRules.Check(Of((name, value))), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("mode", "direct", true)]
@@ -60,7 +61,7 @@ public sealed class DriverOptionsTests
     [InlineData("mode", "vxlan", false)]
     public void Packets_go_without_vxlan_only_where_that_is_asked_for(string name, string value, bool isDirect)
     {
-        Assert.Null(DriverOptions.Check(Of((name, value))));
+        Assert.Null(DriverOptionRules.Check(Of((name, value))));
         Assert.Equal(isDirect, DriverOptions.Of(Of((name, value))).IsDirect);
     }
 
@@ -70,27 +71,27 @@ public sealed class DriverOptionsTests
     [InlineData("false", false)]
     public void Encryption_is_asked_for_as_of_dockers_overlay(string value, bool isEncrypted)
     {
-        Assert.Null(DriverOptions.Check(Of(("encrypted", value))));
-        Assert.Equal(isEncrypted, DriverOptions.Of(Of(("encrypted", value))).IsEncrypted);
+        Assert.Null(DriverOptionRules.Check(Of(("encrypted", value))));
+        Assert.Equal(isEncrypted, DriverOptions.Of(Of(("encrypted", value))).Encrypted);
     }
 
     [Theory]
     [InlineData("direct")]
     [InlineData("routed")]
     public void What_travels_in_clear_cannot_be_encrypted(string mode) =>
-        Assert.Contains("sent unencrypted", DriverOptions.Check(Of(("mode", mode), ("encrypted", ""))), StringComparison.Ordinal);
+        Assert.Contains("sent unencrypted", DriverOptionRules.Check(Of(("mode", mode), ("encrypted", ""))), StringComparison.Ordinal);
 
     [Fact]
     public void Direct_mode_and_floating_addresses_exclude_each_other() =>
-        Assert.Contains("Leave one of them out", DriverOptions.Check(Of(("mode", "direct"), ("spoofing", "allow"))), StringComparison.Ordinal);
+        Assert.Contains("Leave one of them out", DriverOptionRules.Check(Of(("mode", "direct"), ("spoofing", "allow"))), StringComparison.Ordinal);
 
     [Fact]
     public void A_network_that_is_reached_from_outside_has_a_way_there_and_containers_that_are_who_they_say()
     {
         Assert.True(DriverOptions.Of(Of(("mode", "routed"))) is { IsRouted: true, IsDirect: true });
-        Assert.Null(DriverOptions.Check(Of(("mode", "routed"))));
-        Assert.Contains("-o mode=routed is not possible with -o spoofing=allow", DriverOptions.Check(Of(("mode", "routed"), ("spoofing", "allow"))), StringComparison.Ordinal);
-        Assert.Contains("--internal", DriverOptions.Check(Of(("mode", "routed")), isInternal: true), StringComparison.Ordinal);
+        Assert.Null(DriverOptionRules.Check(Of(("mode", "routed"))));
+        Assert.Contains("-o mode=routed is not possible with -o spoofing=allow", DriverOptionRules.Check(Of(("mode", "routed"), ("spoofing", "allow"))), StringComparison.Ordinal);
+        Assert.Contains("--internal", DriverOptionRules.Check(Of(("mode", "routed")), isInternal: true), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -100,25 +101,38 @@ public sealed class DriverOptionsTests
     [InlineData("com.docker.network.bridge.enable_icc", "1", true)]
     public void Containers_are_closed_to_each_other_in_Dockers_words(string name, string value, bool isOpen)
     {
-        Assert.Null(DriverOptions.Check(Of((name, value))));
-        Assert.Equal(isOpen, DriverOptions.Of(Of((name, value))).IsOpen);
+        Assert.Null(DriverOptionRules.Check(Of((name, value))));
+        Assert.Equal(isOpen, DriverOptions.Of(Of((name, value))).Icc);
     }
 
     [Fact]
     public void Nobody_is_told_apart_where_everybody_may_speak_for_anybody() =>
-        Assert.Contains("Leave one of them out", DriverOptions.Check(Of(("icc", "false"), ("spoofing", "allow"))), StringComparison.Ordinal);
+        Assert.Contains("Leave one of them out", DriverOptionRules.Check(Of(("icc", "false"), ("spoofing", "allow"))), StringComparison.Ordinal);
+
+    /// <summary>A host of an earlier version would ignore <c>icc=no</c>, and leave the network open.</summary>
+    [Theory]
+    [InlineData("multicast", "yes", "true")]
+    [InlineData("icc", "No", "false")]
+    [InlineData("encrypted", "ON", "true")]
+    [InlineData("mode", "Direct", "direct")]
+    [InlineData("mtu", " 1400", "1400")]
+    [InlineData("icc", "0", "0")]
+    [InlineData("icc", "", "")]
+    [InlineData("spoofing", "yes", "yes")]
+    public void A_value_as_people_type_it_is_stored_as_every_version_reads_it(string name, string typed, string stored) =>
+        Assert.Equal(stored, new CreateNetwork("demo", "", Internal: false, Of(), Of((name, typed))).Options[name]);
 
     [Fact]
     public void One_option_in_both_spellings_is_refused() =>
-        Assert.Contains("are one option", DriverOptions.Check(Of(("mtu", "1400"), ("com.docker.network.driver.mtu", "1300"))), StringComparison.Ordinal);
+        Assert.Contains("are one option", DriverOptionRules.Check(Of(("mtu", "1400"), ("com.docker.network.driver.mtu", "1300"))), StringComparison.Ordinal);
 
     [Fact]
     public void A_name_of_any_length_is_answered() =>
-        Assert.Contains("is not an option", DriverOptions.Check(Of((new string('m', 1_000_000), ""))), StringComparison.Ordinal);
+        Assert.Contains("is not an option", DriverOptionRules.Check(Of((new string('m', 1_000_000), ""))), StringComparison.Ordinal);
 
     [Fact]
     public void What_another_version_let_pass_is_left_alone() =>
-        Assert.Equal(new DriverOptions(0, false, false, EndpointMode.All, IsOpen: true, IsDirect: false, IsRouted: false, IsEncrypted: null), DriverOptions.Of(Of(("mtu", "nine"), ("colour", "blue"), ("multicast", "perhaps"))));
+        Assert.Equal(new DriverOptions(0, false, false, EndpointMode.All, Icc: true, NetworkMode.Vxlan, Encrypted: null), DriverOptions.Of(Of(("mtu", "nine"), ("colour", "blue"), ("multicast", "perhaps"))));
 
     [Theory]
     [InlineData("demo")]

@@ -8,6 +8,7 @@ public sealed class AllowLabelTests
     [InlineData("", "")]
     [InlineData("from:web", "from:web")]
     [InlineData("from:Web tcp/5432", "from:web tcp/5432")]
+    [InlineData("FROM:web 80/TCP", "from:web tcp/80")]
     [InlineData(" from:web  tcp/5432\tudp/53 ,from:backup,", "from:web tcp/5432; from:web udp/53; from:backup")]
     [InlineData("tcp/80, 443/tcp, 8080", "from:* tcp/80; from:* tcp/443; from:* tcp/8080")]
     [InlineData("from:* sctp/7", "from:* sctp/7")]

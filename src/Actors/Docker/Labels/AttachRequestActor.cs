@@ -124,7 +124,7 @@ internal sealed class AttachRequestActor(
     {
         if (_process is { IsCompletedSuccessfully: true, Result.HasResumed: { } hasResumed } && hasResumed())
         {
-            WarnRanEarly("attaching it took longer than driver.start-patience");
+            WarnRanEarly("attaching it took longer than driver.start-timeout");
         }
 
         Starts.ResumeProcess(_process);

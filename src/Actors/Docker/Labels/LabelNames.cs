@@ -7,6 +7,8 @@ public static class LabelNames
 {
     private const string Prefix = "meshnet.";
 
+    private static readonly char[] s_separators = [.. ",; \t\n\u00a0[]\"'“”‘’"];
+
     /// <summary>Every label. The reference page is generated from this table.</summary>
     public static ImmutableArray<(string Name, string Example, string Description)> All { get; } =
     [
@@ -28,9 +30,11 @@ public static class LabelNames
 
     public static bool IsKnown(string label) => All.Any(known => known.Name == label);
 
-    /// <summary>The entries of a label that holds several.</summary>
+    /// <summary>The entries of a label that holds several. Lists of names and addresses may also be written <c>a b</c> or <c>["a", "b"]</c>.</summary>
     public static string[] Items(this ImmutableSortedDictionary<string, string> labels, string label) =>
-        labels.GetValueOrDefault(label, "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        labels.GetValueOrDefault(label, "").Split(
+            // A network's name may contain a blank, and "8080: 80" is not two ports.
+            label is EngineNames.NetworkLabel or EngineNames.PublishLabel ? [','] : s_separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>The closest known label.</summary>
     public static string Nearest(string label) => All.MinBy(known => Spelling.Distance(label, known.Name)).Name;

@@ -74,16 +74,13 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
     {
         foreach (string text in labels.Items(EngineNames.AddressLabel))
         {
-            // Reject the short forms that the parser accepts (10.1 for 10.0.0.1): they are usually typos.
-            bool isWhole = IPAddress.TryParse(text, out IPAddress? parsed)
-                && (parsed.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 || parsed.ToString() == text);
-            if (isWhole && !parsed!.IsIPv6LinkLocal)
+            if (AddressText.Address(text) is { IsIPv6LinkLocal: false } parsed)
             {
-                yield return parsed!;
+                yield return parsed;
             }
             else
             {
-                Fail($"the label {EngineNames.AddressLabel} is '{text}', which is not an address that a container can have");
+                Fail($"the label {EngineNames.AddressLabel} is '{text}', which is not an address that a container can have{AddressText.Hint(text)}");
             }
         }
     }
@@ -114,7 +111,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
 
         foreach (string text in texts.Take(PortsMax))
         {
-            string[] protocol = text.Split('/');
+            string[] protocol = text.ToLowerInvariant().Split('/');
             string[] parts = protocol[0].Split(':');
             EnginePort port = new(
                 $"{parts[^1]}/{(protocol.Length > 1 ? protocol[1] : "tcp")}", parts.Length == 3 ? parts[0] : "", parts.Length > 1 ? parts[^2] : "");

@@ -28,13 +28,13 @@ public sealed record PublishedPorts(ImmutableArray<PublishedPort> Ports, Immutab
     private static PublishedPort? Read(EnginePort binding, out string error)
     {
         error = "";
-        string[] parts = binding.ContainerPort.Split('/');
+        string[] parts = binding.ContainerPort.ToLowerInvariant().Split('/');
         IPAddress? address = null;
         if (parts.Length > 2 || !TryPort(parts[0], out ushort inside) || inside == 0)
         {
             error = $"the container port '{binding.ContainerPort}' cannot be read";
         }
-        else if (binding.HostAddress.Length != 0 && !IPAddress.TryParse(binding.HostAddress, out address))
+        else if (binding.HostAddress.Length != 0 && (address = AddressText.Address(binding.HostAddress)) is null)
         {
             error = $"the host address '{binding.HostAddress}' of port {binding.ContainerPort} cannot be read";
         }

@@ -28,7 +28,7 @@ internal static class MirroredNetworks
         network.Record.Name == engine.Name
         && HasSubnetsOf(engine, network.Record)
         && network.Record.Internal == engine.Internal
-        && network.Record.Options.SequenceEqual(engine.Options.Where(option => option.Key != RequestPool.NetworkOption));
+        && DriverOption.Normalize(network.Record.Options).SequenceEqual(DriverOption.Normalize(engine.Options.Remove(RequestPool.NetworkOption)));
 
     /// <summary>Earlier versions marked mirrors with their network's id.</summary>
     public static NetworkId? MarkOf(EngineNetwork engine) =>

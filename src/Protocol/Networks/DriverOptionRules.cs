@@ -1,0 +1,101 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Protocol.Networks;
+
+/// <summary>Validates the driver options of a new network. Docker accepts any, so unknown names are refused here, with advice for those of other drivers.</summary>
+public static class DriverOptionRules
+{
+    private const string BridgePrefix = DriverOption.BridgePrefix;
+
+    private static readonly ImmutableArray<Unsupported> s_unsupported =
+    [
+        new(
+            ["ip_masquerade", BridgePrefix + "enable_ip_masquerade"],
+            "true",
+            "egress is always masqueraded: use --internal for a network without egress"),
+        new(["enable_ipv6", "com.docker.network.enable_ipv6"], "false", "use --ipv6 instead"),
+        new(["host_binding_ipv4", BridgePrefix + "host_binding_ipv4"], null, "publish on one address of the host with -p ADDRESS:PORT:PORT instead"),
+        new(
+            ["vni", "vxlanid_list", "com.docker.network.driver.overlay.vxlanid_list"],
+            null,
+            "meshnet assigns VNIs itself, so that none is used twice: leave it out"),
+        new(["parent"], null, "it belongs to the drivers macvlan and ipvlan, which can be used with --ipam-driver meshnet as well"),
+        new(["macvlan_mode"], null, "it belongs to the driver macvlan, which can be used with --ipam-driver meshnet as well"),
+        new(["ipvlan_mode"], null, "it belongs to the driver ipvlan, which can be used with --ipam-driver meshnet as well"),
+        new(
+            ["container_iface_prefix", "com.docker.network.container_iface_prefix"], null, "interfaces are called eth0 and so on: leave it out"),
+        new(["meshnet.network"], null, "it is not an option for users: leave it out"),
+    ];
+
+    /// <summary>Why a network cannot be made with these options, as a sentence that says what to do; null when it can.</summary>
+    /// <param name="isInternal">The network has no egress.</param>
+    public static string? Check(ImmutableSortedDictionary<string, string> options, bool isInternal = false)
+    {
+        foreach ((string name, string value) in options)
+        {
+            string? refusal = DriverOption.Find(name) is { } known ? Check(known, name, value, options)
+                : s_unsupported.FirstOrDefault(unsupported => unsupported.IsCalled(name)) is { } other ? other.Check(name, value)
+                : Unknown(name);
+            if (refusal is not null)
+            {
+                return refusal;
+            }
+        }
+
+        return DriverOptions.Of(options) switch
+        {
+            { Icc: false, AllowsSpoofing: true } =>
+                "-o icc=false is not possible with -o spoofing=allow: a container could bypass the allow rules by spoofing another's address. Leave one of them out",
+            { IsRouted: true } when isInternal =>
+                "-o mode=routed is not possible with --internal: it connects the network to the outside. Leave one of them out",
+            { IsDirect: true, AllowsSpoofing: true } =>
+                $"-o mode={DriverOption.Mode.In(options)} is not possible with -o spoofing=allow: without VXLAN, a host accepts packets only from a "
+                + "container's own address. Leave one of them out",
+            { IsDirect: true, Encrypted: true } =>
+                $"-o mode={DriverOption.Mode.In(options)} is not possible with -o encrypted: its packets are sent unencrypted. Leave one of them out",
+            _ => null,
+        };
+    }
+
+    private static string? Check(DriverOption known, string name, string value, ImmutableSortedDictionary<string, string> options) =>
+        name == known.LongName && options.ContainsKey(known.Name) ? $"-o {known.Name} and -o {known.LongName} are one option: give it once"
+        : known.Read(value) is null ? $"-o {name}={value} is not possible: give {known.Expected}"
+        : null;
+
+    private static string Unknown(string name)
+    {
+        if (name.StartsWith(BridgePrefix, StringComparison.Ordinal))
+        {
+            return $"-o {name} belongs to Docker's driver bridge and has no meaning for a meshnet network: leave it out";
+        }
+
+        if (Nearest(name) is not { } nearest)
+        {
+            return $"-o {name} is not an option of meshnet networks: leave it out. The options are {Known}";
+        }
+
+        return s_unsupported.FirstOrDefault(unsupported => unsupported.IsCalled(nearest)) is { } other
+            ? Unsupported.Refusal(name, other.Reason)
+            : $"-o {name} is not an option of meshnet networks: did you mean {nearest}? The options are {Known}";
+    }
+
+    private static string Known => string.Join(", ", DriverOption.All.Select(option => option.Name));
+
+    /// <summary>The closest name that is in the table, if it is close enough for a typing error.</summary>
+    private static string? Nearest(string name) =>
+        DriverOption.All.SelectMany(option => new[] { option.Name, option.LongName }).Concat(s_unsupported.SelectMany(unsupported => unsupported.Names))
+            .Select(known => (Name: known, Edits: Spelling.Distance(name, known)))
+            .Where(known => known.Edits <= Math.Max(1, known.Name.Length * 2 / 5))
+            .OrderBy(known => known.Edits).Select(known => known.Name).FirstOrDefault();
+
+    /// <param name="Anyway">The value that asks for what meshnet does anyway; null where there is none.</param>
+    private sealed record Unsupported(ImmutableArray<string> Names, string? Anyway, string Reason)
+    {
+        public bool IsCalled(string name) => Names.Contains(name);
+
+        public string? Check(string name, string value) =>
+            Anyway is not null && DriverOption.Flag(value) == Anyway ? null : Refusal($"{name}{(value.Length == 0 ? "" : $"={value}")}", Reason);
+
+        public static string Refusal(string option, string reason) => $"-o {option} is not possible on a meshnet network: {reason}";
+    }
+}
