@@ -8,6 +8,9 @@ public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byt
 {
     private const int MethodBytesMax = 16;
 
+    /// <summary>The correlation id of the request that caused this one; empty if there is none.</summary>
+    public string RequestId { get; init; } = "";
+
     public static HostQuestion Get(string path) => new("GET", path, default);
 
     public byte[] Encode()
@@ -16,6 +19,7 @@ public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byt
         writer.Text(Method);
         writer.Text(Path);
         writer.Bytes(Body.Span);
+        writer.Text(RequestId);
         return writer.ToArray();
     }
 
@@ -23,7 +27,7 @@ public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byt
     public static HostQuestion Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
-        return new(reader.Text(MethodBytesMax), reader.Text(), reader.Bytes().ToArray());
+        return new(reader.Text(MethodBytesMax), reader.Text(), reader.Bytes().ToArray()) { RequestId = reader.AtEnd ? "" : reader.Text() };
     }
 }
 

@@ -57,6 +57,11 @@ internal sealed class HostApi : IHostApi, IDisposable
     private async Task<HostAnswer> ForwardAsync(HostQuestion question, Uri address, CancellationToken cancellation)
     {
         using HttpRequestMessage request = new(new HttpMethod(question.Method), address);
+        if (RequestId.IsValid(question.RequestId))
+        {
+            request.Headers.Add(RequestId.Header, question.RequestId);
+        }
+
         if (question.Body.Length > 0)
         {
             request.Content = new ReadOnlyMemoryContent(question.Body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };

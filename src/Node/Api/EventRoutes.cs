@@ -23,6 +23,8 @@ public static class EventRoutes
     private const string SinceKey = "since";
     private const string AfterKey = "after";
 
+    private static readonly RouteParameter s_since = new(SinceKey, "A time, or how long ago", "10m");
+
     /// <summary>An idle stream repeats its last event id, so that each side detects a dead connection.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
 
@@ -37,13 +39,15 @@ public static class EventRoutes
             ? FollowAsync(context, control.Events)
             : context.Response.WriteAsJsonAsync(
                 [.. Read(context.Request, control.Events) ?? control.Events.All()], ModelJson.Default.EventRowArray, cancellationToken: context.RequestAborted);
-        routes.MapGet(Path, events).AsStream();
+        routes.MapGet(Path, events).AsStream().Returns<EventRow[]>().Returns<string>(StreamType)
+            .Describe("Lists or streams this host's events", s_since, new(AfterKey, "Only events after the one with this number", "0") { Type = "integer" })
+            .WithDescription("With `Accept: text/event-stream` the response is an endless stream of server-sent events; `Last-Event-ID` resumes one.");
     }
 
     public static void MapAll(IEndpointRouteBuilder routes, IMeshControl control)
     {
         RequestDelegate events = context => FollowAllAsync(context, control);
-        routes.MapGet(PathOfAll, events).AsStream();
+        routes.MapGet(PathOfAll, events).AsStream().Returns<string>(StreamType).Describe("Streams the events of all hosts", s_since);
     }
 
     private static bool IsStream(HttpRequest request) =>

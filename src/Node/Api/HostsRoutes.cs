@@ -14,7 +14,8 @@ namespace MeshNet.Node.Api;
 /// </summary>
 public static class HostsRoutes
 {
-    private const string Timeout = "patience";
+    private const string Timeout = "timeout";
+    private const string FormerTimeout = "patience";
 
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Post];
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(5);
@@ -24,8 +25,14 @@ public static class HostsRoutes
     {
         RequestDelegate all = context => AskAllAsync(context, hosts);
         RequestDelegate one = context => AskAsync(context, hosts);
-        routes.MapMethods("/meshnet/all/{**path}", Methods, all);
-        routes.MapMethods("/meshnet/hosts/{host}/{**path}", Methods, one);
+        RouteParameter path = new("path", "What follows `/meshnet/` in the route to ask, such as `status`", "status");
+        RouteParameter timeout = new(Timeout, "How long to wait for a host: `5s` by default, up to `60s`", "2s");
+        RouteParameter former = timeout with { Name = FormerTimeout, Description = $"The former name of `{Timeout}`" };
+        routes.MapMethods("/meshnet/all/{**path}", Methods, all).Returns<HostLine>("application/x-ndjson")
+            .Describe("Asks every host, this one included", path, timeout, former)
+            .WithDescription("One object a line, in the order in which the hosts answer.");
+        routes.MapMethods("/meshnet/hosts/{host}/{**path}", Methods, one).Returns<JsonElement>()
+            .Describe("Asks one host", new("host", "Its name, or its id or the beginning of it", "docker-node1"), path, timeout, former);
     }
 
     private static async Task AskAllAsync(HttpContext context, IMeshHosts hosts)
@@ -54,11 +61,12 @@ public static class HostsRoutes
     private static async Task<(HostQuestion Question, TimeSpan Timeout)> ReadAsync(HttpContext context)
     {
         HttpRequest request = context.Request;
-        QueryBuilder query = new(request.Query.Where(pair => pair.Key != Timeout));
+        QueryBuilder query = new(request.Query.Where(pair => pair.Key is not (Timeout or FormerTimeout)));
         using MemoryStream body = new();
         await request.Body.CopyToAsync(body, context.RequestAborted).ConfigureAwait(false);
         string path = new PathString($"/meshnet/{context.GetRouteValue("path")}").ToUriComponent();
-        return (new HostQuestion(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()), ReadTimeout(request.Query[Timeout]));
+        HostQuestion question = new(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()) { RequestId = context.TraceIdentifier };
+        return (question, ReadTimeout((string?)request.Query[Timeout] ?? request.Query[FormerTimeout]));
     }
 
     private static TimeSpan ReadTimeout(string? text)
@@ -72,7 +80,7 @@ public static class HostsRoutes
         {
             TimeSpan timeout = HoconReader.FromValue(Timeout, text, "the query").GetTimeSpan(Timeout, allowInfinite: false);
             return timeout > TimeSpan.Zero && timeout <= TimeoutMax ? timeout
-                : throw ControlException.BadRequest($"the timeout 'patience={text}' is out of range: give a duration up to {TimeoutMax.TotalSeconds:0}s, for example 2s");
+                : throw ControlException.BadRequest($"the timeout '{text}' is out of range: give a duration up to {TimeoutMax.TotalSeconds:0}s, for example 2s");
         }
         catch (HoconException error)
         {

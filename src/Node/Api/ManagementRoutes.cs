@@ -9,24 +9,34 @@ using Microsoft.AspNetCore.Routing;
 
 namespace MeshNet.Node.Api;
 
-/// <summary>MeshNet's own routes, under /meshnet. Over TCP, write routes need a <see cref="WritePermission"/>. openapi.json describes each.</summary>
+/// <summary>MeshNet's own routes, under /meshnet. Over TCP, write routes need a <see cref="WritePermission"/>.</summary>
 public static class ManagementRoutes
 {
+    private static readonly RouteParameter s_network = new("name", "A network's name or id", "demo");
+
     public static void MapReading(IEndpointRouteBuilder routes, IMeshControl control)
     {
-        Get(routes, "/meshnet/status", ModelJson.Default.StatusReport, context => control.StatusAsync(context.RequestAborted));
-        Get(routes, "/meshnet/nodes", ModelJson.Default.NodeRowArray, context => NodesAsync(control, context.RequestAborted));
+        Get(routes, "/meshnet/status", ModelJson.Default.StatusReport, context => control.StatusAsync(context.RequestAborted))
+            .Describe("Shows the state of this host and what is wrong");
+        Get(routes, "/meshnet/nodes", ModelJson.Default.NodeRowArray, context => NodesAsync(control, context.RequestAborted))
+            .Describe("Lists the hosts");
         Get(routes, "/meshnet/epoch", ModelJson.Default.EpochRow, async context =>
-            Rows.Epoch(await control.AskAsync<EpochReport>(GetEpoch.Instance, context.RequestAborted).ConfigureAwait(false)));
+            Rows.Epoch(await control.AskAsync<EpochReport>(GetEpoch.Instance, context.RequestAborted).ConfigureAwait(false)))
+            .Describe("Shows the epoch's voters and the progress of host removals");
         Get(routes, "/meshnet/key", ModelJson.Default.KeyStatus, async context =>
-            Rows.Key(await control.AskAsync<KeyReport>(GetKeyReport.Instance, context.RequestAborted).ConfigureAwait(false)));
+            Rows.Key(await control.AskAsync<KeyReport>(GetKeyReport.Instance, context.RequestAborted).ConfigureAwait(false)))
+            .Describe("Shows which key each host uses");
         Get(routes, "/meshnet/networks", ModelJson.Default.NetworkRowArray, async context =>
-            Rows.Networks(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)));
+            Rows.Networks(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
+            .Describe("Lists the networks");
         Get(routes, "/meshnet/networks/{name}", ModelJson.Default.NetworkInspectionArray, async context =>
-            Rows.Inspect(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false), Name(context)));
+            Rows.Inspect(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false), Name(context)))
+            .Describe("Shows a network as Docker does, with the containers of all hosts", s_network);
         Get(routes, "/meshnet/endpoints", ModelJson.Default.EndpointRowArray, async context =>
-            Rows.Endpoints(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)));
-        Get(routes, "/meshnet/vitals", ModelJson.Default.VitalsRow, _ => Task.FromResult(control.Vitals()));
+            Rows.Endpoints(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
+            .Describe("Lists the containers of all hosts");
+        Get(routes, "/meshnet/vitals", ModelJson.Default.VitalsRow, _ => Task.FromResult(control.Vitals()))
+            .Describe("Shows the daemon's uptime, memory and clock");
         Get(
             routes,
             "/meshnet/address-space",
@@ -36,27 +46,38 @@ public static class ManagementRoutes
                 GetAddressSpace request = new(context.Request.Query["network"].ToString());
                 return Rows.Blocks(await control.AskAsync<AddressSpaceReport>(request, context.RequestAborted).ConfigureAwait(false));
             },
-            query: "network");
+            query: "network")
+            .Describe("Shows which host owns which block of addresses",
+                new RouteParameter("network", "A network's name; without it, the pool that automatic subnets come from", "demo"));
         RequestDelegate description = DescribeAsync;
-        routes.MapGet("/meshnet/openapi.json", description);
+        routes.MapGet("/meshnet/openapi.json", description).Returns<JsonElement>().Describe("The OpenAPI description");
     }
 
     public static void MapWriting(IEndpointRouteBuilder routes, IMeshControl control)
     {
         Get(routes, "/meshnet/paths", ModelJson.Default.PathRowArray, async context =>
-            Rows.Paths(await control.PathsAsync(context.RequestAborted).ConfigureAwait(false)));
-        Get(routes, "/meshnet/doctor", ModelJson.Default.DiagnosisArray, context => control.ExamineAsync(context.RequestAborted));
-        Get(routes, "/meshnet/config", ModelJson.Default.SettingRowArray, _ => Task.FromResult(control.Settings()));
+            Rows.Paths(await control.PathsAsync(context.RequestAborted).ConfigureAwait(false)))
+            .Describe("Probes the paths between this host and all others, which takes two seconds");
+        Get(routes, "/meshnet/doctor", ModelJson.Default.DiagnosisArray, context => control.ExamineAsync(context.RequestAborted))
+            .Describe("Runs the checks of meshnet doctor, which takes some seconds");
+        Get(routes, "/meshnet/config", ModelJson.Default.SettingRowArray, _ => Task.FromResult(control.Settings()))
+            .Describe("Lists the effective settings, without secrets");
         Get(routes, "/meshnet/trace/{from}/{to}", ModelJson.Default.TraceEnds, async context =>
         {
             MeshView view = await control.ViewAsync(context.RequestAborted).ConfigureAwait(false);
             return TraceSearch.Find(view, Value(context, "from"), Value(context, "to")).Show(view);
-        });
+        })
+            .Describe("Resolves the two containers of a trace", RouteParameter.From, RouteParameter.To);
         Get(routes, "/meshnet/trace/{from}/{to}/half", ModelJson.Default.TraceHalf, context =>
-            control.TraceAsync(Value(context, "from"), Value(context, "to"), context.RequestAborted));
-        Get(routes, "/meshnet/bridges", ModelJson.Default.BridgeRowArray, context => control.BridgesAsync(context.RequestAborted));
-        Get(routes, "/meshnet/ingress", ModelJson.Default.IngressRowArray, context => control.IngressAsync(context.RequestAborted));
-        Get(routes, "/meshnet/policy", ModelJson.Default.PolicyRowArray, context => control.PolicyAsync(context.RequestAborted));
+            control.TraceAsync(Value(context, "from"), Value(context, "to"), context.RequestAborted))
+            .Describe("Shows this host's half of a trace from a local container", RouteParameter.From, RouteParameter.To)
+            .WithDescription("Takes some seconds if the containers cannot reach each other.");
+        Get(routes, "/meshnet/bridges", ModelJson.Default.BridgeRowArray, context => control.BridgesAsync(context.RequestAborted))
+            .Describe("Lists the exported bridges of all hosts, and whether this host reaches them");
+        Get(routes, "/meshnet/ingress", ModelJson.Default.IngressRowArray, context => control.IngressAsync(context.RequestAborted))
+            .Describe("Lists the ingress ports, and whether they work on this host");
+        Get(routes, "/meshnet/policy", ModelJson.Default.PolicyRowArray, context => control.PolicyAsync(context.RequestAborted))
+            .Describe("Lists this host's containers that have a policy, and the packets denied");
         Get(
             routes,
             "/meshnet/policy/{from}/{to}",
@@ -66,15 +87,32 @@ public static class ManagementRoutes
                 Value(context, "from"),
                 Value(context, "to"),
                 context.Request.Query["port"].ToString()),
-            query: "port");
+            query: "port")
+            .Describe("Says whether one container may connect to another, and why",
+                RouteParameter.From, RouteParameter.To, new("port", "A port of the second container", "53/udp") { IsRequired = true });
         Get(routes, "/meshnet/token", ModelJson.Default.Answer, async context =>
-            new Answer(await control.JoinLineAsync(context.RequestAborted).ConfigureAwait(false)));
-        Post(routes, "/meshnet/init", RequestJson.Default.InitRequest, (request, cancellation) => control.InitAsync(request.Advertise, cancellation));
-        Post(routes, "/meshnet/join", RequestJson.Default.JoinCommand, control.JoinAsync);
-        Post(routes, "/meshnet/nodes/remove", RequestJson.Default.RemoveNodes, control.RemoveNodesAsync);
-        Post(routes, "/meshnet/log-level", RequestJson.Default.LogLevelRequest, (request, _) => Task.FromResult(control.SetLogLevel(request.Level)));
-        Post(routes, "/meshnet/bridges", RequestJson.Default.BridgeRequest, (request, cancellation) => control.ExportBridgeAsync(request.Name, cancellation));
-        Post(routes, "/meshnet/networks", RequestJson.Default.NetworkRequest, (request, cancellation) => CreateAsync(control, request, cancellation));
+            new Answer(await control.JoinLineAsync(context.RequestAborted).ConfigureAwait(false)))
+            .Describe("Returns the command that adds another host; it contains the mesh's secret");
+        MapChanges(routes, control);
+    }
+
+    private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)
+    {
+        Post(routes, "/meshnet/init", RequestJson.Default.InitRequest, """{"Advertise": "192.0.2.10"}""",
+            (request, cancellation) => control.InitAsync(request.Advertise, cancellation))
+            .Describe("Creates a mesh and returns the command that adds another host");
+        Post(routes, "/meshnet/join", RequestJson.Default.JoinCommand, """{"Token": "MNET1-…", "Address": "192.0.2.20"}""", control.JoinAsync)
+            .Describe("Joins this host to a mesh");
+        Post(routes, "/meshnet/nodes/remove", RequestJson.Default.RemoveNodes, """{"Nodes": ["docker-node3"], "AssertOff": false}""", control.RemoveNodesAsync)
+            .Describe("Removes hosts that are gone for good");
+        Post(routes, "/meshnet/log-level", RequestJson.Default.LogLevelRequest, """{"Level": "debug"}""", (request, _) => Task.FromResult(control.SetLogLevel(request.Level)))
+            .Describe("Changes the log level");
+        Post(routes, "/meshnet/bridges", RequestJson.Default.BridgeRequest, """{"Name": "docker0"}""",
+            (request, cancellation) => control.ExportBridgeAsync(request.Name, cancellation))
+            .Describe("Exports a bridge of this host, so that other hosts reach its containers");
+        Post(routes, "/meshnet/networks", RequestJson.Default.NetworkRequest, """{"Name": "demo", "EnableIPv6": true}""",
+            (request, cancellation) => CreateAsync(control, request, cancellation))
+            .Describe("Creates a network and returns its id");
         RequestDelegate remove = async context =>
             await WriteAsync(context, await RemoveAsync(control, context).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
         RequestDelegate withdraw = async context =>
@@ -82,15 +120,13 @@ public static class ManagementRoutes
             await control.AskAsync<Acknowledged>(new WithdrawBridge(Name(context)), context.RequestAborted).ConfigureAwait(false);
             await WriteAsync(context, new Answer($"withdrew {Name(context)}"), ModelJson.Default.Answer).ConfigureAwait(false);
         };
-        routes.MapPost("/meshnet/admin/restart", Change(control.RestartAdminAsync));
-        routes.MapPost("/meshnet/leave", Change(control.LeaveAsync));
-        routes.MapPost("/meshnet/key/rotate", Change(cancellation => RotateAsync(control, cancellation)));
-        routes.MapPost("/meshnet/tunnel/rotate", Change(control.RotateTunnelKeyAsync));
-        routes.MapDelete("/meshnet/networks/{name}", remove);
-        routes.MapDelete("/meshnet/bridges/{name}", withdraw);
-
-        static RequestDelegate Change(Func<CancellationToken, Task<string>> change) => async context =>
-            await WriteAsync(context, await ChangeAsync(context, change).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
+        Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
+        Post(routes, "/meshnet/leave", control.LeaveAsync).Describe("Takes this host out of its mesh");
+        Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
+        Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");
+        routes.MapDelete("/meshnet/networks/{name}", remove).Returns<Answer>().Describe("Deletes a network", s_network with { Description = "A network's name" });
+        routes.MapDelete("/meshnet/bridges/{name}", withdraw).Returns<Answer>()
+            .Describe("Withdraws an exported bridge of this host", new RouteParameter("name", "The bridge's name", "docker0"));
     }
 
     /// <summary>The file is embedded, so it always matches this version.</summary>
@@ -149,12 +185,12 @@ public static class ManagementRoutes
             throw ControlException.BadRequest("the network would carry neither IPv4 nor IPv6: leave out --ipv4=false, or add --ipv6");
         }
 
-        CreateNetwork create = new(request.Name, request.Subnet, request.Internal, labels, options)
+        CreateNetwork create = new(request.Name, AddressText.Subnet(request.Subnet), request.Internal, labels, options)
         {
-            Ipv6 = request.EnableIPv6 ? request.IPv6Subnet : null,
+            Ipv6 = request.EnableIPv6 ? AddressText.Subnet(request.IPv6Subnet) : null,
             LeavesOutIpv4 = !request.EnableIPv4,
-            Range = request.IPRange,
-            Further = request.FurtherSubnets,
+            Range = AddressText.Subnet(request.IPRange),
+            Further = [.. request.FurtherSubnets.Select(AddressText.Subnet)],
             Auxiliary = auxiliary,
         };
         return (await control.AskAsync<NetworkBound>(create, cancellation).ConfigureAwait(false)).Network.ToString();
@@ -167,23 +203,12 @@ public static class ManagementRoutes
             + "'meshnet key status' shows each host's progress, and 'meshnet token' prints the new token when it is in use";
     }
 
-    /// <summary>Handles a command that takes no body.</summary>
-    private static async Task<Answer> ChangeAsync(HttpContext context, Func<CancellationToken, Task<string>> change)
-    {
-        if (context.Request.ContentLength > 0)
-        {
-            throw ControlException.BadRequest($"{context.Request.Path} takes no body");
-        }
-
-        return new Answer(await change(context.RequestAborted).ConfigureAwait(false));
-    }
-
     private static string Name(HttpContext context) => Value(context, "name");
 
     internal static string Value(HttpContext context, string key) => (string?)context.GetRouteValue(key) ?? "";
 
     /// <param name="query">The only query parameter allowed.</param>
-    internal static void Get<T>(IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, Func<HttpContext, Task<T>> work, string query = "")
+    internal static IEndpointConventionBuilder Get<T>(IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, Func<HttpContext, Task<T>> work, string query = "")
     {
         RequestDelegate handler = async context =>
         {
@@ -194,10 +219,11 @@ public static class ManagementRoutes
 
             await WriteAsync(context, await work(context).ConfigureAwait(false), type).ConfigureAwait(false);
         };
-        routes.MapGet(path, handler);
+        return routes.MapGet(path, handler).Returns<T>();
     }
 
-    private static void Post<T>(IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, Func<T, CancellationToken, Task<string>> work)
+    private static IEndpointConventionBuilder Post<T>(
+        IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, string example, Func<T, CancellationToken, Task<string>> work)
         where T : class
     {
         RequestDelegate handler = async context =>
@@ -206,7 +232,22 @@ public static class ManagementRoutes
             Answer answer = new(await work(body, context.RequestAborted).ConfigureAwait(false));
             await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
         };
-        routes.MapPost(path, handler);
+        return routes.MapPost(path, handler).Returns<Answer>().WithMetadata(new RouteBody(typeof(T), example));
+    }
+
+    /// <summary>Maps a command that takes no body.</summary>
+    private static IEndpointConventionBuilder Post(IEndpointRouteBuilder routes, string path, Func<CancellationToken, Task<string>> work)
+    {
+        RequestDelegate handler = async context =>
+        {
+            if (context.Request.ContentLength > 0)
+            {
+                throw ControlException.BadRequest($"{context.Request.Path} takes no body");
+            }
+
+            await WriteAsync(context, new Answer(await work(context.RequestAborted).ConfigureAwait(false)), ModelJson.Default.Answer).ConfigureAwait(false);
+        };
+        return routes.MapPost(path, handler).Returns<Answer>();
     }
 
     private static Task WriteAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>

@@ -18,6 +18,7 @@ internal sealed class RequestFailures(RequestFailed failed)
 
     private async Task GuardAsync(HttpContext context, RequestDelegate next)
     {
+        RequestId.Assign(context);
         try
         {
             await next(context).ConfigureAwait(false);
@@ -32,7 +33,7 @@ internal sealed class RequestFailures(RequestFailed failed)
         }
         catch (Exception error)
         {
-            (int status, string sentence) = Describe(error);
+            (int status, string sentence) = Describe(error, context.TraceIdentifier);
             failed(Name(context), status, error);
             if (context.Response.HasStarted)
             {
@@ -47,9 +48,9 @@ internal sealed class RequestFailures(RequestFailed failed)
 
     /// <summary>Describes a request for the log. Clients on the unix socket have no address.</summary>
     private static string Name(HttpContext context) =>
-        $"{context.Request.Method} {context.Request.Path}{(context.Connection.RemoteIpAddress is { } sender ? $" from {sender}" : "")}";
+        $"{context.Request.Method} {context.Request.Path}{(context.Connection.RemoteIpAddress is { } sender ? $" from {sender}" : "")} (request {context.TraceIdentifier})";
 
-    private static (int Status, string Sentence) Describe(Exception error) => error switch
+    private static (int Status, string Sentence) Describe(Exception error, string id) => error switch
     {
         ControlException refused => (refused.Status, refused.Message),
         BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } =>
@@ -58,7 +59,7 @@ internal sealed class RequestFailures(RequestFailed failed)
         AskTimeoutException => (StatusCodes.Status504GatewayTimeout, "a part of the daemon timed out: see 'meshnet status' for which, and the daemon's log for why"),
         StoreException refused => (StatusCodes.Status503ServiceUnavailable, refused.Message),
         _ => (StatusCodes.Status500InternalServerError,
-            $"the daemon failed because of a bug ({error.GetType().Name}: {error.Message}): see its log, and please report it"),
+            $"the daemon failed because of a bug ({error.GetType().Name}: {error.Message}): see request {id} in its log, and please report it"),
     };
 
     /// <summary>The message for a request that routing itself rejected.</summary>
@@ -79,7 +80,7 @@ internal sealed class RequestFailures(RequestFailed failed)
         HttpResponse response = context.Response;
         PathString path = context.Request.Path;
         response.StatusCode = status;
-        if (path.StartsWithSegments("/cluster", StringComparison.Ordinal) || path.StartsWithSegments("/bootstrap", StringComparison.Ordinal))
+        if (ClusterRoutes.IsAkkaRoute(path))
         {
             return response.WriteAsJsonAsync(new ClusterMessage(sentence), ClusterJson.Sentences.ClusterMessage, cancellationToken: context.RequestAborted);
         }

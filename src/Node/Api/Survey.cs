@@ -27,17 +27,23 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     public void Map(IEndpointRouteBuilder routes)
     {
         ManagementRoutes.Get(routes, "/meshnet/survey/problems", ModelJson.Default.ProblemRowArray, context =>
-            _problems.GetAsync("", () => ProblemsAsync(context.RequestAborted), context.RequestAborted));
+            _problems.GetAsync("", () => ProblemsAsync(context.RequestAborted), context.RequestAborted))
+            .Describe("Lists the problems of all hosts")
+            .WithDescription("Cached: the hosts are queried at most every 4 s, however many clients ask.");
         ManagementRoutes.Get(routes, "/meshnet/survey/ways/{host}", ModelJson.Default.PathRowArray, context =>
         {
             string host = ManagementRoutes.Value(context, "host");
             return _paths.GetAsync(host, () => ProbePathsAsync(host, context.RequestAborted), context.RequestAborted);
-        });
+        })
+            .Describe("Shows which paths between a host and all others are open", new RouteParameter("host", "The host's name or id", "docker-node1"))
+            .WithDescription("Cached for 50 s. A probe takes two seconds, and one host is probed at a time. Empty if the host does not respond.");
         ManagementRoutes.Get(routes, "/meshnet/survey/trace/{from}/{to}", ModelJson.Default.TraceReport, context =>
         {
             (string from, string to) = (ManagementRoutes.Value(context, "from"), ManagementRoutes.Value(context, "to"));
             return _traces.GetAsync($"{from}/{to}", () => TraceAsync(from, to, context.RequestAborted), context.RequestAborted);
-        });
+        })
+            .Describe("Traces the path between two containers and names the first fault", RouteParameter.From, RouteParameter.To)
+            .WithDescription("One trace runs at a time. Takes some seconds if the containers cannot reach each other.");
     }
 
     public void Dispose()

@@ -60,7 +60,7 @@ internal sealed class WritePermission(ManagementSettings settings)
             && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(given[Scheme.Length..]), Encoding.UTF8.GetBytes(token));
     }
 
-    private sealed class Needed
+    internal sealed class Needed
     {
         public static readonly Needed Instance = new();
     }

@@ -5,7 +5,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary>The <c>--all</c> and <c>--patience</c> options of commands that can query every host, and the output of such commands.</summary>
+/// <summary>The <c>--all</c> and <c>--timeout</c> options of commands that can query every host, and the output of such commands.</summary>
 internal sealed class AllHosts
 {
     private readonly Option<bool> _all = new("--all") { Description = "Query every host of the mesh; exit code 1 if one is unreachable or unhealthy" };
@@ -25,7 +25,7 @@ internal sealed class AllHosts
     /// <exception cref="CliException">A timeout was given without <c>--all</c>.</exception>
     public bool AreAsked(ParseResult parsed) => parsed.GetValue(_all)
         || (parsed.GetResult(_timeout) is { Implicit: false }
-            ? throw new CliException("--patience is the timeout for other hosts: add --all to query them, or leave it out")
+            ? throw new CliException("--timeout is the timeout for other hosts: add --all to query them, or leave it out")
             : false);
 
     /// <summary>Shows the rows of this host, or with <c>--all</c> those of every host below its name.</summary>

@@ -18,7 +18,7 @@ internal static class HostReplies
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
 
     public static Option<string> Timeout(string defaultValue, string description) =>
-        new("--patience") { Description = description, DefaultValueFactory = _ => defaultValue };
+        new("--timeout", "--patience") { Description = description, DefaultValueFactory = _ => defaultValue };
 
     /// <exception cref="CliException">The text is not a valid timeout.</exception>
     public static TimeSpan ReadTimeout(string text)
@@ -26,7 +26,7 @@ internal static class HostReplies
         TimeSpan timeout;
         try
         {
-            timeout = HoconReader.FromValue("patience", text, "--patience").GetTimeSpan("patience", allowInfinite: false);
+            timeout = HoconReader.FromValue("timeout", text, "--timeout").GetTimeSpan("timeout", allowInfinite: false);
         }
         catch (HoconException)
         {
@@ -35,7 +35,7 @@ internal static class HostReplies
 
         return timeout > TimeSpan.Zero && timeout <= TimeoutMax
             ? timeout
-            : throw new CliException($"--patience is '{text}': give a time up to 1m, for example 500ms or 2s");
+            : throw new CliException($"--timeout is '{text}': give a time up to 1m, for example 500ms or 2s");
     }
 
     /// <returns>One reply for each host, in order of arrival.</returns>

@@ -7,4 +7,5 @@ namespace MeshNet.Node.Contracts;
 public sealed record BridgeRow(string Name, string Host, string Subnet, [property: JsonPropertyName("Trouble")] string Error);
 
 /// <summary>Which bridge of this host to export.</summary>
+/// <param name="Name">An interface of this host, such as <c>docker0</c>.</param>
 public sealed record BridgeRequest(string Name);

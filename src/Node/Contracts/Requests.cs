@@ -3,6 +3,7 @@ namespace MeshNet.Node.Contracts;
 /// <param name="Advertise">The address that other hosts reach this one at, with an optional port; empty: chosen by the default route.</param>
 public sealed record InitRequest(string Advertise = "");
 
+/// <param name="Token">From <c>meshnet token</c> on a host of the mesh.</param>
 /// <param name="Address">Any member's address, with or without a port.</param>
 /// <param name="Replace">The name or id of this machine's former member, which is removed and asserted off; or empty.</param>
 public sealed record JoinCommand(string Token, string Address, string Advertise = "", string Replace = "");

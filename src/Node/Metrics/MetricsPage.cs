@@ -15,7 +15,7 @@ internal sealed class MetricsPage(IMeshControl control) : IDisposable
     public void Map(IEndpointRouteBuilder routes)
     {
         RequestDelegate serve = context => ServeAsync(context, routes);
-        routes.MapGet("/metrics", serve);
+        routes.MapGet("/metrics", serve).Returns<string>("text/plain").Describe("Prometheus metrics");
     }
 
     public void Dispose() => _exporter?.Dispose();

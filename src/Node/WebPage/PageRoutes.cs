@@ -31,8 +31,9 @@ internal static class PageRoutes
     {
         RequestDelegate start = SendStartAsync;
         RequestDelegate file = context => SendAsync(context, (string)context.GetRouteValue("file")!);
-        routes.MapGet(Path, start);
-        routes.MapGet($"{Path}/{{file}}", file);
+        routes.MapGet(Path, start).Returns<string>("text/html").Describe("The web page");
+        routes.MapGet($"{Path}/{{file}}", file).Returns<string>("text/javascript")
+            .Describe("A static file of the web page", new RouteParameter("file", "Its name", "main.js"));
     }
 
     /// <summary>The page uses relative URLs for its files and API calls, so that it works behind a reverse proxy.</summary>

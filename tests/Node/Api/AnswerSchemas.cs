@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using System.Xml.Linq;
 using Json.Schema;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
@@ -15,8 +16,11 @@ internal static class AnswerSchemas
 {
     private const string Place = "#/components/schemas/";
 
-    /// <summary>What a person may add to a schema.</summary>
-    private static readonly string[] s_remarks = ["description", "examples", "enum", "format"];
+    /// <summary>The doc comments of the contracts' properties, by type and property.</summary>
+    private static readonly Dictionary<string, string> s_comments = new[] { typeof(ManagementServer), typeof(MeshView) }
+        .SelectMany(type => XDocument.Load(Path.ChangeExtension(type.Assembly.Location, "xml")).Descendants("member"))
+        .Where(member => member.Attribute("name")!.Value.StartsWith("P:", StringComparison.Ordinal) && member.Element("summary") is not null)
+        .ToDictionary(member => member.Attribute("name")!.Value[2..], member => Markdown(member.Element("summary")!));
 
     private static readonly Dictionary<string, JsonTypeInfo> s_types = typeof(ManagementServer).Assembly.GetTypes()
         .Where(type => type.IsSubclassOf(typeof(JsonSerializerContext)) && IsOfApi(type))
@@ -31,26 +35,17 @@ internal static class AnswerSchemas
     public static JsonNode Of(string name)
     {
         Assert.True(s_types.TryGetValue(name, out JsonTypeInfo? type), $"openapi.json refers to {name}, which no JsonSerializerContext of the management API knows");
-        return type.GetJsonSchemaAsNode(new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = (context, schema) => Transform(context, schema) });
-    }
-
-    /// <summary>A schema without its remarks.</summary>
-    public static JsonNode? Bare(JsonNode? schema)
-    {
-        if (schema?.DeepClone() is not JsonObject bare)
+        JsonNode whole = type.GetJsonSchemaAsNode(new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = (context, schema) => Transform(context, schema) });
+        foreach (JsonPropertyInfo property in type.Properties)
         {
-            return schema?.DeepClone();
+            if (whole["properties"]![property.Name] is JsonObject schema
+                && s_comments.TryGetValue($"{type.Type.FullName}.{((MemberInfo)property.AttributeProvider!).Name}", out string? comment))
+            {
+                schema["description"] = comment;
+            }
         }
 
-        s_remarks.ToList().ForEach(remark => bare.Remove(remark));
-        foreach (string key in bare.Select(part => part.Key).ToArray())
-        {
-            bare[key] = key == "properties"
-                ? new JsonObject(bare[key]!.AsObject().Select(property => KeyValuePair.Create(property.Key, Bare(property.Value))))
-                : Bare(bare[key]);
-        }
-
-        return bare;
+        return whole;
     }
 
     /// <summary>What of a text does not fit a schema of the document; a field that is not described does not either.</summary>
@@ -68,6 +63,13 @@ internal static class AnswerSchemas
         return results.IsValid ? "" : string.Join('\n', results.Details.Where(detail => detail.HasErrors)
             .Select(detail => $"{detail.InstanceLocation}: {string.Join(", ", detail.Errors!.Values)}"));
     }
+
+    private static string Markdown(XElement comment) => string.Join(' ', string.Concat(comment.Nodes().Select(node => node switch
+    {
+        XElement { IsEmpty: true } reference => $"`{reference.FirstAttribute!.Value.Split('(')[0].Split('.')[^1]}`",
+        XElement code => $"`{code.Value}`",
+        _ => ((XText)node).Value,
+    })).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
     private static bool LeavesOut(JsonPropertyInfo property) =>
         property.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: true)

@@ -56,7 +56,7 @@ public sealed class HostsRoutesTests : IAsyncLifetime
 
     [Theory]
     [InlineData("/meshnet/hosts/b/status", HttpStatusCode.GatewayTimeout, "b is silent")]
-    [InlineData("/meshnet/all/status?patience=0s", HttpStatusCode.BadRequest, "the timeout 'patience=0s' is out of range")]
+    [InlineData("/meshnet/all/status?timeout=0s", HttpStatusCode.BadRequest, "the timeout '0s' is out of range")]
     [InlineData("/meshnet/all/status?patience=2h", HttpStatusCode.BadRequest, "up to 60s")]
     [InlineData("/meshnet/all/status?patience=soon", HttpStatusCode.BadRequest, "soon")]
     public async Task What_cannot_be_done_is_said(string path, HttpStatusCode status, string sentence)

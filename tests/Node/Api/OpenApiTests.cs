@@ -1,23 +1,13 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using MeshNet.Architecture.Tests;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using Microsoft.OpenApi.Reader;
 
 namespace MeshNet.Node.Tests.Api;
 
-/// <summary>
-/// src/Node/Api/openapi.json describes what is served, all of it, and nothing else. A failure prints what to put into the file;
-/// only the sentences in it are yours to write.
-/// </summary>
-public sealed partial class OpenApiTests : IAsyncLifetime
+/// <summary>src/Node/Api/openapi.json is what the code generates, and describes what is served.</summary>
+public sealed class OpenApiTests : IAsyncLifetime
 {
-    private static readonly JsonSerializerOptions s_indented = new() { WriteIndented = true };
-
-    private static readonly JsonObject s_document =
-        JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Api", "openapi.json")))!.AsObject();
+    private static readonly JsonObject s_document = JsonNode.Parse(OpenApiFile.Text)!.AsObject();
 
     private Served _served = null!;
 
@@ -35,40 +25,8 @@ public sealed partial class OpenApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Every_route_is_described_and_everything_described_is_a_route()
-    {
-        SortedSet<string> described = [.. Operations().Select(operation => $"{operation.Verb} {operation.Path}")];
-        SortedSet<string> served =
-        [
-            .. _served.Server.Routes.SelectMany(route =>
-                (route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]).Where(verb => verb != "HEAD").Select(verb => $"{verb} {PathOf(route)}")),
-        ];
-
-        Assert.True(
-            described.SetEquals(served),
-            $"openapi.json lacks [{string.Join(", ", served.Except(described))}] and describes [{string.Join(", ", described.Except(served))}], which nobody serves");
-    }
-
-    [Fact]
-    public void Every_schema_is_that_of_the_type_of_its_name()
-    {
-        JsonObject given = s_document["components"]!["schemas"]!.AsObject();
-        SortedDictionary<string, JsonNode> meant = new(StringComparer.Ordinal);
-        Queue<string> names = new(References(s_document["paths"]!).Concat(References(s_document["components"]!["responses"]!)));
-        while (names.TryDequeue(out string? name))
-        {
-            if (!meant.ContainsKey(name))
-            {
-                meant[name] = AnswerSchemas.Of(name);
-                References(meant[name]).ToList().ForEach(names.Enqueue);
-            }
-        }
-
-        JsonObject missing = new(meant.Where(schema => !JsonNode.DeepEquals(AnswerSchemas.Bare(given[schema.Key]), AnswerSchemas.Bare(schema.Value)))
-            .Select(schema => KeyValuePair.Create(schema.Key, (JsonNode?)schema.Value)));
-        Assert.True(missing.Count == 0, $"put these into components.schemas of openapi.json: {missing.ToJsonString(s_indented)}");
-        Assert.Empty(given.Select(schema => schema.Key).Except(meant.Keys));
-    }
+    public void It_is_current() => Assert.True(
+        OpenApiFile.Text == OpenApiGenerator.Generate(_served.Server.Routes), "src/Node/Api/openapi.json is stale: run tests/update-reference");
 
     public static IEnumerable<object[]> Described => Operations().Select(operation => new object[] { operation.Verb, operation.Path });
 
@@ -104,17 +62,6 @@ public sealed partial class OpenApiTests : IAsyncLifetime
         from operation in path.Value!.AsObject()
         select (operation.Key.ToUpperInvariant(), path.Key, operation.Value);
 
-    /// <summary>As the document writes it: a parameter is called the same there, however much of the path it takes.</summary>
-    private static string PathOf(RouteEndpoint route) => Catching().Replace($"/{route.RoutePattern.RawText!.TrimStart('/')}", "{");
-
-    private static IEnumerable<string> References(JsonNode node) => Reference().Matches(node.ToJsonString()).Select(match => match.Groups["name"].Value);
-
     private static JsonNode Resolve(JsonNode response) =>
         response["$ref"] is { } reference ? s_document["components"]!["responses"]![reference.ToString().Split('/')[^1]]! : response;
-
-    [GeneratedRegex(@"\{\*+")]
-    private static partial Regex Catching();
-
-    [GeneratedRegex(@"#/components/schemas/(?<name>\w+)")]
-    private static partial Regex Reference();
 }

@@ -22,7 +22,7 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         _server = await ManagementServer.StartAsync(
-            SocketPath, null, _control, (request, status, cause) => _failed.Add((request, status, cause)));
+            SocketPath, null, _control, (request, status, cause) => _failed.Add((request.Split(" (request ")[0], status, cause)));
         SocketsHttpHandler handler = new()
         {
             ConnectCallback = async (_, cancellation) =>

@@ -43,7 +43,7 @@ public sealed class WritePermissionTests
             Assert.Equal("Bearer", headers.WwwAuthenticate.ToString());
             Assert.Contains("send it as 'Authorization: Bearer", body, StringComparison.Ordinal);
             (string request, _, string cause) = served.Failures[^1];
-            Assert.Equal($"{method} {path} from 127.0.0.1", request);
+            Assert.StartsWith($"{method} {path} from 127.0.0.1", request, StringComparison.Ordinal);
             Assert.DoesNotContain("0123456789", cause, StringComparison.Ordinal);
         }
 
@@ -61,7 +61,7 @@ public sealed class WritePermissionTests
         Assert.Equal(HttpStatusCode.Forbidden, status);
         Assert.Contains("meshnet.management.read-only", body, StringComparison.Ordinal);
         Assert.Empty(served.Control.Commands);
-        Assert.Equal(("POST /meshnet/leave from 127.0.0.1", 403), (served.Failures[^1].Request, served.Failures[^1].Status));
+        Assert.Equal(("POST /meshnet/leave from 127.0.0.1", 403), (served.Failures[^1].Request.Split(" (request ")[0], served.Failures[^1].Status));
     }
 
     [Fact]

@@ -134,9 +134,9 @@ public sealed class AllHostsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--patience is '2 h': give a time up to 1m", "status", "--all", "--patience", "2 h")]
-    [InlineData("--patience is 'soon': give a time up to 1m", "status", "--all", "--patience", "soon")]
-    [InlineData("--patience is 'soon': give a time up to 1m", "node", "ls", "--patience", "soon")]
+    [InlineData("--timeout is '2 h': give a time up to 1m", "status", "--all", "--patience", "2 h")]
+    [InlineData("--timeout is 'soon': give a time up to 1m", "status", "--all", "--patience", "soon")]
+    [InlineData("--timeout is 'soon': give a time up to 1m", "node", "ls", "--timeout", "soon")]
     [InlineData("add --all to query them", "status", "--patience", "2s")]
     [InlineData("name two containers", "trace", "web", "")]
     [InlineData("--gossip-port is for this host only", "doctor", "--all", "--gossip-port", "1")]

@@ -1,9 +1,8 @@
 using System.Text.Json;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Architecture.Tests;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Cli;
-using MeshNet.Protocol.Networks;
+using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Reference;
 
@@ -25,7 +24,7 @@ public sealed class ReferencePageTests
     public void The_network_options_page_is_current() => ReferencePage.Check(
         "network-options.md",
         ReferencePage.Table(
-            ["Option", "Long name", "Meaning"], DriverOptions.Described.Select(option => new[] { $"`{option.Name}`", $"`{option.LongName}`", option.Description })));
+            ["Option", "Long name", "Meaning"], DriverOption.All.Select(option => new[] { $"`{option.Name}`", $"`{option.LongName}`", option.Description })));
 
     [Fact]
     public void The_labels_page_is_current() => ReferencePage.Check(
@@ -37,7 +36,7 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_http_page_is_current()
     {
-        using JsonDocument openApi = JsonDocument.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Api", "openapi.json")));
+        using JsonDocument openApi = JsonDocument.Parse(OpenApiFile.Text);
         IEnumerable<string[]> routes = openApi.RootElement.GetProperty("paths").EnumerateObject().OrderBy(path => path.Name, StringComparer.Ordinal)
             .SelectMany(path => path.Value.EnumerateObject().Select(method => Route(method.Name.ToUpperInvariant(), path.Name, method.Value)));
 

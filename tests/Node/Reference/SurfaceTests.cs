@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Architecture.Tests;
 using MeshNet.Node.Cli;
-using MeshNet.Protocol.Networks;
+using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Reference;
 
@@ -12,7 +12,7 @@ namespace MeshNet.Node.Tests.Reference;
 public sealed class SurfaceTests
 {
     /// <summary><c>OpenApiTests</c> holds this description against the server.</summary>
-    private readonly JsonNode _openApi = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Node", "Api", "openapi.json")))!;
+    private readonly JsonNode _openApi = JsonNode.Parse(OpenApiFile.Text)!;
 
     [Fact]
     public void No_command_or_flag_is_lost() => Surface.Check("commands.txt", Usages(CommandTree.Create(), "meshnet"));
@@ -22,7 +22,7 @@ public sealed class SurfaceTests
 
     [Fact]
     public void No_label_or_network_option_is_lost() => Surface.Check("docker.txt", LabelNames.All.Select(label => $"--label {label.Name}")
-        .Concat(DriverOptions.Described.SelectMany(option => new[] { $"--opt {option.Name}", $"--opt {option.LongName}" })));
+        .Concat(DriverOption.All.SelectMany(option => new[] { $"--opt {option.Name}", $"--opt {option.LongName}" })));
 
     [Fact]
     public void No_route_parameter_or_json_field_is_lost() => Surface.Check("http.txt", _openApi["paths"]!.AsObject().SelectMany(

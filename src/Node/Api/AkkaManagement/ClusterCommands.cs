@@ -20,10 +20,18 @@ public static class ClusterCommands
         RequestDelegate prepare = PrepareAsync;
         RequestDelegate put = context => CommandAsync(context, control, () => OperationAsync(context));
         RequestDelegate delete = context => CommandAsync(context, control, () => Task.FromResult(Leave));
-        routes.MapPost("/cluster/members", join);
-        routes.MapPut("/cluster", prepare);
-        routes.MapPut(ClusterRoutes.MemberPath, put);
-        routes.MapDelete(ClusterRoutes.MemberPath, delete);
+        routes.MapPost("/cluster/members", join).Returns<ClusterMessage>().Describe(
+            "Joins this host to a mesh",
+            new("address", "Of any member", "akka://meshnet@192.0.2.20:7947") { IsFormField = true },
+            new("token", "The mesh's join token, from `meshnet token`", "MNET1-…") { IsFormField = true });
+        routes.MapPut("/cluster", prepare).Returns<ClusterMessage>(status: StatusCodes.Status400BadRequest).Describe(
+            "Always refused: a mesh needs no preparation for a full shutdown",
+            new RouteParameter("operation", "`prepare-for-full-shutdown`", "prepare-for-full-shutdown") { IsFormField = true });
+        routes.MapPut(ClusterRoutes.MemberPath, put).Returns<ClusterMessage>()
+            .Describe("Makes this host leave, or removes another one for good",
+                ClusterRoutes.MemberAddress, new("operation", $"`{Down}` or `{Leave}`", Leave) { IsFormField = true })
+            .WithDescription("Down is `meshnet node rm`, and is refused while that host is reachable.");
+        routes.MapDelete(ClusterRoutes.MemberPath, delete).Returns<ClusterMessage>().Describe("Makes this host leave", ClusterRoutes.MemberAddress);
     }
 
     /// <summary>Unlike Akka, which lets any reachable node join, a mesh requires its token.</summary>

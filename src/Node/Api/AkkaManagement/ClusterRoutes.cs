@@ -22,6 +22,8 @@ public static class ClusterRoutes
 
     private const string Ready = "ready";
 
+    internal static readonly RouteParameter MemberAddress = new("address", "`akka://meshnet@HOST:PORT` or `meshnet@HOST:PORT`", "akka://meshnet@192.0.2.10:7947");
+
     /// <summary>As in Akka. Proxies close idle connections after about a minute.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(10);
 
@@ -33,13 +35,15 @@ public static class ClusterRoutes
         RequestDelegate seeds = context => SeedsAsync(context, control);
         RequestDelegate ready = context => ReadyAsync(context, control);
         RequestDelegate alive = _ => Task.CompletedTask;
-        routes.MapGet("/cluster/members", members);
-        routes.MapGet(MemberPath, member);
-        routes.MapGet("/cluster/domain-events", events).AsStream();
-        routes.MapGet("/bootstrap/seed-nodes", seeds);
-        routes.MapGet("/ready", ready);
-        routes.MapGet("/health", ready);
-        routes.MapGet("/alive", alive);
+        routes.MapGet("/cluster/members", members).Returns<ClusterMembers>().Describe("Lists the members");
+        routes.MapGet(MemberPath, member).Returns<ClusterMember>().Describe("Shows a member", MemberAddress);
+        routes.MapGet("/cluster/domain-events", events).AsStream().Returns<string>(EventRoutes.StreamType)
+            .Describe("Streams membership events in Akka's format", new RouteParameter("type", "Event types or groups; default: all", "MemberEvent") { Type = "array" })
+            .WithDescription("Server-sent events: first the current state, then each change. An idle stream gets a comment every 10 s. A slow client is disconnected.");
+        routes.MapGet("/bootstrap/seed-nodes", seeds).Returns<SeedNodes>().Describe("Lists members that a new host can join");
+        routes.MapGet("/ready", ready).Describe("Readiness check: 200 while this host is in a mesh and accepts work, otherwise 500");
+        routes.MapGet("/health", ready).Describe("The same as /ready");
+        routes.MapGet("/alive", alive).Describe("Liveness check: 200 while the daemon responds");
     }
 
     private static async Task MembersAsync(HttpContext context, IMeshControl control)
@@ -87,6 +91,10 @@ public static class ClusterRoutes
             return changes.Select(happened => new StreamedEvent(happened.Type, JsonSerializer.Serialize(happened, ClusterJson.Default.DomainEvent)));
         }).ConfigureAwait(false);
     }
+
+    /// <summary>These routes report errors in Akka's format.</summary>
+    internal static bool IsAkkaRoute(PathString path) =>
+        path.StartsWithSegments("/cluster", StringComparison.Ordinal) || path.StartsWithSegments("/bootstrap", StringComparison.Ordinal);
 
     /// <summary>Health checks get a status code and a line of plain text.</summary>
     internal static bool IsHealthCheck(PathString path) => path.Value is "/ready" or "/health" or "/alive";
