@@ -60,7 +60,7 @@ public sealed class ConfigTests
         Assert.Throws<HoconException>(() => Sample.GetTimeSpan("text"));
         Assert.Throws<HoconException>(() => Sample.GetStringList("text"));
         Assert.Throws<HoconException>(() => Sample.GetStringList("nested"));
-        Assert.Equal("sample:6:15: numbers[1] is a list, but must be a text",
+        Assert.Equal("sample:6:15: numbers[1] is a list, but must be a string",
             Assert.Throws<HoconException>(() => Sample.GetStringList("numbers")).Message);
         Assert.Throws<HoconException>(() => Sample.GetString("a..b"));
         Assert.Throws<HoconException>(() => Sample.GetString("a=b"));
