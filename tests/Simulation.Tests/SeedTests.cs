@@ -9,12 +9,15 @@ public sealed class SeedTests
 {
     private const int Nodes = 9;
 
-    [Fact]
-    public void Thirty_histories_hold_every_invariant()
+    /// <summary>A small mesh loses its majority or its last copy of a record sooner, and costs a third as much.</summary>
+    [Theory]
+    [InlineData(Nodes, 10)]
+    [InlineData(3, 20)]
+    public void Histories_hold_every_invariant(int nodes, int seeds)
     {
-        Tally tally = SeedRunner.Run(1, seeds: 30, Nodes, Broken.None, jobs: 2, outcome => outcome.Violation is not null);
+        Tally tally = SeedRunner.Run(1, seeds, nodes, Broken.None, jobs: 2, outcome => outcome.Violation is not null);
         Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
-        Assert.Equal(30, tally.Seeds);
+        Assert.Equal(seeds, tally.Seeds);
     }
 
     /// <summary>Seeds that once found a violation.</summary>
@@ -68,7 +71,7 @@ public sealed class SeedTests
     private static ulong[] Hashes(int jobs)
     {
         SortedDictionary<ulong, ulong> hashes = [];
-        SeedRunner.Run(1, seeds: 6, nodes: 5, Broken.None, jobs, outcome =>
+        SeedRunner.Run(1, seeds: 6, nodes: 3, Broken.None, jobs, outcome =>
         {
             hashes.Add(outcome.Seed, outcome.Hash);
             return false;

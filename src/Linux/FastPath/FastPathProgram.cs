@@ -140,7 +140,7 @@ internal static class FastPathProgram
     }
 
     /// <summary>
-    /// R0: whether the container has a network policy. Its rules check only a TCP connection's SYN and pass the rest. They must see all other packets,
+    /// Leaves in R0 whether the container has a network policy. Its rules check only a TCP connection's SYN and pass the rest. They must see all other packets,
     /// including those that the container sends, to know which replies to allow.
     /// </summary>
     private static void CheckPolicy(BpfAssembler code, string whose)

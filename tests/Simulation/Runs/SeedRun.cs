@@ -63,9 +63,9 @@ internal sealed class SeedRun
     {
         ComeTogether(_menu.Has(Fault.LateJoins) ? (_world.Hosts.Count + 1) / 2 : _world.Hosts.Count);
         Workload workload = new(_world, _random.Child("workload"));
-        Error error = new(_world, _menu, workload, _random.Child("trouble"));
-        Live(workload, error);
-        error.Heal();
+        FaultInjector faults = new(_world, _menu, workload, _random.Child("trouble"));
+        Live(workload, faults);
+        faults.Heal();
         ComeToRest(workload);
         if (!_menu.Has(Fault.Rollbacks))
         {
@@ -87,18 +87,18 @@ internal sealed class SeedRun
         }
     }
 
-    private void Live(Workload workload, Error error)
+    private void Live(Workload workload, FaultInjector faults)
     {
         _world.Pass(TimeSpan.FromSeconds(1));
         workload.CreateNetwork(_world.Hosts[_random.Next(_world.Hosts.Count)].Engine, "net0", "172.30.2.0/24");
         _world.Pass(TimeSpan.FromSeconds(1));
-        error.Begin();
+        faults.Begin();
         TimeSpan end = _world.Now + TroubleTime;
         TimeSpan nextLook = _world.Now;
         while (_world.Now < end)
         {
             workload.Act();
-            error.Act();
+            faults.Act();
             _world.Pass(TimeSpan.FromMilliseconds(20 + _random.Next(300)));
             if (_world.Now >= nextLook)
             {

@@ -6,7 +6,7 @@ using MeshNet.Simulation.Runs;
 namespace MeshNet.Simulation.Faults;
 
 /// <summary>Lets the faults of a menu happen, and takes all of them back at the end.</summary>
-internal sealed class Error(World world, Menu menu, Workload workload, SplitMix64 random)
+internal sealed class FaultInjector(World world, Menu menu, Workload workload, SplitMix64 random)
 {
     /// <summary>Above those of all hosts.</summary>
     private const int FirstNewAddress = 10_000;
