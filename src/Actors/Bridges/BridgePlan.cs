@@ -39,9 +39,6 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
         last.Self != view.Self || last.IsSynced != view.IsSynced || !ReferenceEquals(last.Nodes, view.Nodes) || !ReferenceEquals(last.Bridges, view.Bridges)
         || view.Networks.ChangedSince(last.Networks).Any(id => RoutedNetwork.IsRouted(view.Networks.GetValueOrDefault(id) ?? last.Networks[id]));
 
-    /// <summary>The plan for this host with no bridges and no networks.</summary>
-    public BridgePlan Ended => this with { Own = [], Others = [], Hosts = [], Networks = [] };
-
     public bool IsEmpty => Own.IsEmpty && Others.IsEmpty && Networks.IsEmpty;
 
     public bool Equals(BridgePlan? other) =>

@@ -1,64 +1,49 @@
-using MeshNet.Actors.GatewayBridge;
-
 namespace MeshNet.Actors.Bridges;
 
-/// <summary>Reconciles this host's routes and firewall rules for exported bridges and routed networks. Changes nothing until the replica is synced.</summary>
-public sealed class BridgesActor : ReconcilerActor
+/// <summary>Reconciles this host's routes and firewall rules for exported bridges and routed networks.</summary>
+public sealed class BridgesActor(IBridgeKernel kernel, IActorRef mesh) : Reconciler<BridgePlan>(new("routes", TimeSpan.FromSeconds(10)), mesh)
 {
-    /// <summary>The resync interval: bounds how long drift or a changed underlay route goes unnoticed.</summary>
-    private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10);
+    protected override string Title => "routes";
 
-    private readonly IBridgeKernel _kernel;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly RepairLog _repairs;
-    private BridgePlan? _applied;
-    private BridgeReport _report = BridgeReport.Nothing;
+    /// <summary>A host without a record of its own has either left the mesh, and removes its routes, or has yet to announce itself.</summary>
+    protected override bool IsReady => View is { IsSynced: true } view && (view.Nodes.ContainsKey(view.Self) || Applied is not null || !Faults.IsEmpty);
 
-    /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
-    public BridgesActor(IBridgeKernel kernel, IActorRef mesh)
-        : base(mesh, ResyncInterval)
+    protected override bool IsAffected(MeshView former, MeshView view) => BridgePlan.HasRelevantChange(former, view);
+
+    protected override BridgePlan? Desire() => BridgePlan.Of(View!) is { IsEmpty: false } plan ? plan : null;
+
+    protected override KernelResult Apply(BridgePlan desired) => kernel.Reconcile(desired);
+
+    protected override KernelResult Remove() => kernel.Remove();
+}
+
+/// <summary>This host's routes and firewall rules for exported bridges and routed networks. Operations are idempotent; kernel errors are reported, not thrown.</summary>
+public interface IBridgeKernel : IBlockingAdapter
+{
+    KernelResult Reconcile(BridgePlan plan);
+
+    KernelResult Remove();
+}
+
+public static class BridgeProblems
+{
+    public static readonly ProblemType NoRoute = new("route-unavailable", Severity.Critical, "{reason}", "ip route")
     {
-        _kernel = kernel;
-        _repairs = new("routes", _log);
-        Receive<GetBridges>(_ => Sender.Tell(new BridgesStatus(_report.Faults, _repairs.Count, _repairs.Last)));
-    }
+        Help = "Exported bridges and routed networks need hosts on one L2 segment, and subnets that overlap no other route.",
+    };
 
-    protected override void OnView(MeshView? former, MeshView view)
+    public static readonly ProblemType ExportOutdated = new(
+        "bridge-export-outdated", Severity.Critical, "bridge {bridge} was exported with the subnet {subnet}, which it no longer has", "meshnet bridge export {bridge}")
     {
-        if (former is null || BridgePlan.HasRelevantChange(former, view))
-        {
-            Follow(resync: false);
-        }
-    }
+        Help = "Other hosts still route the old subnet to this host. Export the bridge again, or end its export with `meshnet bridge withdraw`.",
+    };
 
-    protected override void OnRound() => Follow(resync: true);
-
-    /// <param name="resync">Reconcile even if the plan is unchanged.</param>
-    private void Follow(bool resync)
+    public static readonly ProblemType StrictReversePath = new(
+        "strict-rp-filter",
+        Severity.Critical,
+        "this host uses strict reverse path filtering, so containers on networks with -o mode=routed cannot reply to external clients",
+        "sysctl -w net.ipv4.conf.all.rp_filter=2")
     {
-        // A host that has left the mesh has no plan, and removes its routes and rules.
-        if (View is not { IsSynced: true } view || (BridgePlan.Of(view) ?? _applied?.Ended) is not { } plan)
-        {
-            return;
-        }
-
-        bool wasInSync = plan.Equals(_applied) && _report.Faults.IsEmpty;
-        if (plan.Equals(_applied) && (!resync || plan.IsEmpty))
-        {
-            return;
-        }
-
-        BridgeReport report = _kernel.Reconcile(plan);
-        if (wasInSync && !report.Edits.IsEmpty)
-        {
-            _repairs.Add(report.Edits);
-        }
-
-        foreach (string message in report.Faults.Except(_report.Faults).Select(fault => fault.Message))
-        {
-            _log.Warning("{0}", message);
-        }
-
-        (_applied, _report) = (plan, report);
-    }
+        Help = "Persist the setting in `/etc/sysctl.d`, and restart the containers: they inherit it when they start.",
+    };
 }

@@ -15,10 +15,10 @@ public sealed record DockerOptions
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Back-off for reconnecting to Docker. Short, because a starting dockerd may be waiting for MeshNet.</summary>
-    public Retry Reconnect { get; init; } = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+    public BackOff Reconnect { get; init; } = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
     /// <summary>Back-off for operations that Docker or the mesh refused.</summary>
-    public Retry Again { get; init; } = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
+    public BackOff Again { get; init; } = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
 
     /// <summary>The timeout of one request to another actor.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);

@@ -1,115 +1,99 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// Reconciles this host's kernel with the replica, with one <see cref="NetworkActor"/> per network that has a local endpoint or leftover kernel state. It does nothing
-/// before the first view, so that an empty replica cannot disconnect running containers.
+/// Reconciles the VXLAN port's firewall with the members, and runs one <see cref="NetworkActor"/> per network that has a local endpoint or leftover kernel state. It does
+/// nothing before the first view, so that an empty replica cannot disconnect running containers.
 /// </summary>
-public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
+public sealed class DriverActor : Reconciler<UnderlayGuard>
 {
-    private const string ReconcileTimer = "reconcile";
     private const string ExpireTimer = "expire";
-    private const string GuardTimer = "guard";
 
     private readonly IOverlayKernel _kernel;
     private readonly ISandboxLocator _sandboxes;
     private readonly DriverSettings _settings;
     private readonly IActorRef _mesh;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly SortedDictionary<NetworkId, DriverChild> _children = [];
+    private readonly SortedDictionary<NetworkId, Child> _children = [];
     private readonly WaitingRequests _waiting;
-    private readonly GuardReconciler _guard;
-    private readonly BackOff _guardBackOff;
-    private readonly ResyncQueue _resyncs;
 
     /// <summary>The multicast groups last reported to the mesh, by network.</summary>
     private readonly SortedDictionary<NetworkId, ImmutableArray<MacAddress>> _listening = [];
-    private MeshView? _view;
-    private MeshView? _applied;
-    private bool _viewIsNew;
+
+    /// <summary>The view of the last pass.</summary>
+    private MeshView? _followed;
     private IDisposable? _watch;
-    private DriverCounters _former = new();
     private ImmutableSortedSet<NetworkId> _published = [];
     private long _childCount;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DriverActor(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh)
+        : base(settings.Reconciler(RepairCounters.Guard), mesh)
     {
-        _mesh = mesh;
-        _kernel = kernel;
-        _sandboxes = sandboxes;
-        _settings = settings;
+        (_kernel, _sandboxes, _settings, _mesh) = (kernel, sandboxes, settings, mesh);
         _waiting = new(settings.NetworkTimeout);
-        _guard = new(kernel, _log);
-        _guardBackOff = new(settings.RetryDelayMin, settings.RetryDelayMax);
-        _resyncs = new(ResyncNetwork);
 
-        Receive<MeshView>(OnView);
-        Receive<ApplyView>(_ => Apply());
         Receive<PrepareLink>(request => Route(request.Network, request));
         Receive<AttachLink>(request => Route(request.Network, request));
-        Receive<RemoveLink>(Remove);
-        Receive<ObjectsDeleted>(deleted => _children.GetValueOrDefault(deleted.Network)?.Actor.Tell(deleted));
+        Receive<RemoveLink>(OnRemoveLink);
+        Receive<OverlayChanged>(changed => _children.GetValueOrDefault(changed.Network)?.Actor.Tell(new KernelChanged()));
         Receive<NetworkSnapshot>(OnSnapshot);
-        Receive<NetworkIdle>(OnIdle);
         Receive<Terminated>(OnTerminated);
-        Receive<Reconcile>(_ => OnReconcile());
         Receive<Expire>(_ => OnExpire());
-        Receive<GuardLost>(_ => OnGuardLost());
-        Receive<ResyncGuard>(_ => Guard(_guard.Look));
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _listening.Clear());
         Receive<GetDriverStatus>(_ => Sender.Tell(Status()));
         Receive<CountOverlays>(_ => Sender.Tell(new OverlayCount(_children.Count)));
+
+        // A child is given the view when it is created.
+        Receive<GetMeshView>(_ => { });
     }
+
+    protected override string Title => "the VXLAN port's firewall";
+
+    protected override string Subject => "";
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     public static Props Props(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh) =>
         PropsFactory.Create(() => new DriverActor(kernel, sandboxes, settings, mesh));
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe<MeshView>(Self);
         IActorRef self = Self;
-        _watch = _kernel.Watch(network => self.Tell(new ObjectsDeleted(network)), () => self.Tell(new GuardLost()));
-        Timers.StartPeriodicTimer(ReconcileTimer, new Reconcile(), _settings.ReconcileInterval);
-        // Request the view, so that a restarted actor need not wait for the next change.
-        _mesh.Tell(GetMeshView.Instance);
+        _watch = _kernel.Watch(network => self.Tell(new OverlayChanged(network)), () => self.Tell(new KernelChanged()));
+        base.PreStart();
     }
 
     protected override void PostStop()
     {
         _watch?.Dispose();
-        Context.System.EventStream.Unsubscribe(Self);
+        base.PostStop();
     }
 
     /// <summary>A failed child has hit a bug, so discard its state and rebuild it from the kernel and the view.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
-    /// <summary>Coalesces views: in a large mesh they arrive faster than they can be applied, so only the newest of a burst is.</summary>
-    private void OnView(MeshView view)
-    {
-        _view = view;
-        if (!_viewIsNew)
-        {
-            _viewIsNew = true;
-            Self.Tell(new ApplyView());
-        }
-    }
+    /// <summary>The rules stay until the host is reset, even after it has left the mesh.</summary>
+    protected override UnderlayGuard? Desire() => _followed is { } last && HasSameHosts(last, View!) ? Applied : UnderlayGuard.Of(View!) ?? Applied;
 
-    private void Apply()
+    protected override KernelResult Apply(UnderlayGuard desired) => _kernel.Guard(desired);
+
+    /// <summary>The firewall comes before the overlays, so that a new member's first packet is accepted.</summary>
+    protected override void OnDue(Pass pass)
     {
-        MeshView view = _view!;
-        MeshView? last = _applied;
-        _viewIsNew = false;
-        _applied = view;
-        Guard(() => _guard.Show(view));
-        foreach (NetworkView network in view.Networks.ChangedSince(last?.Networks).Select(view.Networks.GetValueOrDefault).OfType<NetworkView>())
+        if (View is not { } view)
         {
-            if (!_children.ContainsKey(network.Id)
-                && NetworkView.EndpointChanges(last?.Networks.GetValueOrDefault(network.Id), network).Any(change => change.New?.Owner == view.Self))
+            return;
+        }
+
+        Reconcile(pass);
+        MeshView? last = pass == Pass.Periodic ? null : _followed;
+        _followed = view;
+        foreach (NetworkId network in view.Networks.ChangedSince(last?.Networks).Where(network => !_children.ContainsKey(network)))
+        {
+            NetworkView? now = view.Networks.GetValueOrDefault(network);
+            if (last is null ? HasLocals(now) : NetworkView.EndpointChanges(last.Networks.GetValueOrDefault(network), now).Any(change => change.New?.Owner == view.Self))
             {
-                Adopt(network.Id);
+                Adopt(network);
             }
         }
 
@@ -118,7 +102,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
             AdoptLeftOvers();
         }
 
-        foreach ((NetworkId network, DriverChild child) in _children)
+        foreach ((NetworkId network, Child child) in _children)
         {
             child.Show(network, view);
         }
@@ -127,50 +111,30 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         {
             Forward(network, request, asker);
         }
-
-        Publish();
     }
 
-    private void OnGuardLost()
+    protected override void OnSettled()
     {
-        if (!Timers.IsTimerActive(GuardTimer))
+        if (!_published.SequenceEqual(_children.Keys))
         {
-            Timers.StartSingleTimer(GuardTimer, new ResyncGuard(), _settings.LinkEventDelay);
+            _published = [.. _children.Keys];
+            Context.System.EventStream.Publish(new DataPathNetworks(_published));
         }
     }
 
-    private void Guard(Action action)
-    {
-        long repairs = _guard.Counters.Repairs;
-        action();
-        if (_guard.Counters.Repairs > repairs)
-        {
-            PublishRepair("", $"the VXLAN port's firewall rules were changed outside meshnet; repaired: {_guard.LastRepair}");
-        }
-
-        if (_guard.Faults.IsEmpty)
-        {
-            _guardBackOff.Reset();
-        }
-        else if (!Timers.IsTimerActive(GuardTimer))
-        {
-            Timers.StartSingleTimer(GuardTimer, new ResyncGuard(), _guardBackOff.Next());
-        }
-    }
+    private static bool HasSameHosts(MeshView former, MeshView view) =>
+        ReferenceEquals(former.Nodes, view.Nodes) && former.Self == view.Self && former.IsSynced == view.IsSynced;
 
     private void Route(NetworkId network, object request)
     {
-        if (_children.ContainsKey(network) || _view?.Networks.ContainsKey(network) == true)
+        if (_children.ContainsKey(network) || View?.Networks.ContainsKey(network) == true)
         {
             Forward(network, request, Sender);
             return;
         }
 
         _waiting.Add(network, request, Sender, Now);
-        if (!Timers.IsTimerActive(ExpireTimer))
-        {
-            Timers.StartSingleTimer(ExpireTimer, new Expire(), _settings.NetworkTimeout);
-        }
+        StartOnce(ExpireTimer, new Expire(), _settings.NetworkTimeout);
     }
 
     private void Forward(NetworkId network, object request, IActorRef asker)
@@ -181,16 +145,15 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
             return;
         }
 
-        DriverChild child = _children[network];
-        child.Show(network, _view!);
+        Child child = _children[network];
+        child.Show(network, View!);
         child.Requests++;
         child.Actor.Tell(request, asker);
-        Publish();
     }
 
-    private void Remove(RemoveLink request)
+    private void OnRemoveLink(RemoveLink request)
     {
-        if (_children.TryGetValue(request.Network, out DriverChild? child))
+        if (_children.TryGetValue(request.Network, out Child? child))
         {
             child.Requests++;
             child.Actor.Forward(request);
@@ -210,28 +173,28 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
             return null;
         }
 
-        NetworkRecord? record = _view!.Networks.GetValueOrDefault(network)?.Record;
+        NetworkRecord? record = View!.Networks.GetValueOrDefault(network)?.Record;
         NetworkView? rival = record is null ? null : _children.Keys
-            .Select(other => _view.Networks.GetValueOrDefault(other))
+            .Select(other => View.Networks.GetValueOrDefault(other))
             .FirstOrDefault(other => other is not null && other.Record.Vni == record.Vni);
         if (rival is not null)
         {
             string refusal = $"network {record!.Name} has the same VNI, {record.Vni}, as network {rival.Record.Name}, which this host uses: "
                 + $"to use it here, first remove the last container of {rival.Record.Name} on this host";
-            _log.Warning("{0}", refusal);
+            Log.Warning("{0}", refusal);
             return refusal;
         }
 
-        MeshView view = _view;
-        Props props = PropsFactory.Create(() => new NetworkActor(network, view, _kernel, _sandboxes, _settings));
+        Props props = PropsFactory.Create(() => new NetworkActor(network, _kernel, _sandboxes, _settings));
         IActorRef actor = Context.ActorOf(props, $"network-{network.ToShortString()}-{++_childCount}");
         Context.Watch(actor);
-        _children.Add(network, new DriverChild(actor, view));
+        _children.Add(network, new Child(actor));
+        _children[network].Show(network, View);
         return null;
     }
 
     private bool HasLocals(NetworkView? network) =>
-        network is not null && network.Endpoints.Values.Any(endpoint => endpoint.Owner == _view!.Self);
+        network is not null && network.Endpoints.Values.Any(endpoint => endpoint.Owner == View!.Self);
 
     private void AdoptLeftOvers()
     {
@@ -244,23 +207,24 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         }
         catch (IOException exception)
         {
-            _log.Error(exception, "the overlays of this host cannot be listed; retrying at the next reconcile");
+            Log.Error(exception, "the overlays of this host cannot be listed; retrying at the next reconcile");
         }
     }
 
     private void OnSnapshot(NetworkSnapshot snapshot)
     {
-        if (_children.TryGetValue(snapshot.Network, out DriverChild? child) && child.Actor.Equals(Sender))
+        if (!_children.TryGetValue(snapshot.Network, out Child? child) || !child.Actor.Equals(Sender))
         {
-            if (snapshot.Counters.Repairs > (child.Snapshot?.Counters.Repairs ?? 0))
-            {
-                string name = snapshot.Plan?.Name ?? snapshot.Network.ToShortString();
-                PublishRepair(name, $"the kernel state of network {name} was changed outside meshnet; repaired: {snapshot.LastRepair}");
-            }
+            return;
+        }
 
-            child.Snapshot = snapshot;
-            ReportListening(snapshot.Network, snapshot.Groups);
-            _resyncs.Heard(snapshot.Network);
+        child.Status = snapshot.Status;
+        ReportListening(snapshot.Network, snapshot.Groups);
+        if (snapshot.IdleAfter == child.Requests && !HasLocals(View?.Networks.GetValueOrDefault(snapshot.Network)))
+        {
+            Context.Unwatch(child.Actor);
+            Context.Stop(child.Actor);
+            Dismiss(snapshot.Network);
         }
     }
 
@@ -268,7 +232,7 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
     {
         if (!_listening.TryGetValue(network, out ImmutableArray<MacAddress> reported))
         {
-            reported = _view?.Networks.GetValueOrDefault(network)?.Listening.GetValueOrDefault(_view.Self, []) ?? [];
+            reported = View?.Networks.GetValueOrDefault(network)?.Listening.GetValueOrDefault(View.Self, []) ?? [];
         }
 
         if (!reported.SequenceEqual(groups))
@@ -278,65 +242,19 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         }
     }
 
-    private static void PublishRepair(string network, string repair) => Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, network, repair));
-
-    private void OnIdle(NetworkIdle idle)
-    {
-        if (_children.TryGetValue(idle.Network, out DriverChild? child)
-            && child.Actor.Equals(Sender)
-            && child.Requests == idle.Requests
-            && !HasLocals(_view?.Networks.GetValueOrDefault(idle.Network)))
-        {
-            Context.Unwatch(child.Actor);
-            Context.Stop(child.Actor);
-            Dismiss(idle.Network, child);
-        }
-    }
-
     private void OnTerminated(Terminated terminated)
     {
-        foreach ((NetworkId network, DriverChild child) in _children.Where(pair => pair.Value.Actor.Equals(terminated.ActorRef)).ToList())
+        foreach (NetworkId network in _children.Keys.Where(network => _children[network].Actor.Equals(terminated.ActorRef)).ToList())
         {
-            _log.Error("network {0}: its actor failed and is restarted at the next reconcile", network.ToShortString());
-            Dismiss(network, child);
+            Log.Error("network {0}: its actor failed and is restarted at the next reconcile", network.ToShortString());
+            Dismiss(network);
         }
     }
 
-    private void Dismiss(NetworkId network, DriverChild child)
+    private void Dismiss(NetworkId network)
     {
-        _former += child.Snapshot?.Counters ?? new();
         _children.Remove(network);
         _listening.Remove(network);
-        _resyncs.Heard(network);
-        Publish();
-    }
-
-    private void OnReconcile()
-    {
-        if (_view is not { } view)
-        {
-            return;
-        }
-
-        foreach (NetworkView network in view.Networks.Values)
-        {
-            if (!_children.ContainsKey(network.Id) && HasLocals(network))
-            {
-                Adopt(network.Id);
-            }
-        }
-
-        Guard(_guard.Look);
-        AdoptLeftOvers();
-        _resyncs.Begin(_children.Keys);
-        Publish();
-    }
-
-    private bool ResyncNetwork(NetworkId network)
-    {
-        DriverChild? child = _children.GetValueOrDefault(network);
-        child?.Actor.Tell(new ResyncOverlay(IsPeriodic: true));
-        return child is not null;
     }
 
     private void OnExpire()
@@ -347,35 +265,39 @@ public sealed class DriverActor : ReceiveActor, IWithTimers, IBlocks
         }
     }
 
-    private void Publish()
-    {
-        if (!_published.SequenceEqual(_children.Keys))
-        {
-            _published = [.. _children.Keys];
-            Context.System.EventStream.Publish(new DataPathNetworks(_published));
-        }
-    }
-
     private DriverStatus Status()
     {
-        NetworkSnapshot[] snapshots = [.. _children.Values.Select(child => child.Snapshot).OfType<NetworkSnapshot>()];
-        return new(
-            [.. snapshots.Select(snapshot => NetworkStatusBuilder.Build(snapshot, _view))],
-            snapshots.Aggregate(_former + _guard.Counters, (sum, snapshot) => sum + snapshot.Counters))
-        {
-            Guard = _guard.Status(),
-        };
+        RefusedPackets refused = new();
+        KernelResult read = new();
+        read.Try(KernelObject.Rules, "counters", () => refused = _kernel.CountRefused());
+        Record(read);
+        return new([.. _children.Values.Select(child => child.Status).OfType<NetworkStatus>()], refused);
     }
 
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
-    private sealed record ApplyView;
-
-    private sealed record Reconcile;
-
-    private sealed record GuardLost;
-
-    private sealed record ResyncGuard;
+    private sealed record OverlayChanged(NetworkId Network);
 
     private sealed record Expire;
+
+    private sealed class Child(IActorRef actor)
+    {
+        private MeshView? _shown;
+
+        public IActorRef Actor => actor;
+
+        /// <summary>The number of requests forwarded so far.</summary>
+        public long Requests { get; set; }
+
+        public NetworkStatus? Status { get; set; }
+
+        /// <summary>Forwards a view unless the inputs of this network's plan are unchanged.</summary>
+        public void Show(NetworkId network, MeshView view)
+        {
+            if (_shown is null || !HasSameHosts(_shown, view) || !ReferenceEquals(_shown.Networks.GetValueOrDefault(network), view.Networks.GetValueOrDefault(network)))
+            {
+                actor.Tell(view);
+            }
+
+            _shown = view;
+        }
+    }
 }

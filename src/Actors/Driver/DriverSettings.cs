@@ -28,4 +28,6 @@ public sealed record DriverSettings
 
     /// <summary>Use the eBPF fast path, which bypasses the overlay's bridge, if the kernel supports it.</summary>
     public bool HasFastPath { get; init; } = true;
+
+    internal ReconcilerOptions Reconciler(string part) => new(part, ReconcileInterval) { Retry = new(RetryDelayMin, RetryDelayMax), Debounce = LinkEventDelay };
 }

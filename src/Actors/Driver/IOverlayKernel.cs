@@ -11,34 +11,35 @@ public interface IOverlayKernel : IBlockingAdapter
     ImmutableSortedSet<NetworkId> List();
 
     /// <summary>Applies the plan with few edits. Ports are reattached to the bridge, but neither created nor removed.</summary>
-    OverlayReport Reconcile(NetworkPlan plan);
+    KernelResult Reconcile(NetworkPlan plan);
 
     /// <summary>Applies an incremental change in one batch: neighbours, then FDB entries, then removals.</summary>
-    OverlayReport Change(NetworkPlan plan, NetworkChange change);
+    KernelResult Change(NetworkPlan plan, NetworkChange change);
 
     /// <summary>Looks up the routes to other hosts. Read-only.</summary>
     Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts);
 
-    /// <summary>Lists a network's ports; needs no plan.</summary>
-    OverlayReport Inspect(NetworkId network);
+    /// <summary>Reads a network's ports, groups and fast path; needs no plan.</summary>
+    /// <exception cref="IOException">The kernel cannot be read.</exception>
+    OverlayState Inspect(NetworkId network);
 
     /// <summary>Creates a veth whose free end stays in the host namespace, down and under a MeshNet name.</summary>
-    OverlayReport PrepareLink(NetworkPlan plan, OverlayLink link);
+    KernelResult PrepareLink(NetworkPlan plan, OverlayLink link);
 
     /// <summary>Makes a veth whose other end is the first free eth0, eth1, … of a process's namespace, with its address, and up.</summary>
-    OverlayReport AttachLink(NetworkPlan plan, OverlayLink link, int processId);
+    KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId);
 
     /// <summary>Sets the MTU of a link's container end, found by its process, to the overlay's.</summary>
-    OverlayReport FitLink(NetworkPlan plan, OverlayLink link, int processId);
+    KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId);
 
     /// <param name="name">A port's name, <see cref="OverlayLinks.NameOf"/>.</param>
-    OverlayReport RemoveLink(NetworkId network, string name);
+    KernelResult RemoveLink(NetworkId network, string name);
 
     /// <summary>Removes all of an overlay from this host: it tries everything and reports all that failed.</summary>
-    OverlayReport Delete(NetworkId network);
+    KernelResult Delete(NetworkId network);
 
     /// <summary>Atomically restricts the VXLAN port to the members. The rules stay until the host is reset.</summary>
-    OverlayReport Guard(UnderlayGuard guard);
+    KernelResult Guard(UnderlayGuard guard);
 
     /// <summary>The packets dropped since the rules were created.</summary>
     /// <exception cref="IOException">The packet filter cannot be read.</exception>
@@ -48,4 +49,28 @@ public interface IOverlayKernel : IBlockingAdapter
     /// <param name="deleted">In direct mode, also called when the result of <see cref="Survey"/> may have changed.</param>
     /// <param name="unguarded">Called when the VXLAN port's rules are deleted or changed.</param>
     IDisposable Watch(Action<NetworkId> deleted, Action unguarded);
+}
+
+/// <summary>What an overlay's containers and the kernel have done to it.</summary>
+/// <param name="Ports">Sorted by name.</param>
+public sealed record OverlayState(ImmutableArray<OverlayPort> Ports)
+{
+    /// <summary>The sorted MACs of the multicast groups that local containers have joined.</summary>
+    public ImmutableArray<MacAddress> Groups { get; init; } = [];
+
+    /// <summary>Why the eBPF fast path is off; empty if it is on.</summary>
+    public string FastPathError { get; init; } = "";
+}
+
+/// <summary>A veth of ours whose one end is a port of an overlay's bridge.</summary>
+/// <param name="Name">The port's name inside the overlay's namespace, <see cref="OverlayLinks.NameOf"/> of its endpoint.</param>
+/// <param name="IsWaiting">The other end is in the host's namespace, so no container uses it; if false, some sandbox holds it.</param>
+/// <param name="Mtu">The container's MTU; 0 if it was not read.</param>
+public sealed record OverlayPort(string Name, bool IsWaiting, int Mtu = 0);
+
+/// <summary>Finds a running container's namespace when its veth has been deleted behind our back.</summary>
+public interface ISandboxLocator
+{
+    /// <returns>The process id of the container's first process, or null when the container does not run.</returns>
+    Task<int?> FindProcessAsync(string containerId);
 }

@@ -105,7 +105,4 @@ internal sealed class LocalEndpoints
 internal sealed record PortReview(
     ImmutableSortedSet<EndpointId> Missing,
     ImmutableSortedSet<string> Doomed,
-    ImmutableSortedSet<string> Unknown)
-{
-    public static readonly PortReview Nothing = new([], [], []);
-}
+    ImmutableSortedSet<string> Unknown);

@@ -1,255 +1,320 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>Reconciles one overlay on this host with the replica. Level-triggered: every plan comes from the newest view.</summary>
-internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
+/// <summary>Reconciles one overlay on this host with the replica, and makes its containers' veths. Level-triggered: every plan comes from the newest view.</summary>
+internal sealed class NetworkActor : Reconciler<NetworkPlan>
 {
-    private const string RetryTimer = "retry";
-    private const string ResyncTimer = "resync";
     private const string MissingTimer = "missing";
 
     private readonly NetworkId _network;
-    private readonly NetworkKernel _kernel;
+    private readonly IOverlayKernel _kernel;
     private readonly ISandboxLocator _sandboxes;
     private readonly DriverSettings _settings;
     private readonly LocalEndpoints _locals = new();
     private readonly NetworkPlanner _planner = new();
     private NetworkView? _replicated;
     private ImmutableSortedSet<EndpointId> _own = [];
-    private MeshView _view;
-    private bool _viewIsNew;
+    private NetworkPlan? _plan;
+    private OverlayState _state = new([]);
     private long _requests;
-    private ImmutableSortedSet<EndpointId> _missing = [];
+
+    /// <summary>Some veth needs the overlay, although it may have no endpoint.</summary>
+    private bool _hasPorts = true;
+
+    /// <summary>The overlay was compared with the kernel since its ports were last reviewed.</summary>
+    private bool _isReviewDue;
+
+    /// <summary>The local endpoints that the kernel's rules know. A view may show one before its link is created.</summary>
+    private ImmutableSortedSet<EndpointId> _programmed = [];
     private ImmutableSortedSet<EndpointId> _fitting = [];
     private ImmutableSortedSet<string> _unknownPorts = [];
-    private ImmutableSortedDictionary<EndpointId, string> _notes = ImmutableSortedDictionary<EndpointId, string>.Empty;
 
-    public NetworkActor(NetworkId network, MeshView view, IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings)
+    /// <summary>The endpoints without a veth, and why it was not recreated; empty while it may still be a container that is stopping.</summary>
+    private ImmutableSortedDictionary<EndpointId, string> _missing = ImmutableSortedDictionary<EndpointId, string>.Empty;
+
+    public NetworkActor(NetworkId network, IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings)
+        : base(settings.Reconciler(RepairCounters.Networks), mesh: null)
     {
-        _network = network;
-        _view = view;
-        _kernel = new NetworkKernel(network, kernel, Context.GetLogger(), new BackOff(settings.RetryDelayMin, settings.RetryDelayMax));
-        _sandboxes = sandboxes;
-        _settings = settings;
-        Replicate();
-
-        Receive<MeshView>(OnView);
-        Receive<ApplyView>(_ => Step(Apply));
-        Receive<ResyncOverlay>(resync => Step(() => Resync(resync.IsPeriodic)));
-        Receive<ObjectsDeleted>(_ => OnObjectsDeleted());
-        Receive<PrepareLink>(request => Step(() => MakeLink(
-            request.Link, (kernel, plan) => kernel.PrepareLink(plan, request.Link))));
-        Receive<AttachLink>(request => Step(() => MakeLink(
-            request.Link, (kernel, plan) => kernel.AttachLink(plan, request.Link, request.ProcessId))));
-        Receive<RemoveLink>(request => Step(() => Remove(request.Endpoint)));
-        Receive<ConfirmMissing>(_ => Step(Locate));
-        Receive<SandboxFound>(found => Step(() => Reattach(found)));
-        Receive<MisconfiguredFound>(found => Step(() => Fit(found)));
+        (_network, _kernel, _sandboxes, _settings) = (network, kernel, sandboxes, settings);
+        Receive<PrepareLink>(request => MakeLink(request.Link, plan => kernel.PrepareLink(plan, request.Link)));
+        Receive<AttachLink>(request => MakeLink(request.Link, plan => kernel.AttachLink(plan, request.Link, request.ProcessId)));
+        Receive<RemoveLink>(request => OnRemoveLink(request.Endpoint));
+        Receive<ConfirmMissing>(_ => Locate());
+        Receive<SandboxFound>(Reattach);
+        Receive<MisconfiguredFound>(Fit);
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
+    protected override string Title => $"network {Subject}";
 
-    protected override void PreStart() => Step(() => Resync(periodic: false));
+    protected override string Subject => _replicated?.Record.Name ?? Applied?.Name ?? _network.ToShortString();
 
-    /// <summary>Coalesces the views that arrived during a kernel operation into one step.</summary>
-    private void OnView(MeshView view)
+    /// <summary>Without a plan, an overlay that is in use stays as it is.</summary>
+    protected override bool IsReady => _plan is not null || !IsUsed;
+
+    private bool IsUsed => !_locals.Current.IsEmpty || _hasPorts;
+
+    private string NoPlan => _replicated is null ? "the network is no longer in the mesh" : "this host has no VXLAN address in the mesh yet";
+
+    protected override NetworkPlan? Desire() => _plan;
+
+    protected override bool IsSame(NetworkPlan applied, NetworkPlan desired) =>
+        NetworkChange.Between(applied, desired).IsEmpty && !NetworkChange.IsStructural(applied, desired) && _programmed.SequenceEqual(desired.EndpointPorts.Keys);
+
+    protected override KernelResult Apply(NetworkPlan desired)
     {
-        if (!_viewIsNew)
+        KernelResult result = _kernel.Reconcile(desired);
+        (_programmed, _isReviewDue) = ([.. desired.EndpointPorts.Keys], true);
+        if (Applied is null)
         {
-            _viewIsNew = true;
-            Self.Tell(new ApplyView());
+            Log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", _network.ToShortString(), desired.Remotes.Count);
         }
 
-        _view = view;
+        LogChange(desired, NetworkChange.Between(Applied ?? desired, desired));
+        return result;
     }
 
-    /// <summary>Runs a step, then schedules a retry on failure, reports the state, and tells the parent if nothing is left.</summary>
-    private void Step(Action action)
+    protected override KernelResult? Change(NetworkPlan applied, NetworkPlan desired)
     {
-        action();
-        if (_kernel.NeedsRetry && !Timers.IsTimerActive(RetryTimer))
+        if (Faults.Any(fault => fault.Object == KernelObject.Overlay) || NetworkChange.IsStructural(applied, desired))
         {
-            Timers.StartSingleTimer(RetryTimer, new ResyncOverlay(IsPeriodic: false), _kernel.NextRetryDelay());
+            return null;
         }
 
-        Context.Parent.Tell(new NetworkSnapshot(
-            _network, _kernel.Plan, Error(), _kernel.Faults, _unknownPorts, _notes, _kernel.Counters, _kernel.LastRepair)
-        {
-            Groups = _kernel.Groups,
-            FastPathError = _kernel.FastPathError,
-        });
-        if (_kernel.IsAbsent && _locals.IsSettled)
-        {
-            Context.Parent.Tell(new NetworkIdle(_network, _requests));
-        }
+        NetworkChange change = NetworkChange.Between(applied, desired);
+        KernelResult result = change.IsEmpty ? new() : _kernel.Change(desired, change);
+        LogChange(desired, change);
+        return result;
     }
 
-    private void OnObjectsDeleted()
+    protected override KernelResult Remove()
     {
-        if (!Timers.IsTimerActive(ResyncTimer))
+        KernelResult result = _kernel.Delete(_network);
+        (_state, _programmed) = (new([]), []);
+        if (result.Count > 0)
         {
-            Timers.StartSingleTimer(ResyncTimer, new ResyncOverlay(IsPeriodic: false), _settings.LinkEventDelay);
+            Log.Info("network {0}: overlay removed from this host", _network.ToShortString());
         }
+
+        return result;
     }
 
-    private void Apply()
+    /// <summary>Without local endpoints the ports decide whether the overlay stays, so they are reviewed first.</summary>
+    protected override void OnDue(Pass pass)
     {
         Replicate();
         RemoveDoomed();
-        if (_locals.Current.IsEmpty || MakePlan() is not { } plan || !_kernel.TryChange(plan))
+        if (!_locals.Current.IsEmpty)
         {
-            Resync(periodic: false);
+            Follow(pass);
         }
+
+        if (_isReviewDue || pass != Pass.Change || _locals.Current.IsEmpty)
+        {
+            Review(periodic: pass == Pass.Periodic);
+        }
+
+        if (_locals.Current.IsEmpty)
+        {
+            Follow(pass);
+        }
+    }
+
+    protected override IEnumerable<Problem> Problems()
+    {
+        if (!IsReady)
+        {
+            return [DriverProblems.OverlayPending.Raise(Subject, Subject, NoPlan)];
+        }
+
+        return _missing.Where(missing => missing.Value.Length > 0 && _locals.Current.Contains(missing.Key))
+            .Select(missing => DriverProblems.InterfaceMissing.Raise(Name(missing.Key), Subject, Label(missing.Key), missing.Value, Name(missing.Key)))
+            .Concat(_unknownPorts.Select(port => DriverProblems.UnknownLink.Raise(port, Subject, port)))
+            .Concat(_plan?.Withheld.Select(withheld => DriverProblems.EndpointWithheld.Raise(Name(withheld.Key), Subject, Label(withheld.Key), withheld.Value)) ?? []);
+
+        string Name(EndpointId id) => _replicated?.Endpoints.GetValueOrDefault(id)?.Title ?? id.ToShortString();
+
+        string Label(EndpointId id) => RecordOf(id) is { } record ? $"{Name(id)} {_replicated!.Record.TextOf(record.Address)}" : Name(id);
+    }
+
+    /// <summary>Pushes the state to the driver, so that a status request never waits for the kernel.</summary>
+    protected override void OnSettled()
+    {
+        bool isProgrammed = Applied is not null && Faults.IsEmpty && !Problems().Any();
+        bool isIdle = !IsUsed && _locals.IsSettled && Applied is null && Faults.IsEmpty;
+        Context.Parent.Tell(new NetworkSnapshot(
+            _network, new(Subject, isProgrammed, Applied?.Direct, Applied is null ? null : _state.FastPathError), _state.Groups, isIdle ? _requests : null));
     }
 
     private void Replicate()
     {
-        _viewIsNew = false;
-        NetworkView? network = _view.Networks.GetValueOrDefault(_network);
+        NetworkView? network = View?.Networks.GetValueOrDefault(_network);
         foreach (ItemChange<EndpointId, EndpointView> change in NetworkView.EndpointChanges(_replicated, network))
         {
-            _own = change.New?.Owner == _view.Self ? _own.Add(change.Key) : _own.Remove(change.Key);
+            _own = change.New?.Owner == View!.Self ? _own.Add(change.Key) : _own.Remove(change.Key);
         }
 
         _replicated = network;
         _locals.Replicate(_own);
-        _notes = _notes.RemoveRange(_notes.Keys.Where(endpoint => !_locals.Current.Contains(endpoint)));
     }
 
-    private NetworkPlan? MakePlan() => _view.Networks.TryGetValue(_network, out NetworkView? network)
-        ? _planner.Plan(_view, network, _locals.Current, _locals.Claimed, _kernel.Survey)
-        : null;
-
-    private string Error() =>
-        !_view.Networks.ContainsKey(_network) ? "the network is no longer in the mesh" : "this host has no VXLAN address in the mesh yet";
-
-    /// <summary>Compares everything, repairs what differs, and removes the overlay when this host no longer has anything on it.</summary>
-    private void Resync(bool periodic)
+    private void Follow(Pass pass)
     {
-        NetworkPlan? plan = MakePlan();
-        bool isUsed = !_locals.Current.IsEmpty || !_kernel.Inspect().IsEmpty;
-        ImmutableArray<OverlayPort> ports = isUsed && plan is not null ? _kernel.Reconcile(plan) : _kernel.Inspect();
-        PortReview review = _locals.Review(ports, periodic);
-        _unknownPorts = review.Unknown;
-        RemoveDoomed();
-        Suspect(review.Missing);
-        FindMisconfigured(plan, ports);
-        if (_locals.Current.IsEmpty && !_kernel.NeedsRetry && ports.All(port => review.Doomed.Contains(port.Name)))
-        {
-            _kernel.Delete();
-        }
+        _plan = IsUsed && _replicated is not null ? _planner.Plan(View!, _replicated, _locals.Current, _locals.Claimed, _kernel.Survey) : null;
+        Reconcile(pass);
     }
 
-    private void MakeLink(OverlayLink link, Func<IOverlayKernel, NetworkPlan, OverlayReport> make)
+    private bool Inspect()
     {
-        _requests++;
-        EndpointId endpoint = link.Endpoint;
-        bool isNew = !_locals.Current.Contains(endpoint);
-        _locals.Claim(link);
-        NetworkPlan? plan = MakePlan();
-        string? refusal = plan is null ? Error() : _kernel.MakeLink(plan, link, kernel => make(kernel, plan));
-        if (refusal is null)
+        KernelResult read = new();
+        read.Try(KernelObject.Overlay, "ports", () => _state = _kernel.Inspect(_network));
+        return Record(read).Succeeded;
+    }
+
+    /// <summary>Compares the bridge's ports with the local endpoints.</summary>
+    private void Review(bool periodic)
+    {
+        _isReviewDue = false;
+        if (!Inspect())
         {
-            Sender.Tell(new LinkReady(endpoint, OverlayLinks.NameOf(endpoint))
-            {
-                HasMulticast = plan!.Snoops,
-                OtherSubnets = plan.SubnetsBeside(link.Address),
-                Ipv6Gateway = plan.Ipv6Gateway,
-            });
+            _hasPorts = true;
             return;
         }
 
+        PortReview review = _locals.Review(_state.Ports, periodic);
+        _unknownPorts = review.Unknown;
+        _hasPorts = _state.Ports.Any(port => !review.Doomed.Contains(port.Name));
+        RemoveDoomed();
+
+        // A missing veth may belong to a container that is just ending; only one that stays missing is recreated.
+        _missing = review.Missing.ToImmutableSortedDictionary(endpoint => endpoint, endpoint => _missing.GetValueOrDefault(endpoint, ""));
+        if (!_missing.IsEmpty)
+        {
+            StartOnce(MissingTimer, new ConfirmMissing(), _settings.MissingLinkDelay);
+        }
+
+        FindMisconfigured();
+    }
+
+    /// <summary>Applies the plan, then creates a veth. On failure, compares the whole overlay and tries once more.</summary>
+    private void MakeLink(OverlayLink link, Func<NetworkPlan, KernelResult> make)
+    {
+        _requests++;
+        EndpointId endpoint = link.Endpoint;
+        Replicate();
+        bool isNew = !_locals.Current.Contains(endpoint);
+        _locals.Claim(link);
+        Follow(Pass.Change);
+        KernelResult? result = _plan is null ? null : make(_plan);
+        if (result is { Succeeded: false } && !_isReviewDue)
+        {
+            Follow(Pass.Resync);
+            result = make(_plan!);
+        }
+
+        if (result is { Succeeded: true })
+        {
+            Sender.Tell(new LinkReady(endpoint, OverlayLinks.NameOf(endpoint))
+            {
+                HasMulticast = _plan!.Snoops,
+                OtherSubnets = _plan.SubnetsBeside(link.Address),
+                Ipv6Gateway = _plan.Ipv6Gateway,
+            });
+            (_programmed, _missing) = (_programmed.Add(endpoint), _missing.Remove(endpoint));
+            Log.Info("endpoint {0}: its link {1} is on the overlay", endpoint.ToShortString(), OverlayLinks.NameOf(endpoint));
+            if (_isReviewDue)
+            {
+                Review(periodic: false);
+            }
+
+            return;
+        }
+
+        string refusal = result is null
+            ? NoPlan
+            : string.Join("; ", Faults.Where(fault => fault.Object == KernelObject.Overlay).Concat(result.Faults).Select(fault => fault.Message).Distinct());
+        Log.Warning("{0}: {1}", Title, refusal);
         Sender.Tell(new Refused($"the endpoint's interface could not be created on this host: {refusal}"));
+
         // A failed duplicate request must not remove a running container's veth.
         if (isNew)
         {
             _locals.End(endpoint);
         }
 
-        Resync(periodic: false);
+        OnDue(Pass.Resync);
     }
 
     /// <summary>Replies first: deleting a veth takes 16 ms, which should not delay a container's stop.</summary>
-    private void Remove(EndpointId endpoint)
+    private void OnRemoveLink(EndpointId endpoint)
     {
         _requests++;
         Sender.Tell(Acknowledged.Instance);
+        Replicate();
         _locals.End(endpoint);
-        RemoveDoomed();
-        if (_locals.Current.IsEmpty)
-        {
-            Resync(periodic: false);
-        }
+        OnDue(Pass.Change);
     }
 
     private void RemoveDoomed()
     {
         foreach (string port in _locals.Doomed)
         {
-            if (_kernel.RemoveLink(port).Succeeded)
+            _programmed = _programmed.Except(_programmed.Where(endpoint => OverlayLinks.NameOf(endpoint) == port));
+            if (Record(_kernel.RemoveLink(_network, port)).Succeeded)
             {
                 _locals.Removed(port);
             }
         }
     }
 
-    /// <summary>A missing veth may belong to a container that is just ending; only one that stays missing is recreated.</summary>
-    private void Suspect(ImmutableSortedSet<EndpointId> missing)
-    {
-        _missing = missing;
-        _notes = _notes.RemoveRange(_notes.Keys.Where(endpoint => !missing.Contains(endpoint)));
-        if (!missing.IsEmpty && !Timers.IsTimerActive(MissingTimer))
-        {
-            Timers.StartSingleTimer(MissingTimer, new ConfirmMissing(), _settings.MissingLinkDelay);
-        }
-    }
-
     private void Locate()
     {
-        ImmutableSortedSet<EndpointId> suspected = _missing;
-        _missing = _locals.Review(_kernel.Inspect(), periodic: false).Missing;
-        foreach (EndpointId endpoint in _missing.Intersect(suspected))
+        ImmutableSortedSet<EndpointId> stillMissing = Inspect() ? _locals.Review(_state.Ports, periodic: false).Missing : [];
+        _missing = _missing.RemoveRange(_missing.Keys.Where(endpoint => !stillMissing.Contains(endpoint)));
+        foreach (EndpointId endpoint in _missing.Keys)
         {
-            string container = RecordOf(endpoint)?.ContainerId ?? "";
-            if (container.Length == 0)
+            if (RecordOf(endpoint) is not { ContainerId: { Length: > 0 } container })
             {
-                _notes = _notes.SetItem(endpoint, "its interface is gone, and its container is not known yet");
+                _missing = _missing.SetItem(endpoint, "its interface is gone, and its container is not known yet");
                 continue;
             }
 
-            _notes = _notes.SetItem(endpoint, "its interface is gone; looking for its container");
-            _sandboxes.FindProcessAsync(container).PipeTo(
-                Self,
-                success: process => new SandboxFound(endpoint, process, "its container is not running"),
-                failure: exception => new SandboxFound(endpoint, null, $"looking for its container failed: {exception.Message}"));
+            _missing = _missing.SetItem(endpoint, "its interface is gone; looking for its container");
+            Await(
+                _sandboxes.FindProcessAsync(container),
+                process => new SandboxFound(endpoint, process, "its container is not running"),
+                exception => new SandboxFound(endpoint, null, $"looking for its container failed: {exception.Message}"));
         }
     }
 
+    /// <summary>Recreates a veth that was deleted externally.</summary>
     private void Reattach(SandboxFound found)
     {
-        if (!_missing.Contains(found.Endpoint) || RecordOf(found.Endpoint) is not { } record || _kernel.Plan is not { } plan)
+        if (!_missing.ContainsKey(found.Endpoint) || LinkOf(found.Endpoint) is not { } link || Applied is not { } plan)
         {
             return;
         }
 
         if (found.ProcessId is not { } process)
         {
-            _notes = _notes.SetItem(found.Endpoint, $"its interface is gone: {found.Reason}");
+            _missing = _missing.SetItem(found.Endpoint, $"its interface is gone: {found.Reason}");
             return;
         }
 
-        if (_kernel.RepairLink(plan, new(found.Endpoint, record.Address, record.Mac), process))
+        KernelResult result = Record(_kernel.AttachLink(plan, link, process));
+        if (result.Succeeded && Inspect() && _state.Ports.Any(port => port.Name == OverlayLinks.NameOf(found.Endpoint)))
         {
-            _missing = _missing.Remove(found.Endpoint);
-            _notes = _notes.Remove(found.Endpoint);
+            (_programmed, _missing) = (_programmed.Add(found.Endpoint), _missing.Remove(found.Endpoint));
+            if (result.Count > 0)
+            {
+                CountRepair(result);
+            }
         }
     }
 
     /// <summary>Finds containers whose MTU differs from the overlay's, after a change of the network's or the underlay's MTU.</summary>
-    private void FindMisconfigured(NetworkPlan? plan, ImmutableArray<OverlayPort> ports)
+    private void FindMisconfigured()
     {
-        ImmutableSortedSet<string> unfit =
-            [.. ports.Where(port => !port.IsWaiting && port.Carries > 0 && port.Carries != plan?.Mtu).Select(port => port.Name)];
-        if (plan is null || unfit.IsEmpty)
+        HashSet<string> unfit = [.. _state.Ports.Where(port => !port.IsWaiting && port.Mtu > 0 && port.Mtu != _plan?.Mtu).Select(port => port.Name)];
+        if (_plan is null || unfit.Count == 0)
         {
             return;
         }
@@ -259,10 +324,7 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
             if (RecordOf(endpoint) is { ContainerId: { Length: > 0 } container })
             {
                 _fitting = _fitting.Add(endpoint);
-                _sandboxes.FindProcessAsync(container).PipeTo(
-                    Self,
-                    success: process => new MisconfiguredFound(endpoint, process),
-                    failure: _ => new MisconfiguredFound(endpoint, ProcessId: null));
+                Await(_sandboxes.FindProcessAsync(container), process => new MisconfiguredFound(endpoint, process), _ => new MisconfiguredFound(endpoint, null));
             }
         }
     }
@@ -270,17 +332,46 @@ internal sealed class NetworkActor : ReceiveActor, IWithTimers, IBlocks
     private void Fit(MisconfiguredFound found)
     {
         _fitting = _fitting.Remove(found.Endpoint);
-        if (found.ProcessId is { } process && RecordOf(found.Endpoint) is { } record && _kernel.Plan is { } plan)
+        if (found.ProcessId is { } process && LinkOf(found.Endpoint) is { } link && Applied is { } plan)
         {
-            _kernel.FitLink(plan, new(found.Endpoint, record.Address, record.Mac), process);
+            Record(_kernel.FitLink(plan, link, process));
         }
     }
 
-    private EndpointRecord? RecordOf(EndpointId endpoint) => _locals.Current.Contains(endpoint)
-        ? _view.Networks.GetValueOrDefault(_network)?.Endpoints.GetValueOrDefault(endpoint)?.Record
-        : null;
+    /// <summary>Logs the same endpoint id as the endpoint's own host, so that the logs can be correlated.</summary>
+    private void LogChange(NetworkPlan plan, NetworkChange change)
+    {
+        foreach ((uint address, RemoteEndpoint added) in change.Came)
+        {
+            Log.Info("endpoint {0}: {1} is reachable through {2}", added.Endpoint.ToShortString(), plan.AddressOf(address), added.Vtep);
+        }
 
-    private sealed record ApplyView;
+        foreach ((uint address, RemoteEndpoint removed) in change.Went.Where(removed => !change.Came.ContainsKey(removed.Key)))
+        {
+            Log.Info("endpoint {0}: {1} is no longer reachable", removed.Endpoint.ToShortString(), plan.AddressOf(address));
+        }
+
+        foreach (DirectPeer peer in (plan.Direct?.Peers ?? []).Except(Applied?.Direct?.Peers ?? []))
+        {
+            string path = peer.IsReached ? "directly, without VXLAN" : $"through VXLAN: {peer.Error}";
+            Log.Info("network {0}: packets to host {1} go {2}", _network.ToShortString(), peer.Name, path);
+        }
+    }
+
+    private EndpointRecord? RecordOf(EndpointId endpoint) => _replicated?.Endpoints.GetValueOrDefault(endpoint)?.Record;
+
+    private OverlayLink? LinkOf(EndpointId endpoint) => _locals.Current.Contains(endpoint) && RecordOf(endpoint) is { } record ? new(endpoint, record.Address, record.Mac) : null;
 
     private sealed record ConfirmMissing;
+
+    /// <param name="ProcessId">Null if the container is not running or unknown; the next resync retries.</param>
+    private sealed record MisconfiguredFound(EndpointId Endpoint, int? ProcessId);
+
+    /// <param name="Reason">Why there is no process.</param>
+    private sealed record SandboxFound(EndpointId Endpoint, int? ProcessId, string Reason);
 }
+
+/// <summary>From a network's actor to the driver, after each step.</summary>
+/// <param name="Groups">The MACs of the multicast groups that local containers have joined.</param>
+/// <param name="IdleAfter">If nothing of the network is left, the number of requests handled, by which the driver detects one in flight.</param>
+internal sealed record NetworkSnapshot(NetworkId Network, NetworkStatus Status, ImmutableArray<MacAddress> Groups, long? IdleAfter);

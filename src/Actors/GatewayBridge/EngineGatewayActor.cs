@@ -1,184 +1,143 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>Creates docker_gwbridge before Docker does, on a subnet that does not overlap the mesh, and reconciles it.</summary>
-internal sealed class EngineGatewayActor : TaskActor, IWithTimers, IBlocks
+internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
 {
     private const string NetworkName = EngineGateway.NetworkName;
-    private const string CheckTimer = "check";
     private const string SubnetKey = "meshnet.egress.docker-gwbridge-subnet";
     private const string Ipv6SubnetKey = "meshnet.egress.docker-gwbridge-ipv6-subnet";
 
     private readonly IEngineGateway _engine;
     private readonly IGatewayKernel _kernel;
     private readonly GatewaySettings _settings;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly BackOff _backOff;
-    private readonly RepairLog _repairs;
-    private MeshView? _view;
+    private EngineGateway? _found;
+    private string[] _flaws = [];
     private bool _isBusy;
-    private string _lastFailure = "";
 
     public EngineGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings)
+        : base(settings.Reconciler, mesh: null)
     {
-        _engine = engine;
-        _kernel = kernel;
-        _settings = settings;
-        _backOff = new(settings.RetryDelayMin, settings.RetryDelayMax);
-        _repairs = new(NetworkName, _log);
-
-        Receive<MeshView>(OnView);
-        Receive<Check>(_ => OnCheck());
+        (_engine, _kernel, _settings) = (engine, kernel, settings);
         Receive<Found>(found => OnFound(found.Gateway));
-        Receive<Changed>(_ => CheckAfter(TimeSpan.Zero));
-        Receive<Failed>(failed => Fail(failed.Reason));
+        Receive<Changed>(_ => Find());
+        Receive<Failed>(failed => Fail(failed.Object, failed.Reason));
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
+    protected override string Title => NetworkName;
 
-    /// <summary>Requests the view, so that a restarted actor need not wait for the next change.</summary>
-    protected override void PreStart() => Context.Parent.Tell(GetMeshView.Instance);
+    protected override string Subject => NetworkName;
 
-    private void OnView(MeshView view)
+    protected override bool IsAffected(MeshView former, MeshView view) => false;
+
+    /// <summary>The engine owns the bridge, so its rules should match what the engine says of it.</summary>
+    protected override EngineGateway? Desire() => _found is { Subnet: not null } ? _found with { Containers = 0 } : null;
+
+    protected override KernelResult Apply(EngineGateway desired) => _kernel.RepairEngineGateway(desired.Subnet!.Value);
+
+    protected override IEnumerable<Problem> Problems() => _flaws.Length == 0 ? [] : [GatewayProblems.Misconfigured.Raise(NetworkName, string.Join("; ", _flaws))];
+
+    protected override void OnDue(Pass pass)
     {
-        bool isFirst = _view is null;
-        _view = view;
-        if (isFirst)
-        {
-            OnCheck();
-        }
-    }
-
-    private void OnCheck()
-    {
-        if (!_isBusy)
+        if (IsReady && !_isBusy)
         {
             _isBusy = true;
-            Await(_engine.FindAsync(), gateway => new Found(gateway), exception => new Failed(exception.Message));
+            Find();
         }
     }
+
+    private void Find() => Await(_engine.FindAsync(), gateway => new Found(gateway), exception => new Failed(KernelObject.Engine, exception.Message));
 
     private void OnFound(EngineGateway? gateway)
     {
+        string[] flaws = gateway is { IsUnsupportedByEngine: false } ? [.. Flaws(gateway)] : [];
+        (_found, _flaws) = (gateway, []);
         if (gateway is null)
         {
             Create();
-            return;
         }
-
-        if (gateway.IsUnsupportedByEngine)
+        else if (flaws.Length > 0 && gateway is { IsOurs: true, Containers: 0 })
         {
-            Report(new(NetworkName, ObjectState.Done));
-            CheckAfter(_settings.ReconcileInterval);
-            return;
-        }
-
-        string[] flaws = [.. Flaws(gateway)];
-        if (flaws.Length > 0 && gateway.IsOurs && gateway.Containers == 0)
-        {
-            _repairs.Add([$"removed {NetworkName} to recreate it: {string.Join("; ", flaws)}"]);
+            Log.Info("removing {0} to recreate it: {1}", NetworkName, string.Join("; ", flaws));
             AwaitChange(_engine.RemoveAsync);
-            return;
         }
-
-        if (gateway.Subnet is { } subnet)
+        else
         {
-            GatewayReport report = _kernel.RepairEngineGateway(subnet);
-            _repairs.Add(report.Edits);
-            flaws = [.. flaws, .. report.Faults.Select(fault => fault.Message)];
+            _flaws = flaws;
+            Finish();
+            Reconcile(Pass.Resync);
         }
-
-        _lastFailure = "";
-        _backOff.Reset();
-        Report(flaws.Length == 0
-            ? new(NetworkName, ObjectState.Done)
-            : new(NetworkName, ObjectState.Error, string.Join("; ", flaws)));
-        CheckAfter(_settings.ReconcileInterval);
     }
 
     private void Create()
     {
         Block[] taken = [.. Taken(), .. _kernel.Routes()];
-        Block? chosen = GatewaySubnets.Choose(_settings.EngineSubnet, SubnetKey, GatewaySubnets.ForEngine(), taken, out string refusal);
-        if (chosen is not { } subnet)
+        if (GatewaySubnets.Choose(_settings.EngineSubnet, SubnetKey, GatewaySubnets.ForEngine(), taken, out string refusal) is not { } subnet)
         {
-            Fail(refusal, ObjectState.Error);
+            Fail(KernelObject.Bridge, refusal);
             return;
         }
 
-        _log.Info("creating {0} with the subnet {1}", NetworkName, subnet);
+        Log.Info("creating {0} with the subnet {1}", NetworkName, subnet);
         AwaitChange(() => _engine.CreateAsync(subnet, subnet.Start + 1, _settings.EngineIpv6Subnet));
     }
 
     private void AwaitChange(Func<Task> change)
     {
-        Context.Parent.Tell(new EngineGatewayChanging());
-        Await(change(), () => new Changed(), exception => new Failed(exception.Message));
+        Context.Parent.Tell(new EngineGatewayChanging(IsInProgress: true));
+        Await(change(), () => new Changed(), exception => new Failed(KernelObject.Bridge, exception.Message));
     }
 
-    private void Fail(string reason, ObjectState state = ObjectState.Pending)
+    private void Fail(KernelObject kind, string reason)
     {
-        if (reason != _lastFailure)
-        {
-            _lastFailure = reason;
-            _log.Warning("{0} cannot be maintained: {1}", NetworkName, reason);
-        }
-
-        Report(new(NetworkName, state, reason));
-        CheckAfter(_backOff.Next());
+        Record(new KernelResult().Failed(kind, NetworkName, reason), isComplete: true);
+        Finish();
     }
 
-    private void CheckAfter(TimeSpan delay)
+    private void Finish()
     {
         _isBusy = false;
-        Timers.StartSingleTimer(CheckTimer, new Check(), delay);
+        Context.Parent.Tell(new EngineGatewayChanging(IsInProgress: false));
     }
-
-    private void Report(ObjectStatus status) => Context.Parent.Tell(new EngineSnapshot(status, _repairs.Count, _repairs.Last));
 
     private IEnumerable<string> Flaws(EngineGateway gateway)
     {
-        const string Remedy = $"when no container uses it, remove it with 'docker network rm {NetworkName}' and meshnet recreates it";
         if (!gateway.IsolatesContainers)
         {
-            yield return $"containers can reach each other through it (enable_icc is not false): {Remedy}";
+            yield return "containers can reach each other through it (enable_icc is not false)";
         }
 
         if (!gateway.Masquerades)
         {
-            yield return $"it does not masquerade its containers' traffic (enable_ip_masquerade is not true): {Remedy}";
+            yield return "it does not masquerade its containers' traffic (enable_ip_masquerade is not true)";
         }
 
         if (_settings.EngineSubnet is { } wanted && gateway.Subnet != wanted)
         {
-            yield return $"its subnet is {gateway.Subnet?.ToString() ?? "not IPv4"}, but {SubnetKey} is {wanted}: {Remedy}";
+            yield return $"its subnet is {gateway.Subnet?.ToString() ?? "not IPv4"}, but {SubnetKey} is {wanted}";
         }
 
         if (_settings.EngineIpv6Subnet is { } ipv6 && gateway.Ipv6 != ipv6)
         {
-            yield return $"its IPv6 subnet is {gateway.Ipv6?.ToString() ?? "missing"}, but {Ipv6SubnetKey} is {ipv6}: {Remedy}";
+            yield return $"its IPv6 subnet is {gateway.Ipv6?.ToString() ?? "missing"}, but {Ipv6SubnetKey} is {ipv6}";
         }
 
         if (gateway.Subnet is { } subnet && Overlapping(subnet) is { } rival)
         {
-            yield return $"its subnet {subnet} overlaps {rival}: {Remedy}";
+            yield return $"its subnet {subnet} overlaps {rival}";
         }
     }
 
     private string? Overlapping(Block subnet) =>
-        _view!.Networks.Values.FirstOrDefault(network => network.Record.Overlaps(subnet)) is { } network
+        View!.Networks.Values.FirstOrDefault(network => network.Record.Overlaps(subnet)) is { } network
             ? $"{string.Join(", ", network.Record.Ipv4Texts)} of network {network.Record.Name}"
             : _settings.AutomaticPool.Overlaps(subnet) ? $"the pool of automatic subnets, {_settings.AutomaticPool}" : null;
 
     private IEnumerable<Block> Taken() =>
-        _view!.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All).Append(_settings.AutomaticPool);
-
-    private sealed record Check;
+        View!.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All).Append(_settings.AutomaticPool);
 
     private sealed record Found(EngineGateway? Gateway);
 
     private sealed record Changed;
 
-    private sealed record Failed(string Reason);
+    private sealed record Failed(KernelObject Object, string Reason);
 }

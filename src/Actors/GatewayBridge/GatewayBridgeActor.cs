@@ -1,31 +1,31 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.MeshNode;
 
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Container egress: Docker's gateway bridge for plugin containers, and MeshNet's for those attached by label.</summary>
+/// <summary>
+/// Container egress: Docker's gateway bridge for plugin containers, and MeshNet's for those attached by label. Each has a reconciler, and this actor answers while they
+/// block on the kernel.
+/// </summary>
 public sealed class GatewayBridgeActor : ReceiveActor
 {
-    private readonly IActorRef _engine;
     private readonly IActorRef _own;
     private readonly IActorRef _mesh;
     private readonly List<IActorRef> _awaitingEngine = [];
     private bool _isEngineChanging;
     private MeshView? _view;
-    private EngineSnapshot _engineSnapshot = EngineSnapshot.Initial;
-    private OwnSnapshot _ownSnapshot = OwnSnapshot.Initial;
+    private GatewayStatus _status = new(null, []);
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public GatewayBridgeActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh)
     {
         _mesh = mesh;
-        _engine = Context.ActorOf(PropsFactory.Create(() => new EngineGatewayActor(engine, kernel, settings)), "engine");
+        IActorRef docker = Context.ActorOf(PropsFactory.Create(() => new EngineGatewayActor(engine, kernel, settings)), "engine");
         _own = Context.ActorOf(PropsFactory.Create(() => new OwnGatewayActor(kernel, settings)), "own");
 
         Receive<MeshView>(view =>
         {
             _view = view;
-            _engine.Tell(view);
+            docker.Tell(view);
             _own.Tell(view);
         });
         Receive<GetMeshView>(_ => Sender.Tell(_view!), _ => _view is not null);
@@ -34,14 +34,9 @@ public sealed class GatewayBridgeActor : ReceiveActor
         Receive<DisconnectGatewayBridge>(request => _own.Forward(request));
         Receive<AwaitEngineGateway>(_ => _awaitingEngine.Add(Sender), _ => _isEngineChanging);
         Receive<AwaitEngineGateway>(_ => Sender.Tell(Acknowledged.Instance));
-        Receive<EngineGatewayChanging>(_ => _isEngineChanging = true);
-        Receive<EngineSnapshot>(OnEngine);
-        Receive<OwnSnapshot>(snapshot =>
-        {
-            PublishRepairs(GatewayLinks.FullName, _ownSnapshot.Repairs, snapshot.Repairs, snapshot.LastRepair);
-            _ownSnapshot = snapshot;
-        });
-        Receive<GetGatewayStatus>(_ => Sender.Tell(Status()));
+        Receive<EngineGatewayChanging>(OnEngine);
+        Receive<GatewayStatus>(status => _status = status);
+        Receive<GetGatewayStatus>(_ => Sender.Tell(_status));
     }
 
     public static Props Props(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh) =>
@@ -52,6 +47,7 @@ public sealed class GatewayBridgeActor : ReceiveActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
+
         // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);
     }
@@ -71,58 +67,33 @@ public sealed class GatewayBridgeActor : ReceiveActor
         }
     }
 
-    private void OnEngine(EngineSnapshot snapshot)
+    private void OnEngine(EngineGatewayChanging change)
     {
-        PublishRepairs(EngineGateway.NetworkName, _engineSnapshot.Repairs, snapshot.Repairs, snapshot.LastRepair);
-        _engineSnapshot = snapshot;
-        _isEngineChanging = false;
-        _awaitingEngine.ForEach(waiting => waiting.Tell(Acknowledged.Instance));
-        _awaitingEngine.Clear();
-    }
-
-    private static void PublishRepairs(string bridge, long before, long now, string last)
-    {
-        if (now > before)
+        _isEngineChanging = change.IsInProgress;
+        if (!_isEngineChanging)
         {
-            Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, bridge, $"{bridge} was changed outside meshnet; repaired: {last}"));
-        }
-    }
-
-    private GatewayStatus Status()
-    {
-        OwnSnapshot ours = _ownSnapshot;
-        ImmutableArray<GatewayLease> leases = ours.Plan is null ? [] : [.. ours.Plan.Leases.Values];
-        return new(
-            _engineSnapshot.Status,
-            [.. Objects(ours, leases)],
-            ours.Plan?.Subnet,
-            leases,
-            _engineSnapshot.Repairs + ours.Repairs,
-            ours.LastRepair.Length > 0 ? ours.LastRepair : _engineSnapshot.LastRepair);
-    }
-
-    private static IEnumerable<ObjectStatus> Objects(OwnSnapshot ours, ImmutableArray<GatewayLease> leases)
-    {
-        ILookup<string, string> faults = ours.Faults.ToLookup(fault => fault.Key, fault => fault.Message);
-        HashSet<string> named = [];
-        foreach (GatewayLease lease in leases)
-        {
-            string link = GatewayLinks.NameOf(lease.Endpoint);
-            named.Add(link);
-            string name = $"container {(lease.ContainerId.Length > 12 ? lease.ContainerId[..12] : lease.ContainerId)} {Ipv4.ToText(lease.Address)}";
-            yield return faults.Contains(link)
-                ? new(name, ObjectState.Error, string.Join("; ", faults[link]))
-                : new(name, ObjectState.Done);
-        }
-
-        string[] others = [.. faults.Where(group => !named.Contains(group.Key)).SelectMany(group => group)];
-        if (others.Length > 0)
-        {
-            yield return new(GatewayLinks.FullName, ObjectState.Error, string.Join("; ", others));
-        }
-        else if (ours.Plan is not null)
-        {
-            yield return new(GatewayLinks.FullName, ObjectState.Done);
+            _awaitingEngine.ForEach(waiting => waiting.Tell(Acknowledged.Instance));
+            _awaitingEngine.Clear();
         }
     }
 }
+
+/// <summary>To the gateway bridge actor. Reply: <see cref="GatewayStatus"/>, immediately.</summary>
+public sealed record GetGatewayStatus;
+
+/// <summary>MeshNet's own gateway bridge.</summary>
+/// <param name="Subnet">Null while there is no bridge.</param>
+/// <param name="Leases">Its containers, in the order of their endpoints' ids.</param>
+public sealed record GatewayStatus(Block? Subnet, ImmutableArray<GatewayLease> Leases);
+
+/// <summary>
+/// To the gateway bridge actor. Reply: <see cref="Acknowledged"/>, once no change to docker_gwbridge is in progress. Docker fails a container start that finds it half
+/// created.
+/// </summary>
+internal sealed record AwaitEngineGateway
+{
+    public static readonly AwaitEngineGateway Instance = new();
+}
+
+/// <summary>From the engine gateway actor: whether docker_gwbridge is being created or removed.</summary>
+internal sealed record EngineGatewayChanging(bool IsInProgress);

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>The gateway bridges in this host's kernel. Operations are idempotent; kernel errors are reported, not thrown.</summary>
@@ -21,30 +19,16 @@ public interface IGatewayKernel : IBlockingAdapter
     string? PortError(PublishedPort port);
 
     /// <summary>Applies the plan to the bridge, its veths and rules, assuming that the rules have not drifted since the last call.</summary>
-    GatewayReport Apply(GatewayPlan plan);
+    KernelResult Apply(GatewayPlan plan);
 
     /// <summary>Applies the plan and also checks for drift.</summary>
-    GatewayReport Reconcile(GatewayPlan plan);
+    KernelResult Reconcile(GatewayPlan plan);
 
     /// <summary>Removes our bridge with all that belongs to it: it tries everything and reports all that failed.</summary>
-    GatewayReport Remove();
+    KernelResult Remove();
 
     /// <summary>Restores missing masquerade and isolation rules of Docker's gateway bridge.</summary>
-    GatewayReport RepairEngineGateway(Block subnet);
-}
-
-/// <summary>What an operation on a gateway bridge did to the kernel.</summary>
-/// <param name="Edits">One description per kernel object or rule set that was created, changed or removed.</param>
-/// <param name="Faults">What could not be done.</param>
-/// <param name="Ended">Planned containers whose namespace no longer exists, and which need no egress any more.</param>
-public sealed record GatewayReport(
-    ImmutableArray<string> Edits,
-    ImmutableArray<KernelFault> Faults,
-    ImmutableArray<EndpointId> Ended)
-{
-    public static readonly GatewayReport Nothing = new([], [], []);
-
-    public bool Succeeded => Faults.IsEmpty;
+    KernelResult RepairEngineGateway(Block subnet);
 }
 
 /// <summary>The gateway bridge state left by a previous run of the daemon.</summary>

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.GatewayBridge;
 
@@ -7,53 +6,76 @@ namespace MeshNet.Actors.GatewayBridge;
 /// Reconciles MeshNet's gateway bridge. It is created for the first container and removed some time after the last; each container gets eth1, an address, a default
 /// route, masquerade and its published ports. State left by a previous daemon is adopted.
 /// </summary>
-internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
+internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 {
     /// <summary>The prefix of every refusal.</summary>
     public const string NoEgress = "the container has no egress: ";
 
-    private const string ReconcileTimer = "reconcile";
-    private const string RetryTimer = "retry";
     private const string LingerTimer = "linger";
     private const string SubnetKey = "meshnet.egress.meshnet-gwbridge-subnet";
     private const string Ipv6SubnetKey = "meshnet.egress.meshnet-gwbridge-ipv6-subnet";
 
     private readonly IGatewayKernel _kernel;
     private readonly GatewaySettings _settings;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly GatewayLeases _leases = new();
-    private readonly BackOff _backOff;
-    private readonly RepairLog _repairs;
-    private MeshView? _view;
+
+    /// <summary>Null while there should be no bridge.</summary>
     private Block? _subnet;
-    private ImmutableSortedDictionary<EndpointId, GatewayLease>? _applied;
-    private ImmutableArray<KernelFault> _faults = [];
 
     public OwnGatewayActor(IGatewayKernel kernel, GatewaySettings settings)
+        : base(settings.Reconciler, mesh: null)
     {
-        _kernel = kernel;
-        _settings = settings;
-        _backOff = new(settings.RetryDelayMin, settings.RetryDelayMax);
-        _repairs = new(GatewayLinks.FullName, _log);
-
-        Receive<MeshView>(view => _view = view);
+        (_kernel, _settings) = (kernel, settings);
         Receive<ConnectGatewayBridge>(Connect);
         Receive<DisconnectGatewayBridge>(Disconnect);
-        Receive<Reconcile>(_ => Resync());
-        Receive<Remove>(_ => OnLingered());
+        Receive<Lingered>(_ => OnLingered());
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
+    protected override string Title => GatewayLinks.FullName;
+
+    protected override string Subject => GatewayLinks.FullName;
+
+    /// <summary>A host that never had the bridge has nothing to remove.</summary>
+    protected override bool IsReady => _subnet is not null || Applied is not null || !Faults.IsEmpty;
 
     protected override void PreStart()
     {
-        // Request the view, so that a restarted actor need not wait for the next change.
-        Context.Parent.Tell(GetMeshView.Instance);
+        base.PreStart();
         InheritedGateway state = _kernel.Read();
         _subnet = state.Subnet;
         _leases.Restore(state.Leases);
-        Resync();
-        Timers.StartPeriodicTimer(ReconcileTimer, new Reconcile(), _settings.ReconcileInterval);
+        Self.Tell(Pass.Resync);
+    }
+
+    protected override bool IsAffected(MeshView former, MeshView view) => false;
+
+    protected override GatewayPlan? Desire() => _subnet is { } subnet ? new(subnet, _leases.All) { Ipv6 = _settings.OwnIpv6Subnet } : null;
+
+    protected override KernelResult Apply(GatewayPlan desired) => _kernel.Reconcile(desired);
+
+    protected override KernelResult? Change(GatewayPlan applied, GatewayPlan desired) => _kernel.Apply(desired);
+
+    protected override KernelResult Remove() => _kernel.Remove();
+
+    /// <summary>First drops the leases of containers that have ended, so that removing their rules is not taken for a repair.</summary>
+    protected override void OnDue(Pass pass)
+    {
+        foreach (GatewayLease ended in _leases.All.Values.Where(lease => _kernel.NamespaceOf(lease.ProcessId) != lease.Namespace))
+        {
+            _leases.Remove(ended.Endpoint);
+        }
+
+        Reconcile(pass);
+    }
+
+    protected override void OnSettled()
+    {
+        if (_subnet is not null && _leases.All.IsEmpty)
+        {
+            StartOnce(LingerTimer, new Lingered(), _settings.Linger);
+        }
+
+        Context.Parent.Tell(new GatewayStatus(_subnet, [.. _leases.All.Values]));
     }
 
     private void Connect(ConnectGatewayBridge request)
@@ -101,8 +123,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
     /// <summary>Programs a new lease into the kernel, and rolls it back on failure.</summary>
     private string? ApplyOrRollBack(EndpointId endpoint)
     {
-        Apply(_kernel.Apply(Plan()));
-        string[] messages = [.. _faults
+        string[] messages = [.. Reconcile(Pass.Change).Faults
             .Where(fault => fault.Object == KernelObject.Bridge || fault.Key == GatewayLinks.NameOf(endpoint))
             .Select(fault => fault.Message)];
         if (messages.Length == 0)
@@ -111,7 +132,7 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         _leases.Remove(endpoint);
-        Apply(_kernel.Apply(Plan()));
+        Reconcile(Pass.Change);
         return string.Join("; ", messages);
     }
 
@@ -122,94 +143,25 @@ internal sealed class OwnGatewayActor : ReceiveActor, IWithTimers, IBlocks
         if (_leases.All.ContainsKey(request.Endpoint))
         {
             _leases.Remove(request.Endpoint);
-            Apply(_kernel.Apply(Plan()));
+            Reconcile(Pass.Change);
         }
-    }
-
-    private void Resync()
-    {
-        if (_subnet is null)
-        {
-            Report();
-            return;
-        }
-
-        bool wasInSync = _faults.IsEmpty && ReferenceEquals(_applied, _leases.All);
-        GatewayReport report = _kernel.Reconcile(Plan());
-        if (wasInSync)
-        {
-            _repairs.Add(report.Edits);
-        }
-
-        Apply(report);
-    }
-
-    private void Apply(GatewayReport report)
-    {
-        _applied = _leases.All;
-        foreach (EndpointId ended in report.Ended)
-        {
-            _leases.Remove(ended);
-        }
-
-        SetFaults(report.Faults);
-        if (_leases.All.IsEmpty && !Timers.IsTimerActive(LingerTimer))
-        {
-            Timers.StartSingleTimer(LingerTimer, new Remove(), _settings.Linger);
-        }
-
-        Report();
     }
 
     private void OnLingered()
     {
-        if (!_leases.All.IsEmpty)
-        {
-            return;
-        }
-
-        GatewayReport report = _kernel.Remove();
-        SetFaults(report.Faults);
-        if (report.Succeeded)
+        if (_leases.All.IsEmpty)
         {
             _subnet = null;
-            _applied = null;
-        }
-
-        Report();
-    }
-
-    private void SetFaults(ImmutableArray<KernelFault> faults)
-    {
-        foreach (KernelFault fault in faults.Except(_faults))
-        {
-            _log.Warning("{0}: {1}", GatewayLinks.FullName, fault.Message);
-        }
-
-        _faults = faults;
-        if (faults.IsEmpty)
-        {
-            _backOff.Reset();
-        }
-        else if (!Timers.IsTimerActive(RetryTimer))
-        {
-            Timers.StartSingleTimer(RetryTimer, new Reconcile(), _backOff.Next());
+            Reconcile(Pass.Change);
         }
     }
-
-    private GatewayPlan Plan() => new(_subnet!.Value, _leases.All) { Ipv6 = _settings.OwnIpv6Subnet };
 
     private Block? ChooseSubnet(out string refusal)
     {
-        IEnumerable<Block> mesh = _view?.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All) ?? [];
+        IEnumerable<Block> mesh = View?.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All) ?? [];
         Block[] taken = [.. mesh, _settings.AutomaticPool, .. _kernel.Routes()];
         return GatewaySubnets.Choose(_settings.OwnSubnet, SubnetKey, GatewaySubnets.ForOurs(), taken, out refusal);
     }
 
-    private void Report() => Context.Parent.Tell(new OwnSnapshot(
-        _subnet is null ? null : Plan(), _faults, _repairs.Count, _repairs.Last));
-
-    private sealed record Reconcile;
-
-    private sealed record Remove;
+    private sealed record Lingered;
 }

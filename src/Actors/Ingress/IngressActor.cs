@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
@@ -8,41 +7,41 @@ namespace MeshNet.Actors.Ingress;
 /// Reconciles this host's ingress ports from the mesh view, member liveness and the local containers' addresses. Rules left by a previous daemon stay until all three are
 /// known.
 /// </summary>
-public sealed class IngressActor : ReconcilerActor
+public sealed class IngressActor : Reconciler<IngressRoute[]>
 {
-    /// <summary>The resync interval: repairs drift, and binds a port that another program has freed.</summary>
-    private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(5);
+    /// <summary>Of resyncs, and of attempts to bind a port that another program has.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly IIngressKernel _kernel;
     private readonly IContainerProcesses _processes;
+    private readonly IActorRef _mesh;
     private readonly IActorRef _membership;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly RepairLog _repairs;
+    private readonly IngressServices _known = new();
 
     /// <summary>The addresses of local containers; null during a lookup.</summary>
     private readonly SortedDictionary<EndpointId, (string Container, IngressLocation? Place)> _locations = [];
     private ImmutableSortedSet<NodeId>? _unreachable;
-    private readonly IngressServices _known = new();
     private ImmutableArray<IngressService> _services = [];
-    private ImmutableArray<IngressRoute>? _routes;
-    private IngressReport _report = IngressReport.Nothing;
-    private ImmutableArray<PortRange>? _reported;
+    private MeshView? _followed;
+    private bool _hasApplied;
+    private ImmutableArray<PortRange>? _announced;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeIngress"/>.</param>
     /// <param name="membership">Answers <see cref="GetMembershipView"/>.</param>
     public IngressActor(IIngressKernel kernel, IContainerProcesses processes, IActorRef mesh, IActorRef membership)
-        : base(mesh, ResyncInterval)
+        : base(new("ingress", Interval) { Retry = new(Interval, Interval) }, mesh)
     {
-        _kernel = kernel;
-        _processes = processes;
-        _membership = membership;
-        _repairs = new("the ingress rules", _log);
+        (_kernel, _processes, _mesh, _membership) = (kernel, processes, mesh, membership);
         Receive<MembershipView>(OnMembers);
         Receive<Found>(OnFound);
-        Receive<GetIngressStatus>(_ => Sender.Tell(Status()));
+        Receive<GetIngressStatus>(_ => Sender.Tell(new IngressStatus([.. Ports()])));
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => _reported = null);
+        Receive<Refused>(_ => _announced = null);
     }
+
+    protected override string Title => "ingress ports";
+
+    protected override bool IsReady => View is { IsSynced: true } && _unreachable is not null && (_hasApplied || _locations.Values.All(known => known.Place is not null));
 
     protected override void PreStart()
     {
@@ -51,18 +50,65 @@ public sealed class IngressActor : ReconcilerActor
         _membership.Tell(new GetMembershipView());
     }
 
-    protected override void OnView(MeshView? former, MeshView view)
+    protected override IngressRoute[]? Desire()
     {
+        SortedDictionary<string, uint> places = new(StringComparer.Ordinal);
+        foreach ((string container, IngressLocation? place) in _locations.Values.Where(known => known.Place?.Address is not null))
+        {
+            places[container] = place!.Address!.Value;
+        }
+
+        return _services.IsEmpty ? null : [.. _services.Select(service => IngressRoute.Of(service, View!, _unreachable!, places))];
+    }
+
+    protected override bool IsSame(IngressRoute[] applied, IngressRoute[] desired) => applied.SequenceEqual(desired);
+
+    protected override KernelResult Apply(IngressRoute[] desired) => _kernel.Reconcile([.. desired]);
+
+    protected override KernelResult? Change(IngressRoute[] applied, IngressRoute[] desired) => Faults.IsEmpty ? _kernel.Apply([.. desired]) : null;
+
+    protected override KernelResult Remove() => _kernel.Reconcile([]);
+
+    protected override void OnDue(Pass pass)
+    {
+        if (View is not { } view)
+        {
+            return;
+        }
+
         _known.Follow(view);
+
         // A host that has left the mesh forwards nothing.
         ImmutableArray<IngressService> services = view.Nodes.ContainsKey(view.Self) ? _known.All : [];
-        bool hasChanged = former is null || former.IsSynced != view.IsSynced || services != _services
-            || !ReferenceEquals(former.Nodes, view.Nodes) || !ReferenceEquals(former.Ingress, view.Ingress);
-        _services = services;
-        if (hasChanged)
+        bool hasChanged = _followed?.IsSynced != view.IsSynced || services != _services
+            || !ReferenceEquals(_followed.Nodes, view.Nodes) || !ReferenceEquals(_followed.Ingress, view.Ingress);
+        (_followed, _services) = (view, services);
+        if (hasChanged || pass != Pass.Change)
         {
-            Locate(again: false);
-            Follow(skipDriftCheck: true);
+            Locate(again: pass == Pass.Periodic);
+            Follow(pass);
+        }
+    }
+
+    protected override Problem? Explain(KernelFault fault) => _services.FirstOrDefault(service => service.Place == fault.Key) is { } service
+        ? IngressProblems.PortUnavailable.Raise(service.Place, service.Place, service.Name, fault.Message)
+        : null;
+
+    protected override IEnumerable<Problem> Problems() => _services.SelectMany(ProblemsOf);
+
+    private IEnumerable<Problem> ProblemsOf(IngressService service)
+    {
+        foreach (IngressMember member in service.Members)
+        {
+            if (_locations.GetValueOrDefault(member.Endpoint.Id).Place is { Address: null } place)
+            {
+                yield return IngressProblems.ContainerUnreachable.Raise(member.Endpoint.Name, service.Place, member.Endpoint.Name, place.Error);
+            }
+        }
+
+        foreach (IngressMember loser in service.Losers.Where(loser => loser.Host == View!.Self))
+        {
+            yield return IngressProblems.PortConflict.Raise(loser.Endpoint.Name, service.Place, loser.Endpoint.Name, service.Name);
         }
     }
 
@@ -72,16 +118,7 @@ public sealed class IngressActor : ReconcilerActor
         if (_unreachable?.SetEquals(unreachable) != true)
         {
             _unreachable = unreachable;
-            Follow(skipDriftCheck: true);
-        }
-    }
-
-    protected override void OnRound()
-    {
-        if (View is not null)
-        {
-            Locate(again: true);
-            Follow(skipDriftCheck: false);
+            Follow(Pass.Change);
         }
     }
 
@@ -120,70 +157,55 @@ public sealed class IngressActor : ReconcilerActor
         if (place != known.Place)
         {
             _locations[found.Endpoint] = (known.Container, place);
-            Follow(skipDriftCheck: true);
+            Follow(Pass.Change);
         }
     }
 
-    private void Follow(bool skipDriftCheck)
+    /// <summary>Reconciles, and tells the other hosts which ports are open here.</summary>
+    private void Follow(Pass pass)
     {
-        bool isKnown = _routes is not null || _locations.Values.All(known => known.Place is not null);
-        if (View is not { IsSynced: true } view || _unreachable is not { } unreachable || !isKnown)
+        // The first synced view may still be waiting for its pass.
+        if (!IsReady || _followed?.IsSynced != true)
         {
             return;
         }
 
-        SortedDictionary<string, uint> places = new(StringComparer.Ordinal);
-        foreach ((string container, IngressLocation? place) in _locations.Values.Where(known => known.Place?.Address is not null))
+        Reconcile(pass);
+        _hasApplied = true;
+        ImmutableArray<PortRange> open = [.. Ports().Where(port => port.Error.Length == 0).Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port))];
+
+        // A host that never had ingress ports has nothing to announce.
+        if (_announced?.SequenceEqual(open) != true && (_announced is not null || !open.IsEmpty || View!.Ingress.ContainsKey(View.Self)))
         {
-            places[container] = place!.Address!.Value;
+            _mesh.Tell(new DescribeIngress(open));
         }
 
-        ImmutableArray<IngressRoute> routes = [.. _services.Select(service => IngressRoute.Of(service, view, unreachable, places))];
-        bool wasInSync = _routes is { } last && last.SequenceEqual(routes) && _report.Faults.IsEmpty;
-        if (wasInSync && (skipDriftCheck || routes.IsEmpty))
-        {
-            return;
-        }
-
-        _routes = routes;
-        Take(skipDriftCheck ? _kernel.Apply(routes) : _kernel.Reconcile(routes), isResync: wasInSync);
+        _announced = open;
     }
 
-    private void Take(IngressReport report, bool isResync)
-    {
-        if (isResync && !report.Edits.IsEmpty)
-        {
-            _repairs.Add(report.Edits);
-            Context.System.EventStream.Publish(new MeshEvent(
-                EventKind.Repaired, "ingress", $"the ingress rules were changed outside meshnet; repaired: {_repairs.Last}"));
-        }
+    private IEnumerable<IngressPortStatus> Ports() =>
+        Applied?.Length == _services.Length ? _services.Zip(Applied, (service, route) => new IngressPortStatus(service, route, ErrorOf(service.Place))) : [];
 
-        foreach (string message in report.Faults.Except(_report.Faults).Select(fault => $"{fault.Key} {fault.Message}"))
-        {
-            _log.Warning("ingress: {0}", message);
-        }
-
-        _report = report;
-        if (_reported is not { } reported || !reported.SequenceEqual(report.Open))
-        {
-            // A host that never had ingress ports has nothing to report.
-            if (_reported is not null || !report.Open.IsEmpty || View!.Ingress.ContainsKey(View.Self))
-            {
-                Mesh.Tell(new DescribeIngress(report.Open));
-            }
-
-            _reported = report.Open;
-        }
-    }
-
-    private IngressStatus Status() => View is { } view && _routes is { } routes && routes.Length == _services.Length
-        ? IngressStatus.Of(view, _services, routes, Errors(), _report, _repairs)
-        : IngressStatus.Empty;
-
-    private Dictionary<string, string> Errors() => _locations.Values
-        .Where(known => known.Place is { Address: null })
-        .DistinctBy(known => known.Container)
-        .ToDictionary(known => known.Container, known => known.Place!.Error, StringComparer.Ordinal);
+    private string ErrorOf(string place) => string.Join("; ", Faults.Where(fault => fault.Key == place).Select(fault => fault.Message));
 
     private sealed record Found(EndpointId Endpoint, int Process, string Reason);
 }
+
+/// <summary>This host's ingress ports, which forward to services. Operations are idempotent; kernel errors are reported, not thrown.</summary>
+public interface IIngressKernel : IBlockingAdapter
+{
+    /// <summary>Finds the address at which this host reaches a container, from the route that its replies take.</summary>
+    /// <param name="processId">Any process of the container.</param>
+    IngressLocation Locate(int processId);
+
+    /// <summary>Forwards new connections as planned, assuming that the rules have not drifted. A port that cannot be bound is the key of its fault.</summary>
+    KernelResult Apply(ImmutableArray<IngressRoute> routes);
+
+    /// <summary>Applies the routes and also checks for drift.</summary>
+    KernelResult Reconcile(ImmutableArray<IngressRoute> routes);
+}
+
+/// <summary>The address at which this host reaches a container.</summary>
+/// <param name="Address">Null if it is unreachable.</param>
+/// <param name="Error">Why it is unreachable, as the end of a message about the container.</param>
+public sealed record IngressLocation(uint? Address, string Error = "");

@@ -47,12 +47,19 @@ public sealed class MeshNodeActor : ReceiveActor
             PropsFactory.Create(() => new DockerActor(adapters.Engine, adapters.Processes, actors, setup.Docker)), "docker-events");
         IActorRef ingress = Context.ActorOf(
             PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
-        IActorRef bridges = Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
+        Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
         IActorRef tunnel = Context.ActorOf(PropsFactory.Create(() => new TunnelActor(adapters.Tunnel, gossip)), "tunnel");
-        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, bridges, tunnel);
+        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, tunnel, RepairCounters.Of(Context.System));
 
         Receive<GetMeshNodeParts>(_ => Sender.Tell(_parts));
     }
 
     protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 }
+
+/// <summary>To the root actor. Reply: <see cref="MeshNodeParts"/>.</summary>
+public sealed record GetMeshNodeParts;
+
+/// <summary>A host's actors, for callers outside the actor tree.</summary>
+public sealed record MeshNodeParts(
+    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Tunnel, RepairCounters Repairs);

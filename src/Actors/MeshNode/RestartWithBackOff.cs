@@ -1,5 +1,4 @@
 using Akka.Actor.Internal;
-using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.MeshNode;
 
@@ -9,13 +8,13 @@ namespace MeshNet.Actors.MeshNode;
 /// </summary>
 internal sealed class RestartWithBackOff() : OneForOneStrategy(_ => Directive.Restart)
 {
-    private static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
+    private static readonly BackOff Delays = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10));
 
     /// <summary>The back-off resets after a child has run this long.</summary>
     private static readonly TimeSpan Recovered = TimeSpan.FromMinutes(1);
 
-    private readonly SortedDictionary<string, History> _histories = new(StringComparer.Ordinal);
+    /// <summary>By child: its consecutive failures, and when it was last restarted, or will be.</summary>
+    private readonly SortedDictionary<string, (int Failures, TimeSpan BackAt)> _histories = new(StringComparer.Ordinal);
 
     public override void ProcessFailure(
         IActorContext context, bool restart, IActorRef child, Exception cause, ChildRestartStats stats, IReadOnlyCollection<ChildRestartStats> children)
@@ -34,27 +33,24 @@ internal sealed class RestartWithBackOff() : OneForOneStrategy(_ => Directive.Re
 
     private TimeSpan NextDelay(string child, TimeSpan now)
     {
-        if (!_histories.TryGetValue(child, out History? history))
-        {
-            _histories.Add(child, history = new History());
-        }
-
-        bool isFirst = history.BackAt is not { } backAt || now - backAt >= Recovered;
-        if (isFirst)
-        {
-            history.Delays.Reset();
-        }
-
-        TimeSpan delay = isFirst ? TimeSpan.Zero : history.Delays.Next();
-        history.BackAt = now + delay;
+        int earlier = _histories.TryGetValue(child, out (int Failures, TimeSpan BackAt) history) && now - history.BackAt < Recovered ? history.Failures : 0;
+        TimeSpan delay = earlier == 0 ? TimeSpan.Zero : Delays.After(earlier);
+        _histories[child] = (earlier + 1, now + delay);
         return delay;
     }
+}
 
-    private sealed class History
+/// <summary>Supervises one actor in place of Akka's guardian, which restarts at once and for ever: restarts it with back-off.</summary>
+internal sealed class BackOffSupervisor : ReceiveActor
+{
+    private BackOffSupervisor(Props child) => ReceiveAny(Context.ActorOf(child, "supervised").Forward);
+
+    public static Props Create<TActor>(Func<TActor> make)
+        where TActor : ActorBase
     {
-        public BackOff Delays { get; } = new(DelayMin, DelayMax);
-
-        /// <summary>When it was last restarted, or will be.</summary>
-        public TimeSpan? BackAt { get; set; }
+        Props child = PropsFactory.Create(make);
+        return PropsFactory.Create(() => new BackOffSupervisor(child));
     }
+
+    protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 }

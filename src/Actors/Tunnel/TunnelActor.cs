@@ -1,125 +1,110 @@
-using MeshNet.Actors.GatewayBridge;
-
 namespace MeshNet.Actors.Tunnel;
 
 /// <summary>
 /// Reconciles the WireGuard tunnels to other hosts while the mesh has encrypted networks, and publishes this host's public key. The private key never leaves the device,
 /// which outlives the daemon: a restart keeps the key, and a reboot generates a new one.
 /// </summary>
-public sealed class TunnelActor : ReconcilerActor
+public sealed class TunnelActor : Reconciler<TunnelPlan>
 {
-    /// <summary>The resync interval: repairs drift, and picks up a newly installed WireGuard.</summary>
-    private static readonly TimeSpan ResyncInterval = TimeSpan.FromSeconds(10);
-
     private readonly ITunnelKernel _kernel;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly RepairLog _repairs;
-    private TunnelPlan? _applied;
-    private TunnelReport _report = TunnelReport.Nothing;
-    private TunnelRecord? _reported;
-    private string _error = "";
-    private bool _viewIsNew;
-    private bool _hasApplied;
+    private readonly IActorRef _mesh;
+    private TunnelRecord? _announced;
 
-    /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
+    /// <summary>Why WireGuard is unavailable; empty if it is available, null before the first check.</summary>
+    private string? _error;
+
+    /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeTunnel"/>.</param>
     public TunnelActor(ITunnelKernel kernel, IActorRef mesh)
-        : base(mesh, ResyncInterval)
+        : base(new("tunnel", TimeSpan.FromSeconds(10)), mesh)
     {
-        _kernel = kernel;
-        _repairs = new("the tunnel of encrypted networks", _log);
-        Receive<ApplyView>(_ =>
-        {
-            _viewIsNew = false;
-            Follow(resync: !_hasApplied);
-        });
+        (_kernel, _mesh) = (kernel, mesh);
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => _reported = null);
+        Receive<Refused>(_ => _announced = null);
         Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
-        Receive<GetTunnel>(_ => Sender.Tell(new TunnelStatus(_applied is not null, _error, _report.Faults, _repairs.Count, _repairs.Last)));
     }
 
-    /// <summary>Coalesces the views that arrived during a kernel operation: when hundreds of hosts join, each adds a peer.</summary>
-    protected override void OnView(MeshView? former, MeshView view)
+    protected override string Title => "the WireGuard tunnel";
+
+    /// <summary>Until the replica is synced, encrypted networks may be unknown here.</summary>
+    protected override bool IsReady => View is { } view && (view.IsSynced || Desire() is not null);
+
+    protected override TunnelPlan? Desire() => TunnelPlan.Of(View!);
+
+    protected override KernelResult Apply(TunnelPlan desired) => (_error = _kernel.FindError() ?? "").Length > 0
+        ? new KernelResult().Failed(KernelObject.Setting, TunnelProblems.Unavailable.Raise("", _error))
+        : _kernel.Reconcile(desired, rotatesKey: false);
+
+    protected override KernelResult Remove() => _kernel.Remove();
+
+    /// <summary>Other hosts learn whether this one has WireGuard even while no network needs it.</summary>
+    protected override void OnDue(Pass pass)
     {
-        if (!_viewIsNew)
+        if (_error is null || pass == Pass.Periodic)
         {
-            _viewIsNew = true;
-            Self.Tell(new ApplyView());
+            (_error, _announced) = (_kernel.FindError() ?? "", null);
         }
-    }
 
-    protected override void OnRound()
-    {
-        _reported = null;
-        Follow(resync: true);
+        Reconcile(pass);
+        Announce();
     }
 
     private object Rotate()
     {
-        if (_report.Key is not { } former)
+        if (Applied is not { } plan || _kernel.Key is not { } former || _error is not "")
         {
-            return new Refused($"this host has no tunnel: {(_error.Length > 0 ? _error : "it gets one with the mesh's first encrypted network")}");
+            return new Refused($"this host has no tunnel: {(_error is { Length: > 0 } ? _error : "it gets one with the mesh's first encrypted network")}");
         }
 
-        Follow(resync: true, rotatesKey: true);
-        return _report.Key is { } key && !key.Equals(former) ? key : new Refused("the tunnel could not be given a new key: 'meshnet status' says why");
+        Record(_kernel.Reconcile(plan, rotatesKey: true));
+        Announce();
+        return _kernel.Key is { } key && !key.Equals(former) ? key : new Refused("the tunnel could not be given a new key: 'meshnet status' says why");
     }
 
-    /// <param name="resync">Reconcile even if the plan is unchanged.</param>
-    private void Follow(bool resync, bool rotatesKey = false)
+    private void Announce()
     {
-        if (View is not { } view)
+        if (View is not { } view || !view.Nodes.ContainsKey(view.Self) || (Applied is null && !view.IsSynced && view.Tunnels.ContainsKey(view.Self)))
         {
             return;
         }
 
-        TunnelPlan? plan = TunnelPlan.Of(view);
-        if (resync || !Equals(plan, _applied))
+        // A device that cannot be read is probably unchanged. Keep announcing its key, or all peers would close their tunnels to it.
+        TunnelRecord? known = view.Tunnels.GetValueOrDefault(view.Self);
+        TunnelRecord record = new(Applied is null || _error is not "" ? null : _kernel.Key ?? known?.Key, _kernel.Port, _error ?? "");
+        if (record != known && record != _announced)
         {
-            Apply(plan, view, rotatesKey);
-        }
-
-        // Until the replica is synced, encrypted networks may be unknown here, so keep the previous record.
-        if (view.Nodes.ContainsKey(view.Self) && (plan is not null || view.IsSynced || !view.Tunnels.ContainsKey(view.Self)))
-        {
-            Announce(new TunnelRecord(_report.Key, _kernel.Port, _error), view.Tunnels.GetValueOrDefault(view.Self));
+            _announced = record;
+            _mesh.Tell(new DescribeTunnel(record));
         }
     }
+}
 
-    private void Apply(TunnelPlan? plan, MeshView view, bool rotatesKey)
+/// <summary>To the tunnel actor: generate a new key pair. Reply: the new <see cref="WireGuardKey"/>, or <see cref="Refused"/>.</summary>
+public sealed record RotateTunnelKey;
+
+/// <summary>This host's WireGuard device, to which the VXLAN devices of encrypted networks are confined. Kernel errors are reported, not thrown.</summary>
+public interface ITunnelKernel : IBlockingAdapter
+{
+    /// <summary>The UDP port at which other hosts reach it.</summary>
+    ushort Port { get; }
+
+    /// <summary>Its public key as of the last successful reconcile; null if there was none since it was removed.</summary>
+    WireGuardKey? Key { get; }
+
+    /// <summary>Why WireGuard is unavailable on this host, with the remedy; null if it is available.</summary>
+    string? FindError();
+
+    /// <param name="rotatesKey">Also generate a new key pair.</param>
+    KernelResult Reconcile(TunnelPlan plan, bool rotatesKey);
+
+    /// <summary>Removes it, if there is one.</summary>
+    KernelResult Remove();
+}
+
+public static class TunnelProblems
+{
+    public static readonly ProblemType Unavailable = new(
+        "wireguard-unavailable", Severity.Notice, "containers of this host cannot be in encrypted networks: {reason}", "meshnet doctor")
     {
-        bool wasInSync = !rotatesKey && plan is not null && plan.Equals(_applied) && _report.Faults.IsEmpty && _error.Length == 0;
-        _error = _kernel.FindError() ?? "";
-        TunnelReport report = plan is null ? view.IsSynced ? _kernel.Remove() : TunnelReport.Nothing
-            : _error.Length > 0 ? TunnelReport.Nothing
-            : _kernel.Reconcile(plan, rotatesKey);
-        if (!report.Faults.IsEmpty && plan is not null)
-        {
-            // The device is probably unchanged. Keep announcing its key, or all peers would close their tunnels to it.
-            report = report with { Key = _report.Key ?? view.Tunnels.GetValueOrDefault(view.Self)?.Key };
-        }
-
-        if (wasInSync)
-        {
-            _repairs.Add(report.Edits);
-        }
-
-        foreach (string message in report.Faults.Except(_report.Faults).Select(fault => fault.Message))
-        {
-            _log.Warning("{0}", message);
-        }
-
-        (_applied, _report, _hasApplied) = (plan, report, true);
-    }
-
-    private void Announce(TunnelRecord record, TunnelRecord? known)
-    {
-        if (record != known && record != _reported)
-        {
-            _reported = record;
-            Mesh.Tell(new DescribeTunnel(record));
-        }
-    }
-
-    private sealed record ApplyView;
+        Help = "The mesh has an encrypted network, and this host has no WireGuard. The daemon uses it within 10 s of its installation.",
+    };
 }

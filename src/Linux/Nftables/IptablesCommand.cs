@@ -14,6 +14,8 @@ public sealed class IptablesCommand(params string[] program)
 
     private readonly string[] _program = program.Length > 0 ? program : ["iptables"];
 
+    public string Name => _program[^1];
+
     /// <summary>The same program for IPv6, on the same namespace.</summary>
     public IptablesCommand ForIpv6() => new([.. _program.Select(word => word == "iptables" ? "ip6tables" : word)]);
 
@@ -55,7 +57,8 @@ public sealed class IptablesCommand(params string[] program)
         return wasThere;
     }
 
-    private void Require(string[] arguments)
+    /// <exception cref="IOException">iptables refused.</exception>
+    public void Require(string[] arguments)
     {
         CommandResult result = Run(arguments);
         if (!result.IsSuccess)

@@ -6,21 +6,26 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Linux.Nftables;
 
 /// <summary>
-/// An nftables table of ours with fixed rules and changing sets. It is reconciled against the kernel's state, so a restarted daemon leaves a correct table
-/// untouched. Every change is one atomic transaction.
+/// An nftables table of ours: its rules, and the elements of its sets. It is compared with the kernel's listing of this one table, so a restarted daemon leaves
+/// a correct table untouched. Every change is one atomic transaction.
 /// </summary>
 /// <param name="name">Family and name: "inet meshnet_vxlan_7948".</param>
 /// <param name="counters">The table's named counters. They keep their values when the rules are written again.</param>
-/// <param name="body">Sets, then chains. Avoid anonymous sets, whose order the kernel does not keep stable: write two rules.</param>
+/// <param name="body">Sets, then chains.</param>
 /// <param name="networkNamespace">The table's namespace.</param>
 /// <param name="links">The links that the body names, if any: the kernel rejects its rules unless they exist.</param>
 public sealed class NftablesTable(
     string name, ImmutableArray<string> counters, string body, NetworkNamespace networkNamespace, params ImmutableArray<string> links)
 {
-    /// <summary>How this host's libnftables lists each body, found by loading it into a scratch namespace.</summary>
-    private static readonly ConcurrentDictionary<(string Name, string Body), string> Expected = new();
+    /// <summary>By table: its last body, and how this host's libnftables lists that, found by loading it into a scratch namespace.</summary>
+    private static readonly ConcurrentDictionary<string, (string Body, string Structure)> Expected = new();
+
+    private static readonly ImmutableSortedDictionary<string, ImmutableSortedSet<string>> NoElements = ImmutableSortedDictionary<string, ImmutableSortedSet<string>>.Empty;
 
     public string Name => name;
+
+    /// <summary>Formats values as the elements of a set.</summary>
+    public static ImmutableSortedSet<string> Elements<T>(IEnumerable<T> values) => values.Select(value => $"{value}").ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>The table as it is; null when there is none.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
@@ -35,8 +40,15 @@ public sealed class NftablesTable(
     /// <param name="isKept">Selects, by set and element, unwanted elements that stay.</param>
     /// <returns>A description of the change; null if none was needed.</returns>
     /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
-    public string? Ensure(IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept) =>
-        Ensure(Read(), wanted, isKept);
+    public string? Ensure(IReadOnlyDictionary<string, ImmutableSortedSet<string>>? wanted = null, Func<string, string, bool>? isKept = null) =>
+        Ensure(Read(), wanted ?? NoElements, isKept ?? ((_, _) => false));
+
+    /// <summary>Replaces a table that has no sets or counters without reading it, for rules that are known to have changed.</summary>
+    public string Replace()
+    {
+        NftablesRunner.Run(Render(null, NoElements), networkNamespace);
+        return $"wrote table {name}";
+    }
 
     /// <summary>The same, for a caller that has just read the table.</summary>
     public string? Ensure(TableContents? present, IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted, Func<string, string, bool> isKept)
@@ -87,10 +99,14 @@ public sealed class NftablesTable(
         }
     }
 
-    /// <summary>Removes the table, which is known to exist.</summary>
-    /// <returns>A description of the change.</returns>
-    public string Delete()
+    /// <returns>A description of the change; null if there was no such table.</returns>
+    public string? Delete()
     {
+        if (Read() is null)
+        {
+            return null;
+        }
+
         Delete(name, networkNamespace);
         return $"removed table {name}";
     }
@@ -114,8 +130,13 @@ public sealed class NftablesTable(
         }
     }
 
-    private string Structure() => Expected.GetOrAdd((name, body), _ =>
+    private string Structure()
     {
+        if (Expected.TryGetValue(name, out (string Body, string Structure) known) && known.Body == body)
+        {
+            return known.Structure;
+        }
+
         using NetworkNamespace scratch = NetworkNamespace.Create();
         using RoutingNetlink netlink = RoutingNetlink.Open(scratch);
         foreach (string link in links)
@@ -123,9 +144,9 @@ public sealed class NftablesTable(
             netlink.Links.CreateBridge(new NewLink { Name = link });
         }
 
-        NftablesRunner.Run(Render(null, ImmutableSortedDictionary<string, ImmutableSortedSet<string>>.Empty), scratch);
-        return List("table", scratch)!.Structure;
-    });
+        NftablesRunner.Run(Render(null, NoElements), scratch);
+        return (Expected[name] = (body, List("table", scratch)!.Structure)).Structure;
+    }
 
     private TableContents? List(string what, NetworkNamespace where)
     {

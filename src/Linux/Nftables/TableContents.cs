@@ -91,7 +91,15 @@ public sealed record TableContents(
         if (property.Name is not ("handle" or "elem" or "packets" or "bytes"))
         {
             text.Append(property.Name).Append('=');
-            Write(text, property.Value);
+            if (property is { Name: "set", Value.ValueKind: JsonValueKind.Array })
+            {
+                // The kernel keeps no order within an anonymous set.
+                text.AppendJoin(' ', property.Value.EnumerateArray().Select(element => element.GetRawText()).Order(StringComparer.Ordinal));
+            }
+            else
+            {
+                Write(text, property.Value);
+            }
         }
     }
 

@@ -84,8 +84,9 @@ public sealed class AdminSystem : IAsyncDisposable
     {
         long began = Stopwatch.GetTimestamp();
         ActorSelection there = system.ActorSelection(new RootActorPath(AdminAddress.Of(host)) / "user" / HostActor.Name);
-        for (TimeSpan wait = FirstTry; ; wait *= 2)
+        for (int attempt = 1; ; attempt++)
         {
+            TimeSpan wait = new BackOff(FirstTry, timeout).After(attempt);
             TimeSpan left = timeout - Stopwatch.GetElapsedTime(began);
             Task next = Task.Delay(wait, cancellation);
             try

@@ -1,6 +1,5 @@
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.Driver;
-using MeshNet.Actors.GatewayBridge;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Node.GatewayBridge;
@@ -30,71 +29,63 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
             : null;
     }
 
-    public BridgeReport Reconcile(BridgePlan plan)
+    public KernelResult Reconcile(BridgePlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        GatewayJournal journal = new();
-        journal.Try(KernelObject.Bridge, "routes", () => _routes.Ensure(plan, journal));
+        KernelResult result = new();
+        result.Try(KernelObject.Bridge, "routes", () => _routes.Ensure(plan, result));
         foreach (ExportedBridge bridge in plan.Own)
         {
-            journal.Try(KernelObject.Bridge, bridge.Name, () =>
+            result.Try(KernelObject.Bridge, bridge.Name, () =>
             {
                 if (SubnetOf(host.Netlink, bridge.Name) != bridge.Subnet)
                 {
-                    journal.Failed(
-                        KernelObject.Bridge,
-                        $"{bridge.Subnet}",
-                        $"bridge {bridge.Name} was exported with the subnet {bridge.Subnet}, which it no longer has: "
-                            + $"run 'meshnet bridge export {ShellCommand.Word(bridge.Name)}' again, "
-                            + $"or 'meshnet bridge withdraw {ShellCommand.Word(bridge.Name)}'");
+                    result.Failed(KernelObject.Bridge, BridgeProblems.ExportOutdated.Raise($"{bridge.Subnet}", bridge.Name, $"{bridge.Subnet}"));
                 }
             });
         }
 
-        journal.Try(KernelObject.Rules, "IPv6", () => _ipv6.Ensure(plan, journal));
+        result.Try(KernelObject.Rules, "IPv6", () => _ipv6.Ensure(plan, result));
         if (plan.Own.IsEmpty && plan.Networks.IsEmpty)
         {
-            Close(journal);
+            result.Try(KernelObject.Rules, BridgeRules.Table, () => Close(result));
         }
         else
         {
-            Open(plan, journal);
+            Open(plan, result);
         }
 
-        GatewayReport report = journal.ToReport();
-        // A network with several subnets reports the same fault for each.
-        return new(report.Edits, [.. report.Faults.Distinct()]);
+        return result;
     }
 
     /// <summary>Removes all these routes and rules.</summary>
-    public BridgeReport Remove()
+    public KernelResult Remove()
     {
-        GatewayJournal journal = new();
-        journal.Try(KernelObject.Bridge, "routes", () => _routes.Remove(journal));
-        journal.Try(KernelObject.Rules, "IPv6", () => _ipv6.Remove(journal));
-        Close(journal);
-        GatewayReport report = journal.ToReport();
-        return new(report.Edits, report.Faults);
+        KernelResult result = new();
+        result.Try(KernelObject.Bridge, "routes", () => _routes.Remove(result));
+        result.Try(KernelObject.Rules, "IPv6", () => _ipv6.Remove(result));
+        result.Try(KernelObject.Rules, BridgeRules.Table, () => Close(result));
+        return result;
     }
 
-    private void Open(BridgePlan plan, GatewayJournal journal)
+    private void Open(BridgePlan plan, KernelResult result)
     {
         Dictionary<string, ImmutableSortedSet<string>> sets = new()
         {
-            [BridgeRules.Own] = Texts(plan.Own.Select(bridge => bridge.Subnet)),
-            [BridgeRules.Others] = Texts(plan.Others.Select(other => other.Bridge.Subnet)),
-            [BridgeRules.Hosts] = Texts(plan.Hosts.Where(address => address.AddressFamily == AddressFamily.InterNetwork)),
-            [BridgeRules.Networks] = Texts(plan.Networks.Where(network => network.HasIpv4).Select(network => network.Subnet)),
+            [BridgeRules.Own] = NftablesTable.Elements(plan.Own.Select(bridge => bridge.Subnet)),
+            [BridgeRules.Others] = NftablesTable.Elements(plan.Others.Select(other => other.Bridge.Subnet)),
+            [BridgeRules.Hosts] = NftablesTable.Elements(plan.Hosts.Where(address => address.AddressFamily == AddressFamily.InterNetwork)),
+            [BridgeRules.Networks] = NftablesTable.Elements(plan.Networks.Where(network => network.HasIpv4).Select(network => network.Subnet)),
         };
-        if (!plan.Networks.IsEmpty && ReversePath.Fault(host.Namespace) is { } fault)
+        if (!plan.Networks.IsEmpty && ReversePath.IsStrict(host.Namespace))
         {
-            journal.Failed(KernelObject.Rules, "rp_filter", fault);
+            result.Failed(KernelObject.Setting, BridgeProblems.StrictReversePath.Raise("rp_filter"));
         }
 
-        journal.TryEdit(KernelObject.Rules, BridgeRules.Table, () => _table.Ensure(sets, (_, _) => false));
-        journal.TryEdit(KernelObject.Rules, BridgeRules.Chain, () => _forward.Ensure([BridgeRules.Accept]));
+        result.TryEdit(KernelObject.Rules, BridgeRules.Table, () => _table.Ensure(sets));
+        result.TryEdit(KernelObject.Rules, BridgeRules.Chain, () => _forward.Ensure([BridgeRules.Accept]));
         // Not reported as a repair: Docker adds its first DROP rule with a container, long after these rules, and that is not drift.
-        journal.Try(KernelObject.Rules, Raw, () =>
+        result.Try(KernelObject.Rules, Raw, () =>
         {
             if (HasRawDrops())
             {
@@ -103,23 +94,44 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         });
     }
 
-    private void Close(GatewayJournal journal)
+    private void Close(KernelResult result)
     {
         if (_table.Read() is null)
         {
             return;
         }
 
-        journal.TryEdit(
+        result.TryEdit(
             KernelObject.Rules,
             Raw,
             () => HasRawDrops() && host.Iptables.RemoveRule(Raw, Prerouting, BridgeRules.Accept.Split(' ')) ? "removed a rule from the iptables raw table" : null);
-        journal.TryEdit(KernelObject.Rules, BridgeRules.Chain, () => _forward.Delete() ? $"removed iptables chain {BridgeRules.Chain}" : null);
-        journal.TryEdit(KernelObject.Rules, BridgeRules.Table, _table.Delete);
+        result.TryEdit(KernelObject.Rules, BridgeRules.Chain, _forward.Delete);
+        result.TryEdit(KernelObject.Rules, BridgeRules.Table, _table.Delete);
     }
 
     /// <summary>Whether Docker (28 and later) has DROP rules in the raw table. Otherwise the table does not exist and must not be created.</summary>
     private bool HasRawDrops() => host.Iptables.Run("-t", Raw, "-S", Prerouting).Output.Contains("-j DROP", StringComparison.Ordinal);
+}
 
-    private static ImmutableSortedSet<string> Texts<T>(IEnumerable<T> values) => values.Select(value => $"{value}").ToImmutableSortedSet(StringComparer.Ordinal);
+/// <summary>
+/// Checks reverse path filtering (rp_filter). A container on a routed network receives on its overlay interface and replies through its egress interface.
+/// Strict mode drops such asymmetric traffic on the host, and in the container, which inherits the host's settings.
+/// </summary>
+internal static class ReversePath
+{
+    private const string Settings = "/proc/sys/net/ipv4/conf";
+    private const string Strict = "1";
+
+    /// <summary>The kernel uses the higher of an interface's own value and "all".</summary>
+    public static bool IsStrict(NetworkNamespace host) => host.Run(() =>
+    {
+        string all = Read("all");
+        return all == Strict || (all == "0" && (Read("default") == Strict || Read("docker_gwbridge") == Strict));
+    });
+
+    private static string Read(string name)
+    {
+        string path = $"{Settings}/{name}/rp_filter";
+        return File.Exists(path) ? File.ReadAllText(path).Trim() : "";
+    }
 }

@@ -5,7 +5,6 @@ using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
 using MeshNet.Node.Driver;
-using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Bridges;
 
@@ -17,13 +16,13 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
 
     private readonly NextHops _hops = new(netlink);
 
-    public void Ensure(BridgePlan plan, GatewayJournal journal)
+    public void Ensure(BridgePlan plan, KernelResult result)
     {
         NodeRecord[] hosts =
             [.. plan.Others.Select(other => other.Host).Concat(plan.Networks.SelectMany(network => network.Parts, (_, part) => part.Host)).DistinctBy(host => host.Vtep)];
         if (hosts.Length == 0)
         {
-            Remove(journal);
+            Remove(result);
             return;
         }
 
@@ -33,25 +32,19 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         if (link is { } index)
         {
             IEnumerable<NodeRecord> byIpv6 = plan.Networks.Where(network => network.Ipv6 is not null).SelectMany(network => network.Parts, (_, part) => part.Host);
-            foreach (string edit in _hops.Ensure(index, byIpv6.DistinctBy(host => host.Vtep)))
-            {
-                journal.Edited(edit);
-            }
+            result.Edits.AddRange(_hops.Ensure(index, byIpv6.DistinctBy(host => host.Vtep)));
         }
 
-        Sync([.. ToBridges(plan, detours, journal).Concat(ToNetworks(plan, detours, journal)).Select(path => path with { LinkIndex = link })], journal);
+        Sync([.. ToBridges(plan, detours, result).Concat(ToNetworks(plan, detours, result)).Select(path => path with { LinkIndex = link })], result);
     }
 
-    public void Remove(GatewayJournal journal)
+    public void Remove(KernelResult result)
     {
-        Sync([], journal);
-        foreach (string edit in _hops.Remove())
-        {
-            journal.Edited(edit);
-        }
+        Sync([], result);
+        result.Edits.AddRange(_hops.Remove());
     }
 
-    private static IEnumerable<Route> ToBridges(BridgePlan plan, Dictionary<IPAddress, string> detours, GatewayJournal journal)
+    private static IEnumerable<Route> ToBridges(BridgePlan plan, Dictionary<IPAddress, string> detours, KernelResult result)
     {
         List<Block> taken = [.. plan.Own.Select(own => own.Subnet)];
         foreach (RemoteBridge other in plan.Others)
@@ -61,11 +54,11 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             if (taken.Exists(subnet.Overlaps))
             {
                 // Two hosts exported overlapping subnets concurrently.
-                journal.Failed(KernelObject.Bridge, $"{subnet}", $"{what}: another exported bridge overlaps it. Give one of them another subnet");
+                NoRoute(result, $"{subnet}", $"{what}: another exported bridge overlaps it. Give one of them another subnet");
             }
             else if (detours[other.Host.Vtep] is { Length: > 0 } detour)
             {
-                journal.Failed(KernelObject.Bridge, $"{subnet}", $"{what}: {detour}. Exported bridges need hosts on one segment; use a MeshNet network instead");
+                NoRoute(result, $"{subnet}", $"{what}: {detour}. Exported bridges need hosts on one segment; use a MeshNet network instead");
             }
             else
             {
@@ -75,37 +68,29 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
     }
 
-    private IEnumerable<Route> ToNetworks(BridgePlan plan, Dictionary<IPAddress, string> detours, GatewayJournal journal)
+    private IEnumerable<Route> ToNetworks(BridgePlan plan, Dictionary<IPAddress, string> detours, KernelResult result)
     {
         foreach (RoutedNetwork network in plan.Networks.Where(network => !network.Parts.IsEmpty))
         {
             string what = $"this host cannot reach containers of network {network.Name}";
             if (network.HasIpv4 && Conflict(network.Subnet) is { } conflict)
             {
-                journal.Failed(
-                    KernelObject.Bridge,
-                    $"{network.Subnet}",
-                    $"{what} on other hosts: it has the route {conflict}, which overlaps {network.Subnet}. Remove the route, or the network");
+                NoRoute(result, $"{network.Subnet}", $"{what} on other hosts: it has the route {conflict}, which overlaps {network.Subnet}. Remove the route, or the network");
                 continue;
             }
 
             foreach (IGrouping<NodeRecord, RoutedPart> parts in network.Parts.GroupBy(part => part.Host))
             {
+                string subject = $"{network.Name} {parts.Key.Name}";
                 if (detours[parts.Key.Vtep] is { Length: > 0 } detour)
                 {
-                    journal.Failed(
-                        KernelObject.Bridge,
-                        $"{network.Name} {parts.Key.Name}",
-                        $"{what} on {parts.Key.Name}: {detour}. Routes need hosts on one segment. The containers can still reach each other");
+                    NoRoute(result, subject, $"{what} on {parts.Key.Name}: {detour}. Routes need hosts on one segment. The containers can still reach each other");
                     continue;
                 }
 
                 if (network.HasIpv4 && parts.Key.Vtep.AddressFamily != AddressFamily.InterNetwork)
                 {
-                    journal.Failed(
-                        KernelObject.Bridge,
-                        $"{network.Name} {parts.Key.Name}",
-                        $"{what} on {parts.Key.Name} over IPv4: the underlay is IPv6 only. Use the containers' IPv6 addresses");
+                    NoRoute(result, subject, $"{what} on {parts.Key.Name} over IPv4: the underlay is IPv6 only. Use the containers' IPv6 addresses");
                 }
 
                 foreach (Route route in parts.SelectMany(part => To(network, part)))
@@ -149,13 +134,13 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
     }
 
     /// <summary>Adds before it deletes, so a block that was split keeps its old route until the new ones exist and no packet is lost.</summary>
-    private void Sync(List<Route> wanted, GatewayJournal journal)
+    private void Sync(List<Route> wanted, KernelResult result)
     {
         Route[] present = [.. netlink.Routes.List().Where(route => route.IsOurs)];
         HashSet<(IPNetwork, uint?)> known = [.. present.Select(Identity)];
         foreach (Route missing in wanted.Except(present))
         {
-            journal.Try(KernelObject.Bridge, $"{missing.Destination}", () =>
+            try
             {
                 if (known.Contains(Identity(missing)))
                 {
@@ -166,17 +151,23 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                     netlink.Routes.Add(missing);
                 }
 
-                journal.Edited($"added the route to {missing.Destination} via {missing.Gateway}");
-            });
+                result.Edited($"added the route to {missing.Destination} via {missing.Gateway}");
+            }
+            catch (NetlinkException refusal)
+            {
+                NoRoute(result, $"{missing.Destination}", refusal.Message);
+            }
         }
 
         HashSet<(IPNetwork, uint?)> needed = [.. wanted.Select(Identity)];
         foreach (Route gone in present.Where(route => !needed.Contains(Identity(route))))
         {
             netlink.Routes.Delete(gone);
-            journal.Edited($"removed the route to {gone.Destination}");
+            result.Edited($"removed the route to {gone.Destination}");
         }
     }
+
+    private static void NoRoute(KernelResult result, string subject, string reason) => result.Failed(KernelObject.Entry, BridgeProblems.NoRoute.Raise(subject, reason));
 
     /// <summary>The key by which the kernel replaces a route.</summary>
     private static (IPNetwork Destination, uint? Metric) Identity(Route route) => (route.Destination, route.Metric);

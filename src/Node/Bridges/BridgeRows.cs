@@ -1,4 +1,3 @@
-using MeshNet.Actors.Bridges;
 using MeshNet.Linux.Netlink;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
@@ -8,14 +7,14 @@ namespace MeshNet.Node.Bridges;
 /// <summary>Builds the CLI's rows for exported bridges and resolves a bridge name to its subnet.</summary>
 internal static class BridgeRows
 {
-    public static BridgeRow[] Of(MeshView view, BridgesStatus status) =>
+    public static BridgeRow[] Of(MeshView view, ImmutableArray<Problem> problems) =>
     [
         .. from host in view.Bridges
            where view.Nodes.ContainsKey(host.Key)
            from bridge in host.Value
            let subnet = bridge.Subnet.ToString()
            select new BridgeRow(
-               bridge.Name, view.Nodes[host.Key].Name, subnet, string.Join("; ", status.Faults.Where(fault => fault.Key == subnet).Select(fault => fault.Message))),
+               bridge.Name, view.Nodes[host.Key].Name, subnet, string.Join("; ", problems.Where(problem => problem.Subject == subnet).Select(problem => problem.Message))),
     ];
 
     /// <exception cref="ControlException">This host has no such bridge.</exception>

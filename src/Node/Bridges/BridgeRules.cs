@@ -39,7 +39,7 @@ internal static class BridgeRules
             ip saddr @{{Own}} ip daddr @{{Others}} meta mark set meta mark | {{Mark}}
             ip saddr @{{Others}} ip daddr @{{Own}} meta mark set meta mark | {{Mark}}
             ip saddr @{{Hosts}} ip daddr @{{Own}} meta mark set meta mark | {{Mark}}
-            # Containers of such a network hear each other by the overlay, so from elsewhere this is somebody who says that he is one.
+            # Containers of a routed network reach each other over the overlay, so on any other interface this source is spoofed.
             iifname != "{{OverlayNames.GatewayLinkPrefix}}*" ip saddr @{{Networks}} ip daddr @{{Networks}} drop
             ip daddr @{{Networks}} meta mark set meta mark | {{Mark}}
         }

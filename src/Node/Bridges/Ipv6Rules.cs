@@ -1,5 +1,5 @@
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.Driver;
+using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.GatewayBridge;
@@ -31,37 +31,34 @@ internal sealed class Ipv6Rules(GatewayHost host)
     private readonly NftablesTable _table = new(Table, [], Body, host.Namespace);
     private readonly ForwardRules _forward = new(host.Iptables.ForIpv6(), BridgeRules.Chain);
 
-    public void Ensure(BridgePlan plan, GatewayJournal journal)
+    public void Ensure(BridgePlan plan, KernelResult result)
     {
         ImmutableSortedSet<string> subnets = plan.Networks.Select(network => network.Ipv6?.ToString()).OfType<string>().ToImmutableSortedSet(StringComparer.Ordinal);
         if (subnets.IsEmpty)
         {
-            Remove(journal);
+            Remove(result);
             return;
         }
 
         if (!GatewaySwitches.IsForwardingIpv6(host.Namespace))
         {
-            journal.Failed(
-                KernelObject.Setting,
-                "net.ipv6.conf.all.forwarding",
-                $"network {plan.Networks.First(network => network.Ipv6 is not null).Name}: IPv6 forwarding is off on this host: run 'sysctl -w "
-                    + "net.ipv6.conf.all.forwarding=1'; if it relies on router advertisements, set accept_ra=2 for that interface first");
+            string user = $"network {plan.Networks.First(network => network.Ipv6 is not null).Name}";
+            result.Failed(KernelObject.Setting, GatewayProblems.Ipv6ForwardingOff.Raise(user, user));
         }
 
         Dictionary<string, ImmutableSortedSet<string>> sets = new() { [Networks] = subnets };
-        journal.TryEdit(KernelObject.Rules, Table, () => _table.Ensure(sets, (_, _) => false));
-        journal.TryEdit(KernelObject.Rules, $"{BridgeRules.Chain} (IPv6)", () => _forward.Ensure([BridgeRules.Accept]));
+        result.TryEdit(KernelObject.Rules, Table, () => _table.Ensure(sets));
+        result.TryEdit(KernelObject.Rules, $"{BridgeRules.Chain} (IPv6)", () => _forward.Ensure([BridgeRules.Accept]));
     }
 
-    public void Remove(GatewayJournal journal)
+    public void Remove(KernelResult result)
     {
         if (_table.Read() is null)
         {
             return;
         }
 
-        journal.TryEdit(KernelObject.Rules, $"{BridgeRules.Chain} (IPv6)", () => _forward.Delete() ? $"removed ip6tables chain {BridgeRules.Chain}" : null);
-        journal.TryEdit(KernelObject.Rules, Table, _table.Delete);
+        result.TryEdit(KernelObject.Rules, $"{BridgeRules.Chain} (IPv6)", _forward.Delete);
+        result.TryEdit(KernelObject.Rules, Table, _table.Delete);
     }
 }

@@ -18,7 +18,7 @@ internal static class TableSamples
     [
         .. OverlayTableSamples.All,
         new("DNS", $"ip {SandboxRules.Table}", SandboxRules.Rules(s_server, s_server, [s_server.Address], new NameServerSettings().FailOpen)),
-        new("the gateway bridge", OwnGatewayRules.Table, OwnGatewayRules.Render(new(Block.Of(new IPNetwork(IPAddress.Parse("192.0.2.0"), 24)), NoLeases))),
+        TableSample.Of("the gateway bridge", OwnGatewayRules.Table, OwnGatewayRules.Body(new(Block.Of(new IPNetwork(IPAddress.Parse("192.0.2.0"), 24)), NoLeases))),
         .. Optional.Select(sample => sample with { IsOptional = true }),
     ];
 
@@ -27,7 +27,7 @@ internal static class TableSamples
     private static ImmutableArray<TableSample> Optional =>
     [
         new("virtual IPs", $"ip {VirtualIpRules.Table}", VirtualIpRules.Rules([new(Ipv4.ToUnit(s_server.Address), [Ipv4.ToUnit(s_server.Address)])])),
-        new("ingress ports", IngressRules.Table, IngressRules.Render([new IngressRoute("tcp", 80, [new(s_server.Address, 80, Members: 2, IsHere: false)])])),
+        TableSample.Of("ingress ports", IngressRules.Table, IngressRules.Body([new IngressRoute("tcp", 80, [new(s_server.Address, 80, Members: 2, IsHere: false)])])),
         TableSample.Of("exported bridges and routed networks", BridgeRules.Table, BridgeRules.Body),
         TableSample.Of("routed IPv6 networks", Ipv6Rules.Table, Ipv6Rules.Body),
     ];

@@ -67,7 +67,7 @@ internal sealed class OverlayHandle(OverlayHost host, OverlayNetwork network, Ac
             .. links
                 .Where(link => link.Kind == "veth" && OverlayLinks.IsName(link.Name))
                 .OrderBy(link => link.Name, StringComparer.Ordinal)
-                .Select(end => new OverlayPort(end.Name, IsWaiting(end)) { Carries = RouteLimit.EffectiveMtu(end) }),
+                .Select(end => new OverlayPort(end.Name, IsWaiting(end), RouteLimit.EffectiveMtu(end))),
         ];
 
         bool IsWaiting(Link end) => end.PeerNamespaceId == hostId && host.Netlink.Links.Find(end.Name) is { Kind: "veth" };

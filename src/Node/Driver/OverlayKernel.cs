@@ -20,7 +20,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     public ImmutableSortedSet<NetworkId> List() =>
         [.. host.ListNetworks().Where(IsNetworkId).Select(NetworkId.Parse)];
 
-    public OverlayReport Reconcile(NetworkPlan plan) => Try(KernelObject.Overlay, plan.Name, () =>
+    public KernelResult Reconcile(NetworkPlan plan) => Try(KernelObject.Overlay, plan.Name, () =>
     {
         OverlayHandle handle = Handle(plan.Network);
         handle.Want(plan);
@@ -35,19 +35,13 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         // The namespace's file was missing and has been remounted, so its ports are visible again.
         if (ports.IsEmpty && handle.Ports() is { IsEmpty: false } found)
         {
-            ports = found;
-            report = report.Then(handle.Network.Apply(OverlayPlans.From(plan, ports, settings)));
+            report = report.Then(handle.Network.Apply(OverlayPlans.From(plan, found, settings)));
         }
 
-        return OverlayReports.From(report) with
-        {
-            Ports = ports,
-            Groups = [.. handle.Network.Groups()],
-            FastPathError = OverlayPlans.FastPathError(plan, settings) ?? handle.Network.FastPathError ?? "",
-        };
+        return OverlayReports.From(report);
     });
 
-    public OverlayReport Change(NetworkPlan plan, NetworkChange change) => Try(KernelObject.Overlay, plan.Name, () =>
+    public KernelResult Change(NetworkPlan plan, NetworkChange change) => Try(KernelObject.Overlay, plan.Name, () =>
     {
         OverlayHandle handle = Handle(plan.Network);
         handle.Want(plan, change.Came.Values, change.Went.Values);
@@ -63,13 +57,20 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
 
     public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) => SegmentReader.Read(host.Netlink, self, hosts);
 
-    public OverlayReport Inspect(NetworkId network) => Try(KernelObject.Overlay, network.ToString(), () =>
-        OverlayReport.Nothing with { Ports = Handle(network).Ports() });
+    public OverlayState Inspect(NetworkId network)
+    {
+        OverlayHandle handle = Handle(network);
+        return new(handle.Ports())
+        {
+            Groups = [.. handle.Network.Groups()],
+            FastPathError = (handle.Wanted is { } plan ? OverlayPlans.FastPathError(plan, settings) : null) ?? handle.Network.FastPathError ?? "",
+        };
+    }
 
-    public OverlayReport PrepareLink(NetworkPlan plan, OverlayLink link) => MakeLink(plan, link, network =>
+    public KernelResult PrepareLink(NetworkPlan plan, OverlayLink link) => MakeLink(plan, link, network =>
         network.CreateHostLink(OverlayPlans.Veth(plan, link)));
 
-    public OverlayReport AttachLink(NetworkPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, network =>
+    public KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, network =>
     {
         if (plan.Ipv6 is null)
         {
@@ -88,32 +89,32 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         }
     });
 
-    public OverlayReport FitLink(NetworkPlan plan, OverlayLink link, int processId)
+    public KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId)
     {
         string name = OverlayLinks.NameOf(link.Endpoint);
         return Try(KernelObject.Link, name, () =>
         {
             using ContainerSide container = ContainerSide.Open(processId);
             Handle(plan.Network).Network.FitContainerLink(OverlayPlans.Veth(plan, link), container.Namespace);
-            return OverlayReports.One(string.Create(CultureInfo.InvariantCulture, $"set the MTU of {name} to {plan.Mtu}"));
+            return new KernelResult().Edited(string.Create(CultureInfo.InvariantCulture, $"set the MTU of {name} to {plan.Mtu}"));
         });
     }
 
-    public OverlayReport RemoveLink(NetworkId network, string name) => Try(KernelObject.Link, name, () =>
+    public KernelResult RemoveLink(NetworkId network, string name) => Try(KernelObject.Link, name, () =>
     {
         OverlayHandle handle = Handle(network);
         bool wasThere = handle.Network.HasLink(name);
         // A link that disappeared with its container still has entries in the rules.
         handle.Network.DeleteEndpointLinks([name]);
-        return wasThere ? OverlayReports.One($"removed {name}") : OverlayReport.Nothing;
+        return wasThere ? new KernelResult().Edited($"removed {name}") : new KernelResult();
     });
 
-    public OverlayReport Delete(NetworkId network) => Try(KernelObject.Overlay, network.ToString(), () =>
+    public KernelResult Delete(NetworkId network) => Try(KernelObject.Overlay, network.ToString(), () =>
     {
         OverlayHandle handle = Handle(network);
         if (!handle.Exists)
         {
-            return OverlayReport.Nothing;
+            return new KernelResult();
         }
 
         handle.Network.Delete();
@@ -122,11 +123,11 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
             removed.Dispose();
         }
 
-        return OverlayReports.One($"removed overlay {network}");
+        return new KernelResult().Edited($"removed overlay {network}");
     });
 
-    public OverlayReport Guard(UnderlayGuard guard) => Try(KernelObject.Rules, "vxlan", () =>
-        _guard.Ensure(guard.Own, guard.Members, guard.KeepsUnknown) is { } edit ? OverlayReports.One(edit) : OverlayReport.Nothing);
+    public KernelResult Guard(UnderlayGuard guard) => Try(KernelObject.Rules, "vxlan", () =>
+        _guard.Ensure(guard.Own, guard.Members, guard.KeepsUnknown) is { } edit ? new KernelResult().Edited(edit) : new KernelResult());
 
     public RefusedPackets CountRefused()
     {
@@ -160,7 +161,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         }
     }
 
-    private OverlayReport MakeLink(NetworkPlan plan, OverlayLink link, Action<OverlayNetwork> make)
+    private KernelResult MakeLink(NetworkPlan plan, OverlayLink link, Action<OverlayNetwork> make)
     {
         string name = OverlayLinks.NameOf(link.Endpoint);
         return Try(KernelObject.Link, name, () =>
@@ -168,22 +169,22 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
             OverlayHandle handle = Handle(plan.Network);
             if (!handle.Network.IsCreated)
             {
-                return OverlayReport.Failed(new(KernelObject.Link, name, "the overlay does not exist"));
+                return new KernelResult().Failed(KernelObject.Link, name, "the overlay does not exist");
             }
 
             bool wasThere = handle.Network.HasLink(name);
             if (!wasThere && plan is { Ipv6: not null, Mtu: < Ipv6Subnets.MtuMin })
             {
                 // Docker would only say "invalid argument" when it sets the address.
-                return OverlayReport.Failed(new(
+                return new KernelResult().Failed(
                     KernelObject.Link,
                     name,
                     $"IPv6 needs an MTU of {Ipv6Subnets.MtuMin}, but the path between the hosts leaves network {plan.Name} only {plan.Mtu}: raise the hosts' MTU by "
-                    + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or create the network without --ipv6"));
+                    + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or create the network without --ipv6");
             }
 
             make(handle.Network);
-            return wasThere ? OverlayReport.Nothing : OverlayReports.One($"created {name}");
+            return wasThere ? new KernelResult() : new KernelResult().Edited($"created {name}");
         });
     }
 
@@ -191,7 +192,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         network, id => new OverlayHandle(host, host.Open(id.ToString()), () => _deleted?.Invoke(id)));
 
     /// <summary>Turns kernel errors into a failed report. All are IOExceptions: NetlinkException, SystemCallException or file errors.</summary>
-    private static OverlayReport Try(KernelObject kind, string key, Func<OverlayReport> operation)
+    private static KernelResult Try(KernelObject kind, string key, Func<KernelResult> operation)
     {
         try
         {
@@ -199,7 +200,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return OverlayReport.Failed(new(kind, key, exception.Message));
+            return new KernelResult().Failed(kind, key, exception.Message);
         }
     }
 

@@ -1,6 +1,5 @@
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Processes;
 
 namespace MeshNet.Node.GatewayBridge;
 
@@ -30,12 +29,7 @@ internal sealed class EngineGatewayRules(IptablesCommand iptables)
         // Search all chains: the rule's location depends on the Docker version.
         if (!iptables.Run("-t", "filter", "-S").Output.Contains(Isolation, StringComparison.Ordinal))
         {
-            CommandResult result = iptables.Run(["-t", "filter", "-A", "FORWARD", .. Isolation.Split(' ')]);
-            if (!result.IsSuccess)
-            {
-                throw new IOException($"iptables -A FORWARD {Isolation}: {result.Error.Trim()}");
-            }
-
+            iptables.Require(["-t", "filter", "-A", "FORWARD", .. Isolation.Split(' ')]);
             yield return "isolation of the containers in FORWARD";
         }
     }

@@ -27,38 +27,37 @@ internal sealed class ForwardRules(IptablesCommand iptables, string chain)
             isChanged = true;
             if (!listing.IsSuccess)
             {
-                Require(["-t", Filter, "-N", chain]);
+                iptables.Require(["-t", Filter, "-N", chain]);
             }
 
             // Append the new rules before deleting the old ones, so that no open connection loses a packet.
             foreach (string rule in rules)
             {
-                Require(["-t", Filter, "-A", chain, .. rule.Split(' ')]);
+                iptables.Require(["-t", Filter, "-A", chain, .. rule.Split(' ')]);
             }
 
             for (int former = 1; former < present.Length; former++)
             {
-                Require(["-t", Filter, "-D", chain, "1"]);
+                iptables.Require(["-t", Filter, "-D", chain, "1"]);
             }
         }
 
         // Docker may start after us; until DOCKER-USER exists, the jump goes into FORWARD itself.
         bool hasUserChain = iptables.Run("-t", Filter, "-S", UserChain).IsSuccess;
-        isChanged |= iptables.EnsureRule(Filter, hasUserChain ? UserChain : ForwardChain, "-j", chain);
-        if (hasUserChain)
-        {
-            isChanged |= iptables.RemoveRule(Filter, ForwardChain, "-j", chain);
-        }
+        bool isAdded = iptables.EnsureRule(Filter, hasUserChain ? UserChain : ForwardChain, "-j", chain);
 
-        return isChanged ? $"wrote iptables chain {chain}" : null;
+        // Moving the jump once Docker has started is part of a normal boot, not a repair.
+        bool isMoved = hasUserChain && iptables.RemoveRule(Filter, ForwardChain, "-j", chain);
+        isChanged |= isAdded && !isMoved;
+        return isChanged ? $"wrote {iptables.Name} chain {chain}" : null;
     }
 
-    /// <returns>True if the chain existed.</returns>
-    public bool Delete()
+    /// <returns>A description of the change; null if there was no such chain.</returns>
+    public string? Delete()
     {
         if (!iptables.Run("-t", Filter, "-S", chain).IsSuccess)
         {
-            return false;
+            return null;
         }
 
         iptables.RemoveRule(Filter, ForwardChain, "-j", chain);
@@ -67,18 +66,9 @@ internal sealed class ForwardRules(IptablesCommand iptables, string chain)
             iptables.RemoveRule(Filter, UserChain, "-j", chain);
         }
 
-        Require(["-t", Filter, "-F", chain]);
-        Require(["-t", Filter, "-X", chain]);
-        return true;
-    }
-
-    private void Require(string[] arguments)
-    {
-        CommandResult result = iptables.Run(arguments);
-        if (!result.IsSuccess)
-        {
-            throw new IOException($"iptables {string.Join(' ', arguments)}: {result.Error.Trim()}");
-        }
+        iptables.Require(["-t", Filter, "-F", chain]);
+        iptables.Require(["-t", Filter, "-X", chain]);
+        return $"removed {iptables.Name} chain {chain}";
     }
 
     private static string[] Lines(string output) =>

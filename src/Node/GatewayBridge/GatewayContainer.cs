@@ -1,6 +1,7 @@
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
 using MeshNet.Node.Driver;
 
@@ -13,7 +14,7 @@ internal static class GatewayContainer
 
     /// <param name="port">Our end of its veth, if there is one.</param>
     public static void Ensure(
-        GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, GatewayJournal journal)
+        GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, KernelResult result)
     {
         MacAddress mac = GatewayDevices.MacOf(lease.Address);
         string name = GatewayLinks.NameOf(lease.Endpoint);
@@ -21,7 +22,7 @@ internal static class GatewayContainer
         Link? inside = container.Netlink.Links.List().FirstOrDefault(link => link.Mac == mac);
         if (port is not null && inside is not null && port.PeerIndex == inside.Index && inside.PeerIndex == port.Index)
         {
-            devices.RepairPort(port, bridge, journal);
+            devices.RepairPort(port, bridge, result);
         }
         else
         {
@@ -35,18 +36,18 @@ internal static class GatewayContainer
             devices.CreateVeth(lease, bridge, interfaceName, container.Namespace);
             inside = container.Netlink.Links.Get(interfaceName);
             isNew = true;
-            journal.Edited($"created {name}");
+            result.Edited($"created {name}");
         }
 
-        EnsureAddress(container, plan, lease, inside, journal);
+        EnsureAddress(container, plan, lease, inside, result);
         if (plan.Ipv6 is not null)
         {
-            EnsureIpv6(devices, plan, lease, inside.Name, isNew, journal);
+            EnsureIpv6(devices, plan, lease, inside.Name, isNew, result);
         }
     }
 
     /// <param name="isNew">The container may still be starting, so Docker may yet disable IPv6 in it.</param>
-    private static void EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string interfaceName, bool isNew, GatewayJournal journal)
+    private static void EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string interfaceName, bool isNew, KernelResult result)
     {
         if (isNew)
         {
@@ -57,25 +58,25 @@ internal static class GatewayContainer
         }
         else if (ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName))
         {
-            journal.Edited($"configured IPv6 egress on {interfaceName}");
+            result.Edited($"configured IPv6 egress on {interfaceName}");
         }
     }
 
     private static string ShortId(GatewayLease lease) => lease.ContainerId[..Math.Min(12, lease.ContainerId.Length)];
 
-    private static void EnsureAddress(ContainerSide container, GatewayPlan plan, GatewayLease lease, Link inside, GatewayJournal journal)
+    private static void EnsureAddress(ContainerSide container, GatewayPlan plan, GatewayLease lease, Link inside, KernelResult result)
     {
         InterfaceAddress address = new(inside.Index, Ipv4.ToAddress(lease.Address), plan.Subnet.PrefixLength);
         if (!container.Netlink.Addresses.List().Contains(address))
         {
             container.Netlink.Addresses.Add(address);
-            journal.Edited($"gave {inside.Name} the address {address}");
+            result.Edited($"gave {inside.Name} the address {address}");
         }
 
         if (!inside.IsUp)
         {
             container.Netlink.Links.Set(inside.Index, new LinkChange { Up = true });
-            journal.Edited($"set {inside.Name} up");
+            result.Edited($"set {inside.Name} up");
         }
 
         bool hasDefault = container.Netlink.Routes.List().Any(route =>
@@ -87,7 +88,35 @@ internal static class GatewayContainer
                 Gateway = Ipv4.ToAddress(plan.Gateway),
                 LinkIndex = inside.Index,
             });
-            journal.Edited($"routed {ShortId(lease)} through {Ipv4.ToText(plan.Gateway)}");
+            result.Edited($"routed {ShortId(lease)} through {Ipv4.ToText(plan.Gateway)}");
         }
+    }
+}
+
+/// <summary>Adds the IPv6 address and default route of a container's egress interface, if they are missing.</summary>
+internal static class ContainerIpv6
+{
+    /// <param name="name">The name of the container's interface on the gateway bridge.</param>
+    /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
+    public static bool Ensure(int processId, GatewayPlan plan, GatewayLease lease, string name)
+    {
+        using ContainerSide container = ContainerSide.Open(processId);
+        int index = container.Netlink.Links.Get(name).Index;
+        InterfaceAddress address = new(index, plan.Ipv6Of(lease), plan.Ipv6!.Value.PrefixLength);
+        bool isAddressed = container.Netlink.Addresses.List().Contains(address);
+        if (!isAddressed)
+        {
+            InterfaceIpv6.Enable(container.Namespace, name);
+            container.Netlink.Addresses.Add(address);
+        }
+
+        bool isRouted = container.Netlink.Routes.List().Any(route =>
+            route.IsDefault && route.Metric != OverlayGateway.LastMetric && route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6);
+        if (!isRouted)
+        {
+            container.Netlink.Routes.Add(new Route(new IPNetwork(IPAddress.IPv6Any, 0)) { Gateway = plan.Ipv6Gateway, LinkIndex = index });
+        }
+
+        return !isAddressed || !isRouted;
     }
 }

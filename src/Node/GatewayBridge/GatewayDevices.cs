@@ -28,7 +28,7 @@ internal sealed class GatewayDevices(GatewayHost host)
 
     /// <summary>Creates or repairs the bridge.</summary>
     /// <returns>Its index.</returns>
-    public int EnsureBridge(GatewayPlan plan, GatewayJournal journal)
+    public int EnsureBridge(GatewayPlan plan, KernelResult result)
     {
         Link? bridge = Links.Find(GatewayLinks.Bridge);
         if (bridge is null)
@@ -43,30 +43,30 @@ internal sealed class GatewayDevices(GatewayHost host)
             });
             bridge = Links.Get(GatewayLinks.Bridge);
             Links.AddAlternativeName(bridge.Index, GatewayLinks.FullName);
-            journal.Edited($"created bridge {GatewayLinks.Bridge}");
+            result.Edited($"created bridge {GatewayLinks.Bridge}");
         }
         else if (!bridge.IsUp)
         {
             Links.Set(bridge.Index, new LinkChange { Up = true });
-            journal.Edited($"set {GatewayLinks.Bridge} up");
+            result.Edited($"set {GatewayLinks.Bridge} up");
         }
 
-        EnsureAddress(new(bridge.Index, Ipv4.ToAddress(plan.Gateway), plan.Subnet.PrefixLength), journal);
+        EnsureAddress(new(bridge.Index, Ipv4.ToAddress(plan.Gateway), plan.Subnet.PrefixLength), result);
         if (plan.Ipv6 is { } ipv6)
         {
             InterfaceIpv6.Enable(host.Namespace, GatewayLinks.Bridge);
-            EnsureAddress(new(bridge.Index, plan.Ipv6Gateway!, ipv6.PrefixLength), journal);
+            EnsureAddress(new(bridge.Index, plan.Ipv6Gateway!, ipv6.PrefixLength), result);
         }
 
         return bridge.Index;
     }
 
-    private void EnsureAddress(InterfaceAddress wanted, GatewayJournal journal)
+    private void EnsureAddress(InterfaceAddress wanted, KernelResult result)
     {
         if (!host.Netlink.Addresses.List().Contains(wanted))
         {
             host.Netlink.Addresses.Add(wanted);
-            journal.Edited($"gave {GatewayLinks.Bridge} the address {wanted}");
+            result.Edited($"gave {GatewayLinks.Bridge} the address {wanted}");
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class GatewayDevices(GatewayHost host)
         Links.List().Where(link => link.Kind == "veth" && GatewayLinks.IsName(link.Name)).ToDictionary(link => link.Name);
 
     /// <summary>Removes the veths that belong to no lease.</summary>
-    public void RemoveUnknown(GatewayPlan plan, IReadOnlyDictionary<string, Link> ports, GatewayJournal journal)
+    public void RemoveUnknown(GatewayPlan plan, IReadOnlyDictionary<string, Link> ports, KernelResult result)
     {
         HashSet<string> known = [.. plan.Leases.Keys.Select(GatewayLinks.NameOf)];
         Link[] unknown = [.. ports.Values.Where(link => !known.Contains(link.Name)).OrderBy(link => link.Name, StringComparer.Ordinal)];
@@ -87,7 +87,7 @@ internal sealed class GatewayDevices(GatewayHost host)
         Links.DeleteAll(unknown.Select(link => link.Index));
         foreach (Link link in unknown)
         {
-            journal.Edited($"removed {link.Name}");
+            result.Edited($"removed {link.Name}");
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed class GatewayDevices(GatewayHost host)
     }
 
     /// <summary>Repairs drift on the host end of a veth.</summary>
-    public void RepairPort(Link port, int bridge, GatewayJournal journal)
+    public void RepairPort(Link port, int bridge, KernelResult result)
     {
         LinkChange change = new()
         {
@@ -123,14 +123,14 @@ internal sealed class GatewayDevices(GatewayHost host)
         if (change != new LinkChange())
         {
             Links.Set(port.Index, change);
-            journal.Edited($"set {port.Name} {change}");
+            result.Edited($"set {port.Name} {change}");
         }
 
         // A port that is added to the bridge starts without isolation.
         if (change.MasterIndex is not null || port.IsIsolated != true)
         {
             Links.Set(port.Index, new LinkChange { Isolated = true });
-            journal.Edited($"isolated {port.Name}");
+            result.Edited($"isolated {port.Name}");
         }
     }
 

@@ -1,7 +1,7 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
 using MeshNet.Node.Driver;
 
@@ -12,13 +12,13 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 {
     private readonly GatewayHost _host = host;
     private readonly GatewayDevices _devices = new(host);
-    private readonly VerifiedTables _tables = new([OwnGatewayRules.Table, OwnGatewayRules.Ipv6Table], host.Namespace, host.Directory);
     private readonly ForwardRules _forward = new(host.Iptables, GatewayLinks.FullName);
     private readonly ForwardRules _ipv6Forward = new(host.Iptables.ForIpv6(), GatewayLinks.FullName);
     private readonly EngineGatewayRules _engineRules = new(host.Iptables);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly PublishedConnections _connections = new(host);
     private GatewayPlan? _last;
+    private bool _hasTables;
     private bool _isInstalled;
 
     public InheritedGateway Read()
@@ -70,74 +70,63 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 
     public string? PortError(PublishedPort port) => HostPorts.Error(_host.Namespace, port);
 
-    public GatewayReport Apply(GatewayPlan plan) => Converge(plan, isIncremental: true);
+    public KernelResult Apply(GatewayPlan plan) => Converge(plan, isIncremental: true);
 
-    public GatewayReport Reconcile(GatewayPlan plan) => Converge(plan, isIncremental: false);
+    public KernelResult Reconcile(GatewayPlan plan) => Converge(plan, isIncremental: false);
 
-    public GatewayReport Remove()
+    public KernelResult Remove()
     {
-        GatewayJournal journal = new();
-        journal.Try(KernelObject.Link, GatewayLinks.Bridge, () =>
-            _devices.RemoveUnknown(new(default, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty), _devices.Ports(), journal));
-        journal.TryEdit(KernelObject.Bridge, GatewayLinks.Bridge, () => _devices.Delete(GatewayLinks.Bridge) ? $"removed bridge {GatewayLinks.Bridge}" : null);
-        if (_tables.Have(OwnGatewayRules.Ipv6Table))
+        KernelResult result = new();
+        result.Try(KernelObject.Link, GatewayLinks.Bridge, () =>
+            _devices.RemoveUnknown(new(default, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty), _devices.Ports(), result));
+        result.TryEdit(KernelObject.Bridge, GatewayLinks.Bridge, () => _devices.Delete(GatewayLinks.Bridge) ? $"removed bridge {GatewayLinks.Bridge}" : null);
+        RemoveIpv6Rules(result);
+        if (result.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, Table(OwnGatewayRules.Table, "").Delete))
         {
-            journal.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Delete() ? $"removed ip6tables chain {GatewayLinks.FullName}" : null);
+            DeleteStaleFlows([], result);
         }
 
-        if (journal.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, () => _tables.Delete() ? $"removed table {OwnGatewayRules.Table}" : null))
-        {
-            DeleteStaleFlows([], journal);
-        }
-
-        journal.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Delete() ? $"removed iptables chain {GatewayLinks.FullName}" : null);
+        result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, _forward.Delete);
         _last = null;
         _isInstalled = false;
-        if (!journal.HasFaults)
+        if (result.Succeeded)
         {
-            journal.Try(KernelObject.File, _host.Directory, _leases.Delete);
+            result.Try(KernelObject.File, _host.Directory, _leases.Delete);
         }
 
-        return journal.ToReport();
+        return result;
     }
 
-    public GatewayReport RepairEngineGateway(Block subnet)
+    public KernelResult RepairEngineGateway(Block subnet)
     {
-        GatewayJournal journal = new();
-        journal.Try(KernelObject.Rules, EngineGateway.NetworkName, () =>
-        {
-            foreach (string edit in _engineRules.Repair(subnet))
-            {
-                journal.Edited(edit);
-            }
-        });
-        return journal.ToReport();
+        KernelResult result = new();
+        result.Try(KernelObject.Rules, EngineGateway.NetworkName, () => result.Edits.AddRange(_engineRules.Repair(subnet)));
+        return result;
     }
 
     /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
-    private GatewayReport Converge(GatewayPlan plan, bool isIncremental)
+    private KernelResult Converge(GatewayPlan plan, bool isIncremental)
     {
-        GatewayJournal journal = new();
-        List<EndpointId> ended = [];
-        journal.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan));
+        KernelResult result = new();
+        GatewayPlan? trusted = isIncremental ? _last : null;
+        result.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan));
         int bridge = 0;
-        if (journal.Try(KernelObject.Bridge, GatewayLinks.Bridge, () => bridge = _devices.EnsureBridge(plan, journal)))
+        if (result.Try(KernelObject.Bridge, GatewayLinks.Bridge, () => bridge = _devices.EnsureBridge(plan, result)))
         {
-            GatewayPlan? trusted = isIncremental ? _last : null;
-            journal.Try(KernelObject.Link, GatewayLinks.Bridge, () => EnsureContainers(plan, trusted, bridge, ended, journal));
+            result.Try(KernelObject.Link, GatewayLinks.Bridge, () => EnsureContainers(plan, trusted, bridge, result));
         }
 
         _last = plan;
 
-        EnsureRules(plan, isIncremental, journal);
-        return journal.ToReport() with { Ended = [.. ended] };
+        EnsureRules(plan, trusted, result);
+        return result;
     }
 
     /// <param name="trusted">A plan whose containers are assumed to be set up already, so that a start costs only one container's work.</param>
-    private void EnsureContainers(GatewayPlan plan, GatewayPlan? trusted, int bridge, List<EndpointId> ended, GatewayJournal journal)
+    private void EnsureContainers(GatewayPlan plan, GatewayPlan? trusted, int bridge, KernelResult result)
     {
         IReadOnlyDictionary<string, Link> ports = _devices.Ports();
-        _devices.RemoveUnknown(plan, ports, journal);
+        _devices.RemoveUnknown(plan, ports, result);
         foreach (GatewayLease lease in plan.Leases.Values)
         {
             string name = GatewayLinks.NameOf(lease.Endpoint);
@@ -148,70 +137,74 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 
             if (NamespaceOf(lease.ProcessId) != lease.Namespace)
             {
-                ended.Add(lease.Endpoint);
+                // The container has ended; the next resync drops its lease.
                 continue;
             }
 
-            journal.Try(KernelObject.Link, name, () =>
+            result.Try(KernelObject.Link, name, () =>
             {
                 using ContainerSide container = ContainerSide.Open(lease.ProcessId);
-                GatewayContainer.Ensure(_devices, container, plan, lease, bridge, ports.GetValueOrDefault(name), journal);
+                GatewayContainer.Ensure(_devices, container, plan, lease, bridge, ports.GetValueOrDefault(name), result);
             });
         }
     }
 
-    private void EnsureRules(GatewayPlan plan, bool isIncremental, GatewayJournal journal)
+    /// <param name="trusted">A plan whose rules are assumed to be in place; null to compare with the kernel.</param>
+    private void EnsureRules(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
     {
-        if (journal.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, () => _tables.Ensure(OwnGatewayRules.Render(plan), isIncremental)))
+        int faults = result.Faults.Count;
+        EnsureTable(OwnGatewayRules.Table, OwnGatewayRules.Body);
+        EnsureTable(OwnGatewayRules.Ipv6Table, OwnGatewayRules.Ipv6Body);
+        _hasTables = result.Faults.Count == faults;
+        if (_hasTables)
         {
-            DeleteStaleFlows(plan.Leases.Values, journal);
+            DeleteStaleFlows(plan.Leases.Values, result);
         }
 
         // The rules below are the same for every plan, so an incremental apply skips them once they are installed.
-        if (isIncremental && _isInstalled)
+        if (trusted is not null && _isInstalled)
         {
             return;
         }
 
-        journal.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Ensure(OwnGatewayRules.Forward));
-        if (plan.Ipv6 is not null)
+        result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Ensure(OwnGatewayRules.Forward));
+        if (plan.Ipv6 is null)
         {
-            journal.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Ensure(OwnGatewayRules.Forward));
+            RemoveIpv6Rules(result);
+        }
+        else
+        {
+            result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Ensure(OwnGatewayRules.Forward));
         }
 
-        journal.Try(KernelObject.Setting, "/proc/sys/net", () => EnsureSwitches(carriesIpv6: plan.Ipv6 is not null, journal));
-        _isInstalled = !journal.HasFaults;
+        result.Try(KernelObject.Setting, "/proc/sys/net", () => GatewaySwitches.Ensure(_host.Namespace, carriesIpv6: plan.Ipv6 is not null, result));
+        _isInstalled = result.Succeeded;
+
+        void EnsureTable(string name, Func<GatewayPlan, string?> render)
+        {
+            if (render(plan) is { } body)
+            {
+                NftablesTable table = Table(name, body);
+                result.TryEdit(KernelObject.Rules, name, () => trusted is null || !_hasTables ? table.Ensure() : render(trusted) == body ? null : table.Replace());
+            }
+        }
     }
 
-    private void EnsureSwitches(bool carriesIpv6, GatewayJournal journal)
+    /// <summary>Only if their table exists: a host without IPv6 may not have ip6tables.</summary>
+    private void RemoveIpv6Rules(KernelResult result) => result.Try(KernelObject.Rules, OwnGatewayRules.Ipv6Table, () =>
     {
-        foreach (string edit in GatewaySwitches.Ensure(_host.Namespace, carriesIpv6))
+        NftablesTable table = Table(OwnGatewayRules.Ipv6Table, "");
+        if (table.Read() is not null)
         {
-            journal.Edited(edit);
+            result.Edited(_ipv6Forward.Delete()).Edited(table.Delete());
         }
+    });
 
-        if (!GatewaySwitches.IsForwarding(_host.Namespace))
-        {
-            journal.Failed(
-                KernelObject.Setting,
-                "net.ipv4.ip_forward",
-                "net.ipv4.ip_forward is 0, so no container can reach the outside. Docker enables it unless daemon.json has "
-                    + "\"ip-forward\": false; to enable it, run 'sysctl -w net.ipv4.ip_forward=1'");
-        }
-
-        if (carriesIpv6 && !GatewaySwitches.IsForwardingIpv6(_host.Namespace))
-        {
-            journal.Failed(
-                KernelObject.Setting,
-                "net.ipv6.conf.all.forwarding",
-                "net.ipv6.conf.all.forwarding is 0, so no container can reach the outside over IPv6. To enable it, run 'sysctl -w "
-                    + "net.ipv6.conf.all.forwarding=1'; if this host relies on router advertisements, set accept_ra=2 for that interface first");
-        }
-    }
+    private NftablesTable Table(string name, string body) => new(name, [], body, _host.Namespace);
 
     /// <summary>Deletes stale conntrack entries. Must run after the rules are in place, or a flow would be recreated under the old rules and keep them.</summary>
-    private void DeleteStaleFlows(IEnumerable<GatewayLease> leases, GatewayJournal journal) =>
-        journal.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(leases));
+    private void DeleteStaleFlows(IEnumerable<GatewayLease> leases, KernelResult result) =>
+        result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(leases));
 
     private static bool IsIPv4(Route route) => route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork;
 }

@@ -15,21 +15,31 @@ internal static class GatewaySwitches
     /// <summary>Set if the bridge is IPv4 only, so that containers cannot reach the host over IPv6 link-local addresses.</summary>
     private const string DisableIPv6 = $"/proc/sys/net/ipv6/conf/{GatewayLinks.Bridge}/disable_ipv6";
 
-    /// <returns>A description of each change.</returns>
-    public static IEnumerable<string> Ensure(NetworkNamespace host, bool carriesIpv6) => host.Run(() =>
+    /// <summary>Sets those of the bridge, and checks that forwarding is on.</summary>
+    public static void Ensure(NetworkNamespace host, bool carriesIpv6, KernelResult result)
     {
-        List<string> edits = [];
-        foreach (string path in carriesIpv6 ? [RouteLocalnet] : new[] { RouteLocalnet, DisableIPv6 })
+        host.Run(() =>
         {
-            if (File.Exists(path) && File.ReadAllText(path).Trim() != "1")
+            foreach (string path in carriesIpv6 ? [RouteLocalnet] : new[] { RouteLocalnet, DisableIPv6 })
             {
-                File.WriteAllText(path, "1");
-                edits.Add($"set {path} to 1");
+                if (File.Exists(path) && File.ReadAllText(path).Trim() != "1")
+                {
+                    File.WriteAllText(path, "1");
+                    result.Edited($"set {path} to 1");
+                }
             }
+        });
+
+        if (!IsForwarding(host))
+        {
+            result.Failed(KernelObject.Setting, GatewayProblems.ForwardingOff.Raise("net.ipv4.ip_forward"));
         }
 
-        return edits;
-    });
+        if (carriesIpv6 && !IsForwardingIpv6(host))
+        {
+            result.Failed(KernelObject.Setting, GatewayProblems.Ipv6ForwardingOff.Raise(GatewayLinks.FullName, GatewayLinks.FullName));
+        }
+    }
 
     /// <summary>
     /// Whether IP forwarding is enabled. Enabling it is left to Docker, which sets the FORWARD policy to DROP only if it enables forwarding itself; doing it

@@ -30,52 +30,45 @@ internal static class OwnGatewayRules
         $"-o {Bridge} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT",
     ];
 
-    /// <summary>Renders one transaction, so that the rules are replaced atomically.</summary>
-    public static string Render(GatewayPlan plan)
-    {
-        string rules = Render(new Family(Table, "ip", plan.Subnet.ToString(), "127.0.0.0/8", "", lease => Ipv4.ToAddress(lease.Address)), plan);
-        return plan.Ipv6 is { } ipv6 ? rules + Render(new Family(Ipv6Table, "ip6", ipv6.ToString(), "::1", "ip6 daddr != ::1 ", plan.Ipv6Of), plan) : rules;
-    }
+    public static string Body(GatewayPlan plan) => Body(new("ip", plan.Subnet.ToString(), "127.0.0.0/8", "", lease => Ipv4.ToAddress(lease.Address)), plan);
 
-    private static string Render(Family family, GatewayPlan plan)
-    {
-        StringBuilder text = new(VerifiedTables.Removal(family.Table));
-        text.Append(CultureInfo.InvariantCulture, $$"""
-            table {{family.Table}} {
-                # What the containers send never is for the host's loopback, which route_localnet opens for replies from here.
-                chain guard {
-                    type filter hook prerouting priority raw; policy accept;
-                    iifname "{{Bridge}}" {{family.Word}} daddr {{family.Loopback}} drop
-                }
-                chain published {
-            {{Published(family, plan)}}    }
-                # Not for our own containers: with br_netfilter, which Docker loads, the packet would be handed from port to port, and the
-                # ports are isolated. This way the caller is refused at once instead of waiting.
-                chain prerouting {
-                    type nat hook prerouting priority {{BeforeDocker}}; policy accept;
-                    iifname != "{{Bridge}}" fib daddr type local jump published
-                }
-                chain output {
-                    type nat hook output priority {{BeforeDocker}}; policy accept;
-                    {{family.Elsewhere}}fib daddr type local jump published
-                }
-                chain postrouting {
-                    type nat hook postrouting priority srcnat; policy accept;
-                    {{family.Word}} saddr {{family.Subnet}} oifname != "{{Bridge}}" masquerade
-                    # A container cannot answer to the host's loopback.
-                    {{family.Word}} saddr {{family.Loopback}} oifname "{{Bridge}}" masquerade
-            {{Beside(family, plan)}}                }
-                chain forward {
-                    type filter hook forward priority filter; policy accept;
-                    oifname "{{Bridge}}" ct state established,related accept
-                    oifname "{{Bridge}}" ct status dnat accept
-                    oifname "{{Bridge}}" drop
-                }
-            }
+    /// <returns>Null if the bridge has no IPv6.</returns>
+    public static string? Ipv6Body(GatewayPlan plan) => plan.Ipv6 is { } ipv6 ? Body(new("ip6", ipv6.ToString(), "::1", "ip6 daddr != ::1 ", plan.Ipv6Of), plan) : null;
 
-            """);
-        return text.ToString();
-    }
+    private static string Body(Family family, GatewayPlan plan) => string.Create(CultureInfo.InvariantCulture, $$"""
+        # route_localnet lets replies reach the host's loopback. Containers must not address it themselves.
+        chain guard {
+            type filter hook prerouting priority raw; policy accept;
+            iifname "{{Bridge}}" {{family.Word}} daddr {{family.Loopback}} drop
+        }
+        chain published {
+        {{Published(family, plan)}}
+        }
+        # No hairpin NAT: with br_netfilter, which Docker loads, the packet would be bridged between isolated ports and lost.
+        # Without DNAT the client is refused at once instead.
+        chain prerouting {
+            type nat hook prerouting priority {{BeforeDocker}}; policy accept;
+            iifname != "{{Bridge}}" fib daddr type local jump published
+        }
+        chain output {
+            type nat hook output priority {{BeforeDocker}}; policy accept;
+            {{family.Elsewhere}}fib daddr type local jump published
+        }
+        chain postrouting {
+            type nat hook postrouting priority srcnat; policy accept;
+            {{family.Word}} saddr {{family.Subnet}} oifname != "{{Bridge}}" masquerade
+            # A container cannot reply to the host's loopback address.
+            {{family.Word}} saddr {{family.Loopback}} oifname "{{Bridge}}" masquerade
+        {{Beside(family, plan)}}
+        }
+        chain forward {
+            type filter hook forward priority filter; policy accept;
+            oifname "{{Bridge}}" ct state established,related accept
+            oifname "{{Bridge}}" ct status dnat accept
+            oifname "{{Bridge}}" drop
+        }
+
+        """);
 
     /// <summary>Masquerades DNAT traffic to containers with another default route: their replies return here only for a source in the bridge's subnet.</summary>
     private static string Beside(Family family, GatewayPlan plan) => string.Concat(plan.Leases.Values.Where(lease => lease.IsBeside).Select(lease =>
@@ -99,5 +92,5 @@ internal static class OwnGatewayRules
 
     /// <param name="Word">What nftables calls the family in a rule.</param>
     /// <param name="Elsewhere">Excludes the host's loopback: IPv6 has no route_localnet, so replies could not return to it.</param>
-    private sealed record Family(string Table, string Word, string Subnet, string Loopback, string Elsewhere, Func<GatewayLease, IPAddress> AddressOf);
+    private sealed record Family(string Word, string Subnet, string Loopback, string Elsewhere, Func<GatewayLease, IPAddress> AddressOf);
 }

@@ -1,14 +1,11 @@
 using MeshNet.Actors;
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
-using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
-using MeshNet.Actors.Tunnel;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Protocol.Membership;
 
@@ -27,9 +24,7 @@ public sealed record ActorAnswers(
     GatewayStatus? Gateway,
     DnsStatus? Names,
     DockerStatus? Docker,
-    IngressStatus? Ingress,
-    BridgesStatus? Bridges,
-    TunnelStatus? Tunnel,
+    ImmutableSortedDictionary<string, long> Repairs,
     ImmutableArray<string> Missing)
 {
     public static async Task<ActorAnswers> GatherAsync(MeshNodeParts parts, TimeSpan timeout, CancellationToken cancellation)
@@ -47,18 +42,13 @@ public sealed record ActorAnswers(
         Task<GatewayStatus?> gateway = inquiry.AskAsync<GatewayStatus>("the gateway bridge", actors.Gateway, new GetGatewayStatus());
         Task<DnsStatus?> names = inquiry.AskAsync<DnsStatus>("the DNS service", actors.Names, new GetDnsStatus());
         Task<DockerStatus?> docker = inquiry.AskAsync<DockerStatus>("the Docker watcher", parts.Docker, new GetDockerStatus());
-        Task<IngressStatus?> ingress = inquiry.AskAsync<IngressStatus>("the ingress actor", parts.Ingress, new GetIngressStatus());
-        Task<BridgesStatus?> bridges = inquiry.AskAsync<BridgesStatus>("the bridge export actor", parts.Bridges, new GetBridges());
-        Task<TunnelStatus?> tunnel = inquiry.AskAsync<TunnelStatus>("the WireGuard tunnel actor", parts.Tunnel, new GetTunnel());
-        await Task.WhenAll(view, gossip, epoch, key, members, swim, transport, driver, gateway, names, docker, ingress, bridges, tunnel).ConfigureAwait(false);
+        await Task.WhenAll(view, gossip, epoch, key, members, swim, transport, driver, gateway, names, docker).ConfigureAwait(false);
         return new(
             await view.ConfigureAwait(false), await gossip.ConfigureAwait(false), await epoch.ConfigureAwait(false),
             await key.ConfigureAwait(false), await members.ConfigureAwait(false), await swim.ConfigureAwait(false), await transport.ConfigureAwait(false),
             await driver.ConfigureAwait(false), await gateway.ConfigureAwait(false), await names.ConfigureAwait(false),
             await docker.ConfigureAwait(false),
-            await ingress.ConfigureAwait(false),
-            await bridges.ConfigureAwait(false),
-            await tunnel.ConfigureAwait(false),
+            parts.Repairs.ByPart,
             inquiry.Missing);
     }
 }

@@ -1,3 +1,10 @@
+using MeshNet.Actors;
+using MeshNet.Actors.Bridges;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Actors.Ingress;
+using MeshNet.Actors.Tunnel;
+
 namespace MeshNet.Node.Health;
 
 /// <summary>Every kind of problem, by feature, and which of them explain others.</summary>
@@ -7,6 +14,12 @@ public static class ProblemRegistry
     [
         new("Daemon", [DaemonProblems.TaskFailed]),
         new("Network options", [Protocol.Networks.OptionProblems.Unchecked]),
+        new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
+        new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink]),
+        new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
+        new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict]),
+        new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
+        new("Encryption", [TunnelProblems.Unavailable]),
     ];
 
     public static ImmutableArray<ProblemCause> Causes { get; } =

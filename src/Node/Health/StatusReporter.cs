@@ -1,7 +1,7 @@
+using MeshNet.Actors;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.Api;
@@ -40,10 +40,8 @@ public static class StatusReporter
             [
                 .. (answers.Gossip?.Notices ?? []).Concat(answers.Docker?.Notices ?? []).Except(problems),
                 .. key?.Notices() ?? [],
-                .. Encryption(answers),
                 .. Protocol.Networks.StoredOptions.Notices(answers.View?.Networks.Values ?? []).Select(notice => $"{notice}"),
                 .. settings.Mesh.EncryptsAll ? Unencrypted(answers) : [],
-                .. Repairs(answers),
             ],
             Counters(answers))
         {
@@ -112,13 +110,7 @@ public static class StatusReporter
     private static IEnumerable<string> Problems(ActorAnswers answers)
     {
         IEnumerable<string?> own = [answers.Gossip?.Quarantine, answers.Gossip?.StoreError, .. answers.Gossip?.Unreadable ?? []];
-        IEnumerable<string> kernel = (answers.Driver?.Networks ?? []).SelectMany(network => network.Objects
-            .Where(item => item.State != ObjectState.Done)
-            .Select(item => $"network {network.Name}: {item.Name}: {item.Reason}"));
-        kernel = kernel.Concat((answers.Driver?.Guard.Faults ?? []).Select(fault => $"the VXLAN port is not guarded: {fault.Message}"));
-        return own.OfType<string>().Concat(MeshProblems(answers)).Concat(kernel)
-            .Concat(GatewayObjects(answers.Gateway)).Concat(Resolvers(answers.Names)).Concat(answers.Ingress?.Problems ?? [])
-            .Concat((answers.Bridges?.Faults ?? []).Concat(answers.Tunnel?.Faults ?? []).Select(fault => fault.Message)).Concat(Engine(answers.Docker));
+        return own.OfType<string>().Concat(MeshProblems(answers)).Concat(Resolvers(answers.Names)).Concat(Engine(answers.Docker));
     }
 
     /// <summary>Mesh-wide problems, which other hosts report too.</summary>
@@ -137,10 +129,6 @@ public static class StatusReporter
             .Concat(answers.View is { } view ? Protocol.Networks.Encryption.Problems(view) : []);
     }
 
-    private static IEnumerable<string> GatewayObjects(GatewayStatus? gateway) => gateway is null
-        ? []
-        : gateway.Ours.Append(gateway.Engine).Where(item => item.State == ObjectState.Error).Select(item => $"{item.Name}: {item.Reason}");
-
     private static IEnumerable<string> Resolvers(DnsStatus? names) => names is null
         ? []
         : names.Sandboxes.Where(sandbox => sandbox.Error is not null).Select(sandbox => $"DNS in {sandbox.Path}: {sandbox.Error}")
@@ -155,55 +143,12 @@ public static class StatusReporter
                 .Concat(docker.CutOff)
                 .Where(error => error.Length > 0));
 
-    private static IEnumerable<string> Encryption(ActorAnswers answers) => answers.Tunnel is { IsWanted: true, Error: { Length: > 0 } error }
-        ? [$"containers of this host cannot be in encrypted networks: {error}"]
-        : [];
-
     /// <summary>With <c>encrypted = always</c>, the operator expects no unencrypted networks.</summary>
     private static IEnumerable<string> Unencrypted(ActorAnswers answers) =>
         from network in answers.View?.Networks.Values ?? []
         where !network.IsEncrypted && !network.Closing
         select $"network {network.Record.Name} is not encrypted: meshnet.overlay.encrypted = always was not set where it was created. Set it on every host, and "
             + "recreate the network";
-
-    /// <summary>Kernel drift repaired since the daemon started.</summary>
-    private static IEnumerable<string> Repairs(ActorAnswers answers)
-    {
-        (DriverStatus? driver, GatewayStatus? gateway) = (answers.Driver, answers.Gateway);
-        foreach (NetworkStatus network in (driver?.Networks ?? []).Where(network => network.Counters.Repairs > 0))
-        {
-            string name = network.Name.Length > 0 ? network.Name : network.Network.ToShortString();
-            yield return Repaired($"network {name}", network.Counters.Repairs, network.LastRepair);
-        }
-
-        if (driver?.Guard.Repairs > 0)
-        {
-            yield return Repaired("the VXLAN port's guard", driver.Guard.Repairs, driver.Guard.LastRepair);
-        }
-
-        if (gateway?.Repairs > 0)
-        {
-            yield return Repaired("the containers' gateway", gateway.Repairs, gateway.LastRepair);
-        }
-
-        if (answers.Bridges is { Repairs: > 0 } bridges)
-        {
-            yield return Repaired("routes", bridges.Repairs, bridges.LastRepair);
-        }
-
-        if (answers.Tunnel is { Repairs: > 0 } tunnel)
-        {
-            yield return Repaired("the WireGuard tunnel", tunnel.Repairs, tunnel.LastRepair);
-        }
-
-        if (answers.Ingress is { Repairs: > 0 } ingress)
-        {
-            yield return Repaired("ingress ports", ingress.Repairs, ingress.LastRepair);
-        }
-    }
-
-    private static string Repaired(string what, long count, string last) => string.Create(
-        CultureInfo.InvariantCulture, $"{what}: {count} kernel objects were changed externally and repaired; the last repair: {last}");
 
     /// <summary>Unknown counters are omitted.</summary>
     private static ImmutableSortedDictionary<string, long> Counters(ActorAnswers answers)
@@ -216,12 +161,12 @@ public static class StatusReporter
             ("datagrams-received", answers.Transport?.DatagramsReceived),
             ("streams-sent", answers.Transport?.StreamsSent),
             ("streams-received", answers.Transport?.StreamsReceived),
-            ("networks-programmed", answers.Driver?.Networks.Count(network => network.Objects.All(item => item.State == ObjectState.Done))),
-            ("kernel-repairs", answers.Driver?.Counters.Repairs),
-            ("gateway-repairs", answers.Gateway?.Repairs),
-            ("vxlan-refused-strangers", answers.Driver?.Guard.Refused.Strangers),
-            ("vxlan-refused-containers", answers.Driver?.Guard.Refused.Containers),
-            ("spoofed-refused", answers.Driver?.Guard.Refused.Spoofed),
+            ("networks-programmed", answers.Driver?.Networks.Count(network => network.IsProgrammed)),
+            ("kernel-repairs", answers.Driver is null ? null : answers.Repairs[RepairCounters.Networks] + answers.Repairs.GetValueOrDefault(RepairCounters.Guard)),
+            ("gateway-repairs", answers.Repairs.GetValueOrDefault(RepairCounters.Gateway)),
+            ("vxlan-refused-strangers", answers.Driver?.Refused.Strangers),
+            ("vxlan-refused-containers", answers.Driver?.Refused.Containers),
+            ("spoofed-refused", answers.Driver?.Refused.Spoofed),
             ("dns-queries", answers.Names?.Counts.Queries),
             ("dns-forwarded", answers.Names?.Counts.Forwarded),
             .. (answers.Transport?.Dropped ?? ImmutableSortedDictionary<DropReason, long>.Empty).Select(dropped => (

@@ -1,8 +1,8 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Interop;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
 using MeshNet.Node.Driver;
 using MeshNet.Node.GatewayBridge;
@@ -11,10 +11,8 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Node.Ingress;
 
 /// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
-/// <param name="directory">A directory that a reboot clears.</param>
-public sealed class IngressKernel(GatewayHost host, string directory) : IIngressKernel, IDisposable
+public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposable
 {
-    private readonly VerifiedTables _tables = new([IngressRules.Table], host.Namespace, directory);
     private readonly ForwardRules _forward = new(host.Iptables, IngressRules.Chain);
     private readonly IngressConnections _connections = new(host.Namespace);
     private readonly LeaseDirectory _leases = new(host.Directory);
@@ -47,12 +45,9 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         }
     }
 
-    public IngressReport Apply(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: true);
+    public KernelResult Apply(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: true);
 
-    public IngressReport Reconcile(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: false);
-
-    /// <summary>Removes all ingress rules and listeners from this host.</summary>
-    public IngressReport Remove() => Converge([], isIncremental: false);
+    public KernelResult Reconcile(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: false);
 
     /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
     public void Dispose()
@@ -65,49 +60,44 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
         _listeners.Clear();
     }
 
-    private IngressReport Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
+    private KernelResult Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
     {
-        GatewayJournal journal = new();
-        ImmutableArray<IngressRoute> open = BindPorts(routes, journal);
+        KernelResult result = new();
+        ImmutableArray<IngressRoute> open = BindPorts(routes, result);
+        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open), host.Namespace);
         if (open.IsEmpty)
         {
-            Clear(journal);
+            result.TryEdit(KernelObject.Rules, IngressRules.Table, table.Delete);
+            result.TryEdit(KernelObject.Rules, IngressRules.Chain, _forward.Delete);
+            _forwarded = [];
         }
         else
         {
-            journal.TryEdit(KernelObject.Rules, IngressRules.Table, () => _tables.Ensure(IngressRules.Render(open), isIncremental));
+            result.TryEdit(KernelObject.Rules, IngressRules.Table, () => isIncremental ? table.Replace() : table.Ensure());
             ImmutableArray<string> forward = IngressRules.Forward(open);
             if (!isIncremental || !forward.SequenceEqual(_forwarded))
             {
-                journal.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _forward.Ensure(forward));
+                result.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _forward.Ensure(forward));
                 _forwarded = forward;
             }
         }
 
-        journal.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
+        result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
         if (!isIncremental && ConnectionLimit.TakeRefused() is > 0 and var refused)
         {
             string count = string.Create(CultureInfo.InvariantCulture, $"the proxy's limit of {ConnectionLimit.Max} connections was reached, and {refused} were");
-            journal.Failed(
-                KernelObject.Port,
-                "daemon",
+            result.Failed(
+                KernelObject.Setting,
+                "proxy",
                 $"{count} refused just now: have containers connect to the service by name, and other clients over IPv4");
         }
 
-        GatewayReport report = journal.ToReport();
-        return new([.. open.Select(route => new PortRange(route.Protocol, route.Port, route.Port))], report.Edits, report.Faults);
-    }
-
-    private void Clear(GatewayJournal journal)
-    {
-        journal.TryEdit(KernelObject.Rules, IngressRules.Table, () => _tables.Delete() ? $"removed table {IngressRules.Table}" : null);
-        journal.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _forward.Delete() ? $"removed iptables chain {IngressRules.Chain}" : null);
-        _forwarded = [];
+        return result;
     }
 
     /// <summary>Binds the ports that are free, and releases those that no service uses any more.</summary>
     /// <returns>The routes whose ports this host holds.</returns>
-    private ImmutableArray<IngressRoute> BindPorts(ImmutableArray<IngressRoute> routes, GatewayJournal journal)
+    private ImmutableArray<IngressRoute> BindPorts(ImmutableArray<IngressRoute> routes, KernelResult result)
     {
         foreach (string gone in _listeners.Keys.Except(routes.Select(PlaceOf)).ToArray())
         {
@@ -127,7 +117,7 @@ public sealed class IngressKernel(GatewayHost host, string directory) : IIngress
             }
             else if (Bind(route, leases) is { } error)
             {
-                journal.Failed(KernelObject.Port, place, error);
+                result.Failed(KernelObject.Port, place, error);
             }
             else
             {

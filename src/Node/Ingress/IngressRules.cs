@@ -1,5 +1,3 @@
-using System.Text;
-using MeshNet.Node.GatewayBridge;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
@@ -24,35 +22,31 @@ internal static class IngressRules
     /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1 and IPv6. That traffic reaches the port
     /// itself, where <see cref="ProxyListener"/> handles it.
     /// </summary>
-    public static string Render(IReadOnlyCollection<IngressRoute> routes)
-    {
-        StringBuilder text = new(VerifiedTables.Removal(Table));
-        text.Append(CultureInfo.InvariantCulture, $$"""
-            table {{Table}} {
-            {{string.Concat(routes.SelectMany(Targets))}}    chain ports {
-            {{string.Concat(routes.Select(Port))}}    }
-                chain prerouting {
-                    type nat hook prerouting priority -104; policy accept;
-                    iifname "docker0" accept
-                    iifname "docker_gwbridge" accept
-                    iifname "mn_gwbridge" accept
-                    iifname "br-*" accept
-                    fib daddr type local jump ports
-                }
-                chain output {
-                    type nat hook output priority -104; policy accept;
-                    ip daddr 127.0.0.0/8 accept
-                    fib daddr type local jump ports
-                }
-                # Another host answers to this one, since the client does not know it.
-                chain postrouting {
-                    type nat hook postrouting priority srcnat; policy accept;
-            {{string.Concat(routes.SelectMany(Elsewhere))}}    }
-            }
+    public static string Body(IReadOnlyCollection<IngressRoute> routes) => $$"""
+        {{string.Concat(routes.SelectMany(Targets))}}
+        chain ports {
+        {{string.Concat(routes.Select(Port))}}
+        }
+        chain prerouting {
+            type nat hook prerouting priority -104; policy accept;
+            iifname "docker0" accept
+            iifname "docker_gwbridge" accept
+            iifname "mn_gwbridge" accept
+            iifname "br-*" accept
+            fib daddr type local jump ports
+        }
+        chain output {
+            type nat hook output priority -104; policy accept;
+            ip daddr 127.0.0.0/8 accept
+            fib daddr type local jump ports
+        }
+        # Another host must reply through this one, which is the host that the client connected to.
+        chain postrouting {
+            type nat hook postrouting priority srcnat; policy accept;
+        {{string.Concat(routes.SelectMany(Elsewhere))}}
+        }
 
-            """);
-        return text.ToString();
-    }
+        """;
 
     private static IngressTarget[] Translated(IngressRoute route) =>
         [.. route.Targets.Where(target => target.Address.AddressFamily == AddressFamily.InterNetwork)];

@@ -101,7 +101,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             engine,
             ContainerProcesses.OfThisHost(_current.Driver.StartTimeout),
             new HostRoutes(),
-            opened.Add(new IngressKernel(gatewayHost, Path.Combine(_current.RunDirectory, "ingress"))),
+            opened.Add(new IngressKernel(gatewayHost)),
             new BridgeKernel(gatewayHost),
             new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null));
     }

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.AdminCluster;
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Ingress;
@@ -185,9 +184,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     public async Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        BridgesStatus status = await _presence.Mesh().Parts.Bridges
-            .AskAsync<BridgesStatus>("the bridge export actor", new GetBridges(), _context.Times.Answer, cancellation).ConfigureAwait(false);
-        return BridgeRows.Of(view, status);
+        return BridgeRows.Of(view, ProblemBoard.Of(_context.System).Reported);
     }
 
     public async Task<string> ExportBridgeAsync(string name, CancellationToken cancellation)

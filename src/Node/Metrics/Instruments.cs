@@ -118,17 +118,13 @@ public static class Instruments
         read.Counter("meshnet.netlink.requests", "Netlink requests sent to the kernel.", _ => new() { NetlinkCounters.Requests });
         read.Counter("meshnet.netlink.errors", "Netlink requests that failed. ENOENT and EEXIST are often expected.", _ =>
             Values.Of(NetlinkCounters.Refusals, refused => new() { { refused.Value, "error", refused.Key } }));
-        read.Counter("meshnet.repairs", "Kernel objects restored after an outside change.", now => new()
-        {
-            { now.Told?.Driver?.Counters.Repairs, "part", "networks" },
-            { now.Told?.Driver?.Guard.Repairs, "part", "guard" },
-            { now.Told?.Gateway?.Repairs, "part", "gateway" },
-        });
+        read.Counter("meshnet.repairs", "Kernel objects restored after an outside change.", now =>
+            Values.Of(now.Told?.Repairs, repairs => new() { { repairs.Value, "part", repairs.Key } }));
         read.Counter("meshnet.refused.packets", "Packets dropped: sent to the VXLAN port by a non-member (stranger) or a container, or spoofed.", now => new()
         {
-            { now.Told?.Driver?.Guard.Refused.Strangers, "sender", "stranger" },
-            { now.Told?.Driver?.Guard.Refused.Containers, "sender", "container" },
-            { now.Told?.Driver?.Guard.Refused.Spoofed, "sender", "spoofed" },
+            { now.Told?.Driver?.Refused.Strangers, "sender", "stranger" },
+            { now.Told?.Driver?.Refused.Containers, "sender", "container" },
+            { now.Told?.Driver?.Refused.Spoofed, "sender", "spoofed" },
         });
     }
 

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Actors.Ingress;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
@@ -23,18 +21,10 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
     /// <param name="paths">Our files and directories: state, run directory, sockets.</param>
     public ResetReport Run(params IEnumerable<string> paths)
     {
-        GatewayReport bridges = new GatewayKernel(gateway).Remove();
-        _removed.AddRange(bridges.Edits);
-        _failures.AddRange(bridges.Faults.Select(fault => fault.Message));
-
-        BridgeReport joined = new BridgeKernel(gateway).Remove();
-        _removed.AddRange(joined.Edits);
-        _failures.AddRange(joined.Faults.Select(fault => fault.Message));
-
-        using IngressKernel ports = new(gateway, Path.Combine(gateway.Directory, "ingress"));
-        IngressReport ingress = ports.Remove();
-        _removed.AddRange(ingress.Edits);
-        _failures.AddRange(ingress.Faults.Select(fault => fault.Message));
+        using IngressKernel ingress = new(gateway);
+        KernelResult result = new GatewayKernel(gateway).Remove().Add(new BridgeKernel(gateway).Remove()).Add(ingress.Reconcile([]));
+        _removed.AddRange(result.Edits);
+        _failures.AddRange(result.Faults.Select(fault => fault.Message));
 
         OverlayOutcome overlay = OverlayCleanup.RemoveAll(overlays);
         _removed.AddRange(overlay.Repairs);

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Tunnel;
 using MeshNet.Linux.WireGuard;
 
@@ -15,6 +14,8 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
 
     public ushort Port { get; } = port;
 
+    public WireGuardKey? Key { get; private set; }
+
     public string? FindError()
     {
         try
@@ -28,22 +29,20 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         }
     }
 
-    public TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey)
+    public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => Try(result =>
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        return Try(() =>
-        {
-            WireGuardSecret shared = Shared(plan.Secret);
-            TunnelOutcome outcome = tunnel.Ensure(new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))])
-            {
-                KeepsUnknown = plan.KeepsUnknown,
-                RotatesKey = rotatesKey,
-            });
-            return new(outcome.Key, outcome.Edits, []);
-        });
-    }
+        WireGuardSecret shared = Shared(plan.Secret);
+        TunnelPeers peers = new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))]) { KeepsUnknown = plan.KeepsUnknown, RotatesKey = rotatesKey };
+        TunnelOutcome outcome = tunnel.Ensure(peers);
+        Key = outcome.Key;
+        result.Edits.AddRange(outcome.Edits);
+    });
 
-    public TunnelReport Remove() => Try(() => tunnel.Delete() ? TunnelReport.Nothing with { Edits = ["removed the tunnel"] } : TunnelReport.Nothing);
+    public KernelResult Remove() => Try(result =>
+    {
+        result.Edited(tunnel.Delete() ? "removed the tunnel" : null);
+        Key = null;
+    });
 
     private WireGuardPeer Peer(TunnelPeer peer, WireGuardSecret shared) => new(peer.Key)
     {
@@ -57,15 +56,10 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
     private static WireGuardSecret Shared(ClusterSecret secret) =>
         new(HKDF.DeriveKey(HashAlgorithmName.SHA256, secret.Bytes.ToArray(), WireGuardKey.Length, salt: [], info: s_purpose));
 
-    private static TunnelReport Try(Func<TunnelReport> operation)
+    private static KernelResult Try(Action<KernelResult> operation)
     {
-        try
-        {
-            return operation();
-        }
-        catch (Exception refusal) when (refusal is IOException or TimeoutException)
-        {
-            return TunnelReport.Nothing with { Faults = [new(KernelObject.Link, TunnelEnd.Device, $"packets of encrypted networks may not pass: {refusal.Message}")] };
-        }
+        KernelResult result = new();
+        result.Try(KernelObject.Link, TunnelEnd.Device, () => operation(result));
+        return result;
     }
 }

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Tests.Driver;
 
 namespace MeshNet.Actors.Tests.Bridges;
@@ -10,12 +9,12 @@ public sealed class BridgesActorTests : ActorTestKit, IBridgeKernel
     private static readonly ExportedBridge Bridge = new("docker0", new Block(0xAC1E0200, 24));
 
     private readonly List<BridgePlan> _plans = [];
-    private readonly IActorRef _actor;
-    private BridgeReport _report = BridgeReport.Nothing;
+    private KernelResult _next = new();
+    private int _removals;
 
     public BridgesActorTests()
     {
-        _actor = Sys.ActorOf(Props.Create(() => new BridgesActor(this, Sys.DeadLetters)));
+        Sys.ActorOf(Props.Create(() => new BridgesActor(this, Sys.DeadLetters)));
         RunUntilIdle();
     }
 
@@ -23,14 +22,14 @@ public sealed class BridgesActorTests : ActorTestKit, IBridgeKernel
     public void Routes_follow_the_mesh_once_others_were_heard()
     {
         Publish(View(1, isSynced: false, Bridge));
-        Assert.Empty(_plans);
+        Assert.Equal((0, 0), (_plans.Count, _removals));
 
         Publish(View(2, isSynced: true, Bridge));
         Publish(View(3, isSynced: true, Bridge));
         Assert.Equal(("node2", Bridge), Assert.Single(_plans).Others.Select(other => (other.Host.Name, other.Bridge)).Single());
 
         Publish(View(4, isSynced: true));
-        Assert.True(_plans[^1].IsEmpty);
+        Assert.Equal(1, _removals);
     }
 
     [Fact]
@@ -38,32 +37,40 @@ public sealed class BridgesActorTests : ActorTestKit, IBridgeKernel
     {
         MeshView outside = View(1, isSynced: true, Bridge) with { Nodes = Mesh.OfNodes(2).WithoutNode(1).Nodes };
         Publish(outside);
-        Assert.Empty(_plans);
+        Assert.Equal((0, 0), (_plans.Count, _removals));
 
         Publish(View(2, isSynced: true, Bridge));
         Publish(outside with { Revision = 3 });
-        Assert.Equal(2, _plans.Count);
-        Assert.True(_plans[^1].IsEmpty);
+        Assert.Single(_plans);
+        Assert.Equal(1, _removals);
     }
 
     [Fact]
     public void What_somebody_changed_is_put_right_and_counted_and_what_is_wrong_is_told()
     {
-        _report = new(["made a route"], []);
+        _next.Edited("made a route");
         Publish(View(1, isSynced: true, Bridge));
-        Assert.Equal(0, Status().Repairs);
+        Assert.Equal(0, Repairs("routes").Count);
+        _next.Edited("made a route");
         Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal((1, "made a route"), (Status().Repairs, Status().LastRepair));
+        Assert.Equal((1, "made a route"), Repairs("routes"));
 
-        _report = new([], [new(KernelObject.Bridge, "172.30.2.0/24", "no packets go there")]);
-        Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal("no packets go there", Assert.Single(Status().Faults).Message);
+        _next.Failed(KernelObject.Bridge, "172.30.2.0/24", "no packets go there");
+        Publish(View(2, isSynced: true, Bridge with { Name = "br0" }));
+        Assert.Equal("routes: no packets go there", Assert.Single(Problems));
     }
 
-    BridgeReport IBridgeKernel.Reconcile(BridgePlan plan)
+    KernelResult IBridgeKernel.Reconcile(BridgePlan plan)
     {
         _plans.Add(plan);
-        return _report;
+        (KernelResult result, _next) = (_next, new());
+        return result;
+    }
+
+    KernelResult IBridgeKernel.Remove()
+    {
+        _removals++;
+        return new();
     }
 
     private void Publish(MeshView view)
@@ -77,10 +84,4 @@ public sealed class BridgesActorTests : ActorTestKit, IBridgeKernel
         IsSynced = isSynced,
         Bridges = ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>>.Empty.Add(Mesh.Node(2), bridges),
     };
-
-    private BridgesStatus Status()
-    {
-        _actor.Tell(new GetBridges(), TestActor);
-        return ExpectMsg<BridgesStatus>();
-    }
 }

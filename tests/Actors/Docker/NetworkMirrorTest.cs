@@ -10,5 +10,5 @@ public abstract class NetworkMirrorTest
     private protected static readonly string EngineDemo = Mesh.EngineId('a');
     private protected static readonly TimeSpan Now = TimeSpan.FromSeconds(100);
 
-    private protected readonly NetworkMirror _mirror = new(new Retry(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2);
+    private protected readonly NetworkMirror _mirror = new(new BackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2);
 }

@@ -260,5 +260,5 @@ public sealed class NetworkMirrorTests : NetworkMirrorTest
     public void The_delay_doubles_up_to_its_limit() =>
         Assert.Equal(
             [1, 2, 4, 8, 8, 8],
-            Enumerable.Range(1, 6).Select(failures => new Retry(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)).After(failures).TotalSeconds));
+            Enumerable.Range(1, 6).Select(failures => new BackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)).After(failures).TotalSeconds));
 }

@@ -70,7 +70,7 @@ public sealed class DirectModeTests : ActorTestKit
         Assert.False(Paths().Single(peer => peer.Name == "node2").IsReached);
         Assert.True(Paths().Single(peer => peer.Name == "node3").IsReached);
         Assert.False(_kernel.Demo.Direct!.Peers.Single(peer => peer.Name == "node2").IsReached);
-        Assert.Equal(0, Status().Counters.Repairs);
+        Assert.Equal(0, Repairs("networks").Count);
 
         ImmutableArray<DirectPeer> Paths() => Status().Networks.Single().Direct!.Peers;
 

@@ -125,7 +125,7 @@ public sealed class DriverActorTests : DriverTestKit
         Advance(Settings.ReconcileInterval);
 
         Assert.Contains(Mesh.Endpoint(5), _kernel.Demo.EndpointPorts);
-        Assert.Equal(0, Status().Counters.Repairs);
+        Assert.Equal(0, Repairs("networks").Count);
     }
 
     [Fact]
@@ -137,9 +137,8 @@ public sealed class DriverActorTests : DriverTestKit
         Advance(Settings.ReconcileInterval);
 
         Assert.Equal([Mesh.Address(3)], _kernel.Demo.Entries.Keys);
-        DriverStatus status = Status();
-        Assert.Equal(1, status.Counters.Repairs);
-        Assert.Equal("programmed 10.0.0.3", status.Networks.Single().LastRepair);
+        Assert.Equal(1, Repairs("networks").Count);
+        Assert.Equal("programmed 10.0.0.3", Repairs("networks").Last);
     }
 
     [Fact]
@@ -186,7 +185,7 @@ public sealed class DriverActorTests : DriverTestKit
         Advance(Settings.LinkEventDelay + Settings.MissingLinkDelay);
 
         Assert.Equal(100, _kernel.Demo.Ports[Link2]);
-        Assert.Equal(1, Status().Counters.Repairs);
+        Assert.Equal(1, Repairs("networks").Count);
     }
 
     [Fact]
@@ -200,8 +199,7 @@ public sealed class DriverActorTests : DriverTestKit
 
         Assert.Empty(_kernel.Demo.Ports);
         Assert.Equal([$"{2:d64}"], _sandboxes.Asked);
-        ObjectStatus status = Status().Networks.Single().Objects.Single(entry => entry.Name == "endpoint test2 10.0.0.2");
-        Assert.Equal(new(status.Name, ObjectState.Pending, "its interface is gone: its container is not running"), status);
+        Assert.Equal(["network demo: endpoint test2 10.0.0.2: its interface is gone: its container is not running"], Problems);
     }
 
     [Fact]

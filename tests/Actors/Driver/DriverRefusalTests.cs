@@ -15,9 +15,8 @@ public sealed class DriverRefusalTests : DriverTestKit
         Publish(WithLocal.WithEndpoint(4, owner: 2).WithEndpoint(5, owner: 2), revision: 2);
 
         Assert.Contains(Mesh.Address(5), _kernel.Demo.Entries.Keys);
-        ObjectStatus status = Status().Networks.Single().Objects.Single(entry => entry.Name == "endpoint test4 10.0.0.4");
-        Assert.Equal(ObjectState.Error, status.State);
-        Assert.Equal("replace neighbour 10.0.0.4: No buffer space available (ENOBUFS)", status.Reason);
+        Assert.Equal(["network demo: replace neighbour 10.0.0.4: No buffer space available (ENOBUFS)"], Problems);
+        Assert.False(Status().Networks.Single().IsProgrammed);
 
         _kernel.Calls.Clear();
         Advance(TimeSpan.FromSeconds(10));
@@ -26,7 +25,8 @@ public sealed class DriverRefusalTests : DriverTestKit
         _kernel.Refuse = _ => null;
         Advance(Settings.RetryDelayMax);
         Assert.Contains(Mesh.Address(4), _kernel.Demo.Entries.Keys);
-        Assert.All(Status().Networks.Single().Objects, entry => Assert.Equal(ObjectState.Done, entry.State));
+        Assert.Empty(Problems);
+        Assert.True(Status().Networks.Single().IsProgrammed);
     }
 
     [Fact]

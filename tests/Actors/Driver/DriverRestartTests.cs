@@ -26,7 +26,7 @@ public sealed class DriverRestartTests : DriverTestKit
         Advance(Settings.ReconcileInterval * 3);
 
         Assert.Empty(_kernel.Edits);
-        Assert.Equal(0, Status().Counters.Edits);
+        Assert.Empty(Reported());
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class DriverRestartTests : DriverTestKit
         Publish(WithLocal.WithoutEndpoint(3).WithEndpoint(4, owner: 2));
 
         Assert.Equal(["removed 10.0.0.3", "programmed 10.0.0.4"], _kernel.Edits);
-        Assert.Equal(0, Status().Counters.Repairs);
+        Assert.Equal(0, Repairs("networks").Count);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class DriverRestartTests : DriverTestKit
         Advance(Settings.ReconcileInterval * 5);
 
         Assert.Equal(100, _kernel.Demo.Ports[Link2]);
-        Assert.Contains(Status().Networks.Single().Objects, entry => entry.Name == $"link {Link2}" && entry.State == ObjectState.Pending);
+        Assert.Equal((DriverProblems.UnknownLink.Code, Link2), Assert.Single(Reported()).Key);
     }
 
     [Fact]

@@ -32,12 +32,12 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
     public ImmutableSortedSet<NetworkId> List() =>
         CannotBeListed ? throw new IOException("read /run/meshnet/netns: Permission denied") : [.. Overlays.Keys];
 
-    public OverlayReport Reconcile(NetworkPlan plan)
+    public KernelResult Reconcile(NetworkPlan plan)
     {
         Calls.Add("reconcile");
         if (Refuse("reconcile") is { } fault)
         {
-            return OverlayReport.Failed(fault);
+            return new() { Faults = { fault } };
         }
 
         List<string> edits = [];
@@ -68,13 +68,14 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
             edits.Add($"removed {Ipv4.ToText(address)}");
         }
 
-        OverlayReport report = Program(overlay, plan.Remotes, edits) with { Ports = PortsOf(overlay), Groups = Groups };
+        KernelResult report = Program(overlay, plan.Remotes, edits);
         // Not among what was changed in words: a plan brings them without being asked.
         int endpointPorts = plan.EndpointPorts.Keys.Count(overlay.EndpointPorts.Add) + overlay.EndpointPorts.RemoveWhere(station => !plan.EndpointPorts.ContainsKey(station));
-        return report with { Edits = report.Edits + endpointPorts };
+        report.Programmed = endpointPorts;
+        return report;
     }
 
-    public OverlayReport Change(NetworkPlan plan, NetworkChange change)
+    public KernelResult Change(NetworkPlan plan, NetworkChange change)
     {
         Calls.Add("change");
         FakeOverlay overlay = Overlays[plan.Network];
@@ -95,47 +96,45 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
     public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) =>
         new("eth0", self.Mac ?? MacAddress.Zero, [.. hosts.Select(host => Detours.GetValueOrDefault(host.Vtep, ""))]);
 
-    public OverlayReport Inspect(NetworkId network) => Overlays.TryGetValue(network, out FakeOverlay? overlay)
-        ? OverlayReport.Nothing with { Ports = PortsOf(overlay) }
-        : OverlayReport.Nothing;
+    public OverlayState Inspect(NetworkId network) => Overlays.TryGetValue(network, out FakeOverlay? overlay) ? new(PortsOf(overlay)) { Groups = Groups } : new([]);
 
-    public OverlayReport PrepareLink(NetworkPlan plan, OverlayLink link) => MakeLink(plan, link, processId: 0);
+    public KernelResult PrepareLink(NetworkPlan plan, OverlayLink link) => MakeLink(plan, link, processId: 0);
 
-    public OverlayReport AttachLink(NetworkPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, processId);
+    public KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, processId);
 
-    public OverlayReport FitLink(NetworkPlan plan, OverlayLink link, int processId)
+    public KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId)
     {
         string name = OverlayLinks.NameOf(link.Endpoint);
         if (Refuse($"fit {name}") is { } fault)
         {
-            return OverlayReport.Failed(fault);
+            return new() { Faults = { fault } };
         }
 
         Carries[name] = plan.Mtu;
         return Done([$"fitted {name} in {processId} to {plan.Mtu}"]);
     }
 
-    public OverlayReport RemoveLink(NetworkId network, string name)
+    public KernelResult RemoveLink(NetworkId network, string name)
     {
         if (Refuse($"remove {name}") is { } fault)
         {
-            return OverlayReport.Failed(fault);
+            return new() { Faults = { fault } };
         }
 
         Overlays.GetValueOrDefault(network)?.EndpointPorts.RemoveWhere(station => OverlayLinks.NameOf(station) == name);
         return Overlays.TryGetValue(network, out FakeOverlay? overlay) && overlay.Ports.Remove(name)
             ? Done([$"removed {name}"])
-            : OverlayReport.Nothing;
+            : new();
     }
 
-    public OverlayReport Delete(NetworkId network)
+    public KernelResult Delete(NetworkId network)
     {
         if (Refuse("delete") is { } fault)
         {
-            return OverlayReport.Failed(fault);
+            return new() { Faults = { fault } };
         }
 
-        return Overlays.Remove(network) ? Done(["removed overlay"]) : OverlayReport.Nothing;
+        return Overlays.Remove(network) ? Done(["removed overlay"]) : new();
     }
 
     /// <summary>What the rules in front of the VXLAN port were last made of.</summary>
@@ -143,17 +142,17 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
 
     public RefusedPackets Refused { get; set; } = new();
 
-    public OverlayReport Guard(UnderlayGuard guard)
+    public KernelResult Guard(UnderlayGuard guard)
     {
         Calls.Add("guard");
         if (Refuse("guard") is { } fault)
         {
-            return OverlayReport.Failed(fault);
+            return new() { Faults = { fault } };
         }
 
         bool isSame = guard.Equals(LetIn);
         LetIn = guard;
-        return isSame ? OverlayReport.Nothing : OverlayReport.Nothing with { Edits = 1, Details = ["wrote the guard"] };
+        return isSame ? new() : new KernelResult().Edited("wrote the guard");
     }
 
     public RefusedPackets CountRefused() => Refused;
@@ -183,25 +182,25 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
     public void Take(NetworkId network, EndpointId endpoint, int processId) =>
         Overlays[network].Ports[OverlayLinks.NameOf(endpoint)] = processId;
 
-    private OverlayReport MakeLink(NetworkPlan plan, OverlayLink link, int processId)
+    private KernelResult MakeLink(NetworkPlan plan, OverlayLink link, int processId)
     {
         string name = OverlayLinks.NameOf(link.Endpoint);
         if (Refuse($"link {name}") is { } fault)
         {
-            return OverlayReport.Failed(fault);
+            return new() { Faults = { fault } };
         }
 
         if (!Overlays.TryGetValue(plan.Network, out FakeOverlay? overlay))
         {
-            return OverlayReport.Failed(new(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory"));
+            return new KernelResult().Failed(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory");
         }
 
         Carries[name] = plan.Mtu;
         overlay.EndpointPorts.Add(link.Endpoint);
-        return overlay.Ports.TryAdd(name, processId) ? Done([$"created {name}"]) : OverlayReport.Nothing;
+        return overlay.Ports.TryAdd(name, processId) ? Done([$"created {name}"]) : new();
     }
 
-    private OverlayReport Program(FakeOverlay overlay, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> entries, List<string> edits)
+    private KernelResult Program(FakeOverlay overlay, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> entries, List<string> edits)
     {
         List<KernelFault> faults = [];
         foreach ((uint address, RemoteEndpoint entry) in entries)
@@ -221,17 +220,19 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
             edits.Add($"programmed {Ipv4.ToText(address)}");
         }
 
-        return Done(edits) with { Faults = [.. faults] };
+        KernelResult result = Done(edits);
+        result.Faults.AddRange(faults);
+        return result;
     }
 
-    private OverlayReport Done(List<string> edits)
+    private KernelResult Done(List<string> edits)
     {
         Edits.AddRange(edits);
-        return OverlayReport.Nothing with { Edits = edits.Count, Details = [.. edits.Take(OverlayReport.DetailsMax)] };
+        return edits.Aggregate(new KernelResult(), (result, edit) => result.Edited(edit));
     }
 
     private ImmutableArray<OverlayPort> PortsOf(FakeOverlay overlay) =>
-        [.. overlay.Ports.Select(port => new OverlayPort(port.Key, IsWaiting: port.Value == 0) { Carries = Carries.GetValueOrDefault(port.Key) })];
+        [.. overlay.Ports.Select(port => new OverlayPort(port.Key, IsWaiting: port.Value == 0, Carries.GetValueOrDefault(port.Key)))];
 
     private sealed class Unwatch(FakeOverlayKernel kernel) : IDisposable
     {

@@ -65,8 +65,7 @@ public sealed class GuardTests : ActorTestKit
         Advance(Settings.LinkEventDelay * 2);
 
         Assert.Equal(Members(2), _kernel.LetIn?.Members);
-        GuardStatus guard = Status().Guard;
-        Assert.Equal((1, "wrote the guard"), (guard.Repairs, guard.LastRepair));
+        Assert.Equal((1, "wrote the guard"), Repairs("guard"));
     }
 
     [Fact]
@@ -75,13 +74,13 @@ public sealed class GuardTests : ActorTestKit
         _kernel.Refuse = operation => operation == "guard" ? new(KernelObject.Rules, "vxlan", "no nftables") : null;
         _kernel.Refused = new(Strangers: 7);
         Publish(Two);
-        Assert.Equal("no nftables", Assert.Single(Status().Guard.Faults).Message);
-        Assert.Equal(7, Status().Guard.Refused.Strangers);
+        Assert.Equal(["the VXLAN port's firewall: no nftables"], Problems);
+        Assert.Equal(7, Status().Refused.Strangers);
 
         _kernel.Refuse = _ => null;
         Advance(Settings.RetryDelayMin * 2);
 
-        Assert.Empty(Status().Guard.Faults);
+        Assert.Empty(Problems);
         Assert.Equal(Members(2), _kernel.LetIn?.Members);
     }
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Tests.Driver;
 
@@ -26,7 +25,7 @@ public sealed class EngineGatewayTests : ActorTestKit
         Advance(Settings.ReconcileInterval * 3);
 
         Assert.Equal(0, _engine.Asked);
-        Assert.Equal(ObjectState.Pending, Status().Engine.State);
+        Assert.Empty(Problems);
     }
 
     [Fact]
@@ -38,7 +37,7 @@ public sealed class EngineGatewayTests : ActorTestKit
         RunUntilIdle();
 
         Assert.Equal([Cidr("172.19.0.0/16")], _engine.Created);
-        Assert.Equal(ObjectState.Done, Status().Engine.State);
+        Assert.Empty(Problems);
     }
 
     [Fact]
@@ -77,8 +76,8 @@ public sealed class EngineGatewayTests : ActorTestKit
         Advance(Settings.ReconcileInterval * 3);
 
         Assert.Empty(_engine.Created);
-        Assert.Equal(new(EngineGateway.NetworkName, ObjectState.Done), Status().Engine);
-        Assert.Equal(0, Status().Repairs);
+        Assert.Empty(Problems);
+        Assert.Equal(0, Repairs("gateway").Count);
     }
 
     [Fact]
@@ -87,7 +86,8 @@ public sealed class EngineGatewayTests : ActorTestKit
         _engine.IsAbsent = true;
         Publish(Mesh);
         Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal("no daemon answers on /run/docker.sock", Status().Engine.Reason);
+        // The Docker actor reports an absent engine.
+        Assert.Empty(Problems);
         Assert.InRange(_engine.Asked, 10, 30);
 
         _engine.IsAbsent = false;
@@ -115,8 +115,8 @@ public sealed class EngineGatewayTests : ActorTestKit
 
         Advance(Settings.ReconcileInterval + TimeSpan.FromSeconds(1));
 
-        Assert.Equal(1, Status().Repairs);
-        Assert.Equal("masquerade of 172.18.0.0/16 in POSTROUTING", Status().LastRepair);
+        Assert.Equal(1, Repairs("gateway").Count);
+        Assert.Equal("masquerade of 172.18.0.0/16 in POSTROUTING", Repairs("gateway").Last);
     }
 
     [Fact]
@@ -138,12 +138,12 @@ public sealed class EngineGatewayTests : ActorTestKit
         Publish(Mesh);
         RunUntilIdle();
 
-        ObjectStatus status = Status().Engine;
+        Problem problem = Assert.Single(Reported());
         Assert.Empty(_engine.Created);
-        Assert.Equal(ObjectState.Error, status.State);
-        Assert.Contains("its subnet 10.0.0.0/16 overlaps 10.0.0.0/24 of network demo", status.Reason, StringComparison.Ordinal);
-        Assert.Contains("containers can reach each other", status.Reason, StringComparison.Ordinal);
-        Assert.Contains("docker network rm docker_gwbridge", status.Reason, StringComparison.Ordinal);
+        Assert.Equal(GatewayProblems.Misconfigured, problem.Type);
+        Assert.Contains("its subnet 10.0.0.0/16 overlaps 10.0.0.0/24 of network demo", problem.ToString(), StringComparison.Ordinal);
+        Assert.Contains("containers can reach each other", problem.ToString(), StringComparison.Ordinal);
+        Assert.Contains("docker network rm docker_gwbridge", problem.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class EngineGatewayTests : ActorTestKit
         StartWith(Settings with { EngineSubnet = Cidr("192.168.77.0/24") });
 
         Assert.Equal([Cidr("192.168.77.0/24")], _engine.Created);
-        Assert.Equal(ObjectState.Done, Status().Engine.State);
+        Assert.Empty(Problems);
     }
 
     [Theory]
@@ -166,9 +166,8 @@ public sealed class EngineGatewayTests : ActorTestKit
         StartWith(Settings with { EngineSubnet = Cidr(wish) });
 
         Assert.Empty(_engine.Created);
-        Assert.Equal(ObjectState.Error, Status().Engine.State);
         Assert.Contains(
-            $"egress.docker-gwbridge-subnet is {wish}, which overlaps {overlapped}", Status().Engine.Reason, StringComparison.Ordinal);
+            $"egress.docker-gwbridge-subnet is {wish}, which overlaps {overlapped}", Assert.Single(Problems), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -190,12 +189,12 @@ public sealed class EngineGatewayTests : ActorTestKit
         StartWith(Settings with { EngineIpv6Subnet = wish });
 
         Assert.Equal(wish, _engine.Gateway.Ipv6);
-        Assert.Equal(ObjectState.Done, Status().Engine.State);
+        Assert.Empty(Problems);
         _engine.Gateway = _engine.Gateway with { Ipv6 = null, Containers = 1 };
         StartWith(Settings with { EngineIpv6Subnet = wish });
         Assert.Contains(
             "its IPv6 subnet is missing, but meshnet.egress.docker-gwbridge-ipv6-subnet is fd00:9::/64: when no container uses it",
-            Status().Engine.Reason,
+            Assert.Single(Problems),
             StringComparison.Ordinal);
     }
 
@@ -208,9 +207,20 @@ public sealed class EngineGatewayTests : ActorTestKit
 
         Assert.Empty(_engine.Created);
         Assert.Contains(
-            "its subnet is 172.18.0.0/16, but meshnet.egress.docker-gwbridge-subnet is 192.168.77.0/24: when no container uses it, remove it with",
-            Status().Engine.Reason,
+            "its subnet is 172.18.0.0/16, but meshnet.egress.docker-gwbridge-subnet is 192.168.77.0/24: when no container uses it, remove it",
+            Assert.Single(Problems),
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Rules_that_are_missing_when_the_daemon_starts_are_no_repair()
+    {
+        _kernel.EngineDrift.Add("masquerade of 172.18.0.0/16 in POSTROUTING");
+
+        Publish(Mesh);
+
+        Assert.Empty(_kernel.EngineDrift);
+        Assert.Equal((0, ""), Repairs("gateway"));
     }
 
     private void StartWith(GatewaySettings settings)
@@ -227,12 +237,6 @@ public sealed class EngineGatewayTests : ActorTestKit
         Sys.EventStream.Publish(mesh.View());
         RunUntilIdle();
         Advance(TimeSpan.FromMilliseconds(1));
-    }
-
-    private GatewayStatus Status()
-    {
-        _actor.Tell(new GetGatewayStatus(), TestActor);
-        return ExpectMsg<GatewayStatus>();
     }
 
     private static Block Cidr(string text) => Block.TryParse(text, out Block block) ? block : throw new FormatException(text);

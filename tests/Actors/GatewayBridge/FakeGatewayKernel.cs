@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Actors.Tests.GatewayBridge;
@@ -45,33 +44,37 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
 
     public string? PortError(PublishedPort port) => PortsInUse.Contains(port.HostPort) ? "is in use on this host" : null;
 
-    public GatewayReport Apply(GatewayPlan plan) => Stand("apply", plan, []);
+    public KernelResult Apply(GatewayPlan plan) => Stand("apply", plan, []);
 
-    public GatewayReport Reconcile(GatewayPlan plan)
+    public KernelResult Reconcile(GatewayPlan plan)
     {
         ImmutableArray<string> drift = [.. Drift];
         Drift.Clear();
         return Stand("reconcile", plan, drift);
     }
 
-    public GatewayReport Remove()
+    public KernelResult Remove()
     {
         Calls.Add("remove");
         Standing = null;
-        return GatewayReport.Nothing;
+        return new();
     }
 
-    public GatewayReport RepairEngineGateway(Block subnet)
+    public KernelResult RepairEngineGateway(Block subnet)
     {
         ImmutableArray<string> drift = [.. EngineDrift];
         EngineDrift.Clear();
-        return GatewayReport.Nothing with { Edits = drift };
+        return Done(drift);
     }
 
-    private GatewayReport Stand(string call, GatewayPlan plan, ImmutableArray<string> drift)
+    private KernelResult Stand(string call, GatewayPlan plan, ImmutableArray<string> drift)
     {
         Calls.Add(call);
         Standing = plan;
-        return new(drift, [.. Faults], [.. plan.Leases.Values.Where(lease => !Processes.Contains(lease.ProcessId)).Select(lease => lease.Endpoint)]);
+        KernelResult result = Done(drift);
+        result.Faults.AddRange(Faults);
+        return result;
     }
+
+    private static KernelResult Done(ImmutableArray<string> edits) => edits.Aggregate(new KernelResult(), (result, edit) => result.Edited(edit));
 }

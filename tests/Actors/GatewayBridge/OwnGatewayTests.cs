@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Tests.Driver;
 
@@ -212,10 +211,10 @@ public sealed class OwnGatewayTests : ActorTestKit
 
         Connect(1, 101);
 
-        Assert.Contains(new ObjectStatus(GatewayLinks.FullName, ObjectState.Error, "net.ipv4.ip_forward is 0"), Status().Ours);
+        Assert.Equal(["meshnet_gwbridge: net.ipv4.ip_forward is 0"], Problems);
         _kernel.Faults.Clear();
         Advance(Settings.RetryDelayMin * 2);
-        Assert.All(Status().Ours, entry => Assert.Equal(ObjectState.Done, entry.State));
+        Assert.Empty(Problems);
     }
 
     [Fact]
@@ -268,7 +267,7 @@ public sealed class OwnGatewayTests : ActorTestKit
         _actor = Start();
 
         Assert.Equal([leases[0]], Status().Leases.AsEnumerable());
-        Assert.Equal(0, Status().Repairs);
+        Assert.Equal(0, Repairs("gateway").Count);
         Connect(3, 103);
         Assert.Equal(Subnet.Start + 4, Status().Leases[1].Address);
     }
@@ -281,8 +280,22 @@ public sealed class OwnGatewayTests : ActorTestKit
 
         Advance(Settings.ReconcileInterval);
 
-        Assert.Equal(1, Status().Repairs);
-        Assert.Equal("restored table ip meshnet_gwbridge", Status().LastRepair);
+        Assert.Equal(1, Repairs("gateway").Count);
+        Assert.Equal("restored table ip meshnet_gwbridge", Repairs("gateway").Last);
+    }
+
+    [Fact]
+    public void Removing_the_rules_of_a_container_that_ended_unannounced_is_no_repair()
+    {
+        Connect(1, 101);
+        Connect(2, 102);
+        _kernel.Processes.Remove(102);
+        _kernel.Drift.Add("removed mng000000002");
+
+        Advance(Settings.ReconcileInterval);
+
+        Assert.Single(Status().Leases);
+        Assert.Equal((0, ""), Repairs("gateway"));
     }
 
     private IActorRef Start(GatewaySettings? settings = null)

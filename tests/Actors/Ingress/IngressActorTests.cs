@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
 using MeshNet.Protocol.Ingress;
@@ -55,7 +54,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     [Fact]
     public void A_container_that_came_back_elsewhere_is_found_within_a_round()
     {
-        IActorRef actor = Serve();
+        Serve();
         ExpectMsg<DescribeIngress>();
         _place = new(0x0A090002);
         Advance(TimeSpan.FromSeconds(6));
@@ -63,33 +62,33 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         _place = new(null, "has no default route");
         Advance(TimeSpan.FromSeconds(6));
         Assert.Equal("", Targets());
-        Assert.Equal("port 80/tcp is not forwarded to container web: it has no default route", Assert.Single(Status(actor).Problems));
+        Assert.Equal("port 80/tcp is not forwarded to container web: it has no default route", Assert.Single(Problems));
     }
 
     [Fact]
     public void A_port_that_is_not_free_is_a_problem_and_tried_again()
     {
-        IActorRef actor = Serve();
+        Serve();
         ExpectMsg<DescribeIngress>();
         _fault = new(KernelObject.Port, "80/tcp", "is in use");
         Advance(TimeSpan.FromSeconds(6));
         Assert.Empty(ExpectMsg<DescribeIngress>().Open);
-        Assert.Equal("port 80/tcp is not forwarded to the service web on this host: it is in use", Assert.Single(Status(actor).Problems));
+        Assert.Equal("port 80/tcp is not forwarded to the service web on this host: it is in use", Assert.Single(Problems));
         _fault = null;
         Advance(TimeSpan.FromSeconds(6));
         Assert.Single(ExpectMsg<DescribeIngress>().Open);
-        Assert.Empty(Status(actor).Problems);
+        Assert.Empty(Problems);
     }
 
     [Fact]
     public void What_somebody_changed_and_was_put_right_is_counted()
     {
-        IActorRef actor = Serve();
+        Serve();
         ExpectMsg<DescribeIngress>();
-        Assert.Equal(0, Status(actor).Repairs);
+        Assert.Equal(0, Repairs("ingress").Count);
         _edits.Add("restored table");
         Advance(TimeSpan.FromSeconds(6));
-        Assert.Equal((1, "restored table"), (Status(actor).Repairs, Status(actor).LastRepair));
+        Assert.Equal((1, "restored table"), Repairs("ingress"));
     }
 
     public IngressLocation Locate(int processId)
@@ -98,17 +97,16 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         return _place;
     }
 
-    public IngressReport Apply(ImmutableArray<IngressRoute> routes)
+    public KernelResult Apply(ImmutableArray<IngressRoute> routes)
     {
         _applied.Add(routes);
-        return _fault is null
-            ? new([.. routes.Select(route => new PortRange(route.Protocol, route.Port, route.Port))], [], [])
-            : new([], [], [_fault]);
+        return _fault is null ? new() : new() { Faults = { _fault } };
     }
 
-    public IngressReport Reconcile(ImmutableArray<IngressRoute> routes)
+    public KernelResult Reconcile(ImmutableArray<IngressRoute> routes)
     {
-        IngressReport report = Apply(routes) with { Edits = [.. _edits] };
+        KernelResult report = Apply(routes);
+        report.Edits.AddRange(_edits);
         _edits.Clear();
         return report;
     }
@@ -155,12 +153,6 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     }
 
     private void Tell(IActorRef actor, object message) => Do(() => actor.Tell(message, TestActor));
-
-    private IngressStatus Status(IActorRef actor)
-    {
-        Tell(actor, new GetIngressStatus());
-        return ExpectMsg<IngressStatus>();
-    }
 
     private string Targets() => string.Join(", ", Assert.Single(_applied[^1]).Targets.Select(target => $"{target.Address}:{target.Port}"));
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Tests.Driver;
 using MeshNet.Actors.Tunnel;
 
@@ -13,7 +12,9 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     private readonly List<TunnelPlan> _plans = [];
     private readonly TestProbe _mesh;
     private readonly IActorRef _actor;
-    private TunnelReport _report = new(s_own, [], []);
+    private WireGuardKey? _key;
+    private string? _edit;
+    private string? _fault;
     private string? _error;
     private int _removals;
 
@@ -26,6 +27,8 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     }
 
     ushort ITunnelKernel.Port => 7949;
+
+    WireGuardKey? ITunnelKernel.Key => _key;
 
     [Fact]
     public void There_is_a_tunnel_while_there_are_encrypted_networks_and_others_learn_its_key()
@@ -69,11 +72,12 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
         Publish(View(1, isEncrypted: true));
         Assert.Empty(_plans);
         Assert.Equal(new TunnelRecord(null, 7949, "no WireGuard"), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
-        Assert.Equal((true, "no WireGuard"), (Status().IsWanted, Status().Error));
+        Assert.Equal(["containers of this host cannot be in encrypted networks: no WireGuard"], Problems);
 
         _error = null;
-        Advance(TimeSpan.FromSeconds(10));
+        Advance(TimeSpan.FromSeconds(1));
         Assert.Single(_plans);
+        Assert.Empty(Problems);
         Assert.Equal(new TunnelRecord(s_own, 7949, ""), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
     }
 
@@ -82,20 +86,21 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     {
         Publish(View(1, isEncrypted: true));
         Assert.Equal(s_own, _mesh.ExpectMsg<DescribeTunnel>().Tunnel.Key);
-        _report = TunnelReport.Nothing with { Faults = [new(KernelObject.Link, "mnwg0", "it does not answer")] };
+        _fault = "it does not answer";
         Advance(TimeSpan.FromSeconds(10));
         Assert.Equal(s_own, _mesh.ExpectMsg<DescribeTunnel>().Tunnel.Key);
-        Assert.Single(Status().Faults);
+        Assert.Single(Problems);
     }
 
     [Fact]
     public void What_somebody_changed_is_put_right_and_counted()
     {
-        _report = new(s_own, ["created mnwg0"], []);
+        _edit = "created mnwg0";
         Publish(View(1, isEncrypted: true));
-        Assert.Equal(0, Status().Repairs);
+        Assert.Equal(0, Repairs("tunnel").Count);
+        _edit = "created mnwg0";
         Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal((1, "created mnwg0"), (Status().Repairs, Status().LastRepair));
+        Assert.Equal((1, "created mnwg0"), Repairs("tunnel"));
     }
 
     [Fact]
@@ -108,21 +113,24 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
         _actor.Tell(new RotateTunnelKey(), TestActor);
         Assert.Equal(Key(3), ExpectMsg<WireGuardKey>());
         Assert.Equal(Key(3), _mesh.ExpectMsg<DescribeTunnel>().Tunnel.Key);
-        Assert.Equal(0, Status().Repairs);
+        Assert.Equal(0, Repairs("tunnel").Count);
     }
 
     string? ITunnelKernel.FindError() => _error;
 
-    TunnelReport ITunnelKernel.Reconcile(TunnelPlan plan, bool rotatesKey)
+    KernelResult ITunnelKernel.Reconcile(TunnelPlan plan, bool rotatesKey)
     {
         _plans.Add(plan);
-        return rotatesKey ? new(Key(3), ["gave mnwg0 a new key"], []) : _report;
+        _key = rotatesKey ? Key(3) : _key ?? s_own;
+        KernelResult result = new KernelResult().Edited(rotatesKey ? "gave mnwg0 a new key" : _edit);
+        _edit = null;
+        return _fault is null ? result : result.Failed(KernelObject.Link, "mnwg0", _fault);
     }
 
-    TunnelReport ITunnelKernel.Remove()
+    KernelResult ITunnelKernel.Remove()
     {
         _removals++;
-        return TunnelReport.Nothing;
+        return new();
     }
 
     private static WireGuardKey Key(byte number) => new([.. Enumerable.Repeat(number, WireGuardKey.Length)]);
@@ -143,11 +151,5 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     {
         Sys.EventStream.Publish(view);
         RunUntilIdle();
-    }
-
-    private TunnelStatus Status()
-    {
-        _actor.Tell(new GetTunnel(), TestActor);
-        return ExpectMsg<TunnelStatus>();
     }
 }

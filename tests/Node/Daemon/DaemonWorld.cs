@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using MeshNet.Actors;
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
@@ -13,7 +12,6 @@ using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
-using MeshNet.Actors.Tunnel;
 using MeshNet.Linux.Firewall;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Configuration;
@@ -261,12 +259,14 @@ internal sealed class NodeScript
         return Answers.TryGetValue(question.GetType(), out Func<object?>? other) ? other() : Ordinary(question, self);
     }
 
+    public RepairCounters Repairs { get; } = new();
+
     private TaskCompletionSource Hear(Type type) =>
         _heard.GetOrAdd(type, _ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
     private object? Ordinary(object question, IActorRef self) => question switch
     {
-        GetMeshNodeParts => new MeshNodeParts(new MeshActors(self, Driver ?? self, self, self), self, self, self, self, self, self),
+        GetMeshNodeParts => new MeshNodeParts(new MeshActors(self, Driver ?? self, self, self), self, self, self, self, self, Repairs),
         JoinCluster join => new MembershipEvent.JoinSucceeded(join.Contact, 2),
         LeaveMesh => Acknowledged.Instance,
         LeaveCluster => new MembershipEvent.LeaveAnnounced(),
@@ -282,12 +282,10 @@ internal sealed class NodeScript
         GetTransportStatus => new TransportStatus(
             5, 6, 7, 8, 9, 10, ImmutableSortedDictionary<DropReason, long>.Empty, 0, 0, PacketNetworkStatus.Empty),
         CountOverlays => new OverlayCount(0),
-        GetDriverStatus => new DriverStatus([], new DriverCounters(Repairs: 2)),
-        GetGatewayStatus => new GatewayStatus(new ObjectStatus("docker_gwbridge", ObjectState.Done), [], null, [], 0, ""),
+        GetDriverStatus => new DriverStatus([], new()),
+        GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
-        GetIngressStatus => IngressStatus.Empty,
-        GetBridges => BridgesStatus.Empty,
-        GetTunnel => TunnelStatus.Empty,
+        GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], [], []),
         _ => null,
     };

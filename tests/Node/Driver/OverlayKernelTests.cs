@@ -3,7 +3,6 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Driver;
 using OverlayLinks = MeshNet.Actors.Driver.OverlayLinks;
-using OverlayReport = MeshNet.Actors.Driver.OverlayReport;
 using RemoteEndpoint = MeshNet.Actors.Driver.RemoteEndpoint;
 
 namespace MeshNet.Node.Tests.Driver;
@@ -48,9 +47,9 @@ public sealed class OverlayKernelTests : IDisposable
     public void Nothing_is_listed_and_nothing_found_on_a_fresh_host()
     {
         Assert.Empty(_kernel.List());
-        Assert.Equal(OverlayReport.Nothing, _kernel.Inspect(Network));
-        Assert.Equal(OverlayReport.Nothing, _kernel.RemoveLink(Network, Name));
-        Assert.Equal(OverlayReport.Nothing, _kernel.Delete(Network));
+        Assert.Empty(_kernel.Inspect(Network).Ports);
+        Assert.True(_kernel.RemoveLink(Network, Name).IsUnchanged);
+        Assert.True(_kernel.Delete(Network).IsUnchanged);
     }
 
     [PrivilegedFact]
@@ -64,18 +63,18 @@ public sealed class OverlayKernelTests : IDisposable
     [PrivilegedFact]
     public void An_overlay_is_made_once_and_adopted_without_an_edit_by_the_next_life_of_the_daemon()
     {
-        OverlayReport made = _kernel.Reconcile(Plan);
+        KernelResult made = _kernel.Reconcile(Plan);
         Assert.Empty(made.Faults);
-        Assert.True(made.Edits > 4);
+        Assert.True(made.Count > 4);
         Assert.Empty(_kernel.PrepareLink(Plan, Link).Faults);
         using OverlayKernel next = Open();
 
         Assert.Equal([Network], next.List());
-        OverlayReport report = next.Reconcile(Plan);
+        KernelResult report = next.Reconcile(Plan);
 
-        Assert.Equal(0, report.Edits);
+        Assert.Equal(0, report.Count);
         Assert.Empty(report.Faults);
-        Assert.Equal([new OverlayPort(Name, IsWaiting: true) { Carries = 1450 }], report.Ports.AsEnumerable());
+        Assert.Equal([new OverlayPort(Name, IsWaiting: true, 1450)], next.Inspect(Network).Ports.AsEnumerable());
     }
 
     [PrivilegedFact]
@@ -84,11 +83,11 @@ public sealed class OverlayKernelTests : IDisposable
         _kernel.Reconcile(Plan);
         NetworkPlan next = Plan with { Remotes = Remotes(4, 5) };
 
-        OverlayReport report = _kernel.Change(next, NetworkChange.Between(Plan, next));
+        KernelResult report = _kernel.Change(next, NetworkChange.Between(Plan, next));
 
         Assert.Empty(report.Faults);
-        Assert.Equal(4, report.Edits);
-        Assert.Equal(0, _kernel.Reconcile(next).Edits);
+        Assert.Equal(4, report.Count);
+        Assert.Equal(0, _kernel.Reconcile(next).Count);
     }
 
     [PrivilegedFact]
@@ -96,12 +95,12 @@ public sealed class OverlayKernelTests : IDisposable
     {
         using Sandbox sandbox = new("cont");
         _kernel.Reconcile(Plan);
-        Assert.Equal(1, _kernel.PrepareLink(Plan, Link).Edits);
-        Assert.Equal(0, _kernel.PrepareLink(Plan, Link).Edits);
+        Assert.Equal(1, _kernel.PrepareLink(Plan, Link).Count);
+        Assert.Equal(0, _kernel.PrepareLink(Plan, Link).Count);
 
         _host.Execute("ip", "link", "set", Name, "netns", $"{sandbox.ProcessId}", "name", "eth0");
 
-        Assert.Equal([new OverlayPort(Name, IsWaiting: false) { Carries = 1450 }], _kernel.Inspect(Network).Ports.AsEnumerable());
+        Assert.Equal([new OverlayPort(Name, IsWaiting: false, 1450)], _kernel.Inspect(Network).Ports.AsEnumerable());
         Assert.Contains(Mac(2).ToString(), sandbox.Inside.Execute("ip", "link", "show", "eth0"), StringComparison.Ordinal);
     }
 
@@ -112,8 +111,8 @@ public sealed class OverlayKernelTests : IDisposable
         sandbox.Inside.Execute("ip", "link", "add", "eth0", "type", "veth", "peer", "name", "other");
         _kernel.Reconcile(Plan);
 
-        Assert.Equal(1, _kernel.AttachLink(Plan, Link, sandbox.ProcessId).Edits);
-        Assert.Equal(0, _kernel.AttachLink(Plan, Link, sandbox.ProcessId).Edits);
+        Assert.Equal(1, _kernel.AttachLink(Plan, Link, sandbox.ProcessId).Count);
+        Assert.Equal(0, _kernel.AttachLink(Plan, Link, sandbox.ProcessId).Count);
 
         string shown = sandbox.Inside.Execute("ip", "address", "show", "eth1");
         Assert.Contains("10.0.0.2/24", shown, StringComparison.Ordinal);
@@ -181,13 +180,13 @@ public sealed class OverlayKernelTests : IDisposable
         Hidden("ip", "neigh", "flush", "dev", OverlayNames.Vxlan, "nud", "permanent");
         Hidden("ip", "link", "delete", OverlayNames.Bridge);
 
-        OverlayReport report = _kernel.Reconcile(Plan);
+        KernelResult report = _kernel.Reconcile(Plan);
 
         Assert.Empty(report.Faults);
-        Assert.True(report.Edits >= 5);
-        Assert.Contains($"created {OverlayNames.Bridge}", report.Details);
+        Assert.True(report.Count >= 5);
+        Assert.Contains($"created {OverlayNames.Bridge}", report.Edits);
         Assert.Contains(OverlayNames.Bridge, Hidden("ip", "link", "show", Name), StringComparison.Ordinal);
-        Assert.Equal(0, _kernel.Reconcile(Plan).Edits);
+        Assert.Equal(0, _kernel.Reconcile(Plan).Count);
     }
 
     [PrivilegedFact]
@@ -197,10 +196,10 @@ public sealed class OverlayKernelTests : IDisposable
         _kernel.PrepareLink(Plan, Link);
         NamespaceFile.Delete(HiddenPath);
 
-        OverlayReport report = _kernel.Reconcile(Plan);
+        KernelResult report = _kernel.Reconcile(Plan);
 
-        Assert.Equal([$"mounted namespace {HiddenPath} again"], report.Details.AsEnumerable());
-        Assert.Equal([Name], report.Ports.Select(port => port.Name));
+        Assert.Equal([$"mounted namespace {HiddenPath} again"], report.Edits.AsEnumerable());
+        Assert.Equal([Name], _kernel.Inspect(Network).Ports.Select(port => port.Name));
     }
 
     [PrivilegedFact]
@@ -238,7 +237,7 @@ public sealed class OverlayKernelTests : IDisposable
 
         Assert.Empty(_kernel.RemoveLink(Network, Name).Faults);
 
-        Assert.Empty(_kernel.Reconcile(Plan).Details);
+        Assert.Empty(_kernel.Reconcile(Plan).Edits);
     }
 
     [PrivilegedFact]
@@ -248,7 +247,7 @@ public sealed class OverlayKernelTests : IDisposable
         _kernel.Reconcile(Plan);
         _kernel.PrepareLink(Plan, Link);
 
-        Assert.Equal(1, _kernel.RemoveLink(Network, Name).Edits);
+        Assert.Equal(1, _kernel.RemoveLink(Network, Name).Count);
         Assert.Empty(_kernel.Delete(Network).Faults);
 
         Assert.Equal(before, _host.Execute("ip", "-brief", "link"));

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.GatewayBridge;
@@ -68,7 +67,7 @@ public sealed class GatewayKernelTests
         world.Host.TryExecute("iptables", "-N", "DOCKER-USER");
         world.Host.TryExecute("iptables", "-I", "FORWARD", "-j", "DOCKER-USER");
 
-        GatewayReport report = world.Kernel.Reconcile(plan);
+        KernelResult report = world.Kernel.Reconcile(plan);
 
         Assert.NotEmpty(report.Edits);
         Assert.Empty(report.Faults);
@@ -84,11 +83,11 @@ public sealed class GatewayKernelTests
         GatewayPlan plan = Stand(world);
         world.Containers[1].End();
 
-        Assert.Equal([world.Lease(1).Endpoint], world.Kernel.Reconcile(plan).Ended.AsEnumerable());
+        Assert.NotEqual(plan.Leases.Values.Last().Namespace, world.Kernel.NamespaceOf(plan.Leases.Values.Last().ProcessId));
+        Assert.Empty(world.Kernel.Reconcile(plan).Faults);
 
-        GatewayReport report = world.Kernel.Apply(Plan(world.Lease(0, Web)));
+        KernelResult report = world.Kernel.Apply(Plan(world.Lease(0, Web)));
         Assert.Contains("removed mng020000000", report.Edits);
-        Assert.Equal(2, Directory.GetFiles(world.LeaseDirectory, "rules.*").Length);
         Assert.Single(Directory.GetFiles(world.LeaseDirectory, "*.json"));
     }
 
@@ -103,7 +102,7 @@ public sealed class GatewayKernelTests
             Namespace = world.Containers[1].Inside.Namespace.Inode,
         };
 
-        GatewayReport report = world.Kernel.Apply(Plan(moved));
+        KernelResult report = world.Kernel.Apply(Plan(moved));
 
         Assert.Empty(report.Faults);
         Assert.DoesNotContain("eth1", world.Containers[0].Inside.Execute("ip", "link"), StringComparison.Ordinal);
@@ -148,7 +147,7 @@ public sealed class GatewayKernelTests
         string rules = world.Host.Execute("nft", "list", "ruleset");
         Stand(world);
 
-        GatewayReport report = world.Kernel.Remove();
+        KernelResult report = world.Kernel.Remove();
 
         Assert.Empty(report.Faults);
         Assert.NotEmpty(report.Edits);
@@ -187,13 +186,13 @@ public sealed class GatewayKernelTests
     {
         using GatewayWorld world = new();
         Block subnet = new(Ipv4.ToUnit(IPAddress.Parse("172.18.0.0")), 16);
-        Assert.Equal(GatewayReport.Nothing, world.Kernel.RepairEngineGateway(subnet));
+        Assert.True(world.Kernel.RepairEngineGateway(subnet).IsUnchanged);
 
         world.Host.Execute("iptables", "-N", "DOCKER");
-        GatewayReport report = world.Kernel.RepairEngineGateway(subnet);
+        KernelResult report = world.Kernel.RepairEngineGateway(subnet);
 
         Assert.Empty(report.Faults);
-        Assert.Equal(2, report.Edits.Length);
+        Assert.Equal(2, report.Edits.Count);
         Assert.Contains(
             "-A POSTROUTING -s 172.18.0.0/16 ! -o docker_gwbridge -j MASQUERADE",
             world.Host.Execute("iptables", "-t", "nat", "-S"),
@@ -233,7 +232,7 @@ public sealed class GatewayKernelTests
     private static GatewayPlan Stand(GatewayWorld world)
     {
         GatewayPlan plan = Plan(world.Lease(0, Web), world.Lease(1));
-        GatewayReport report = world.Kernel.Apply(plan);
+        KernelResult report = world.Kernel.Apply(plan);
         Assert.Empty(report.Faults);
         return plan;
     }

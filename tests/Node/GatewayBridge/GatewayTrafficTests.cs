@@ -100,8 +100,7 @@ public sealed class GatewayTrafficTests
 
     private static void Stand(GatewayWorld world)
     {
-        GatewayReport report = world.Kernel.Apply(Plan(world.Lease(0, Web), world.Lease(1)));
+        KernelResult report = world.Kernel.Apply(Plan(world.Lease(0, Web), world.Lease(1)));
         Assert.Empty(report.Faults);
-        Assert.Empty(report.Ended);
     }
 }

@@ -16,7 +16,7 @@ public sealed class IngressKernelTests : IDisposable
 
     public IngressKernelTests()
     {
-        _kernel = new(_world.GatewayHost, $"{_world.LeaseDirectory}/ingress");
+        _kernel = new(_world.GatewayHost);
         Assert.Empty(_world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1))).Faults);
     }
 
@@ -33,9 +33,8 @@ public sealed class IngressKernelTests : IDisposable
     [PrivilegedFact]
     public void Who_asks_from_outside_is_seen_by_the_container_and_who_asks_from_here_gets_through()
     {
-        IngressReport report = _kernel.Apply([Here(0)]);
+        KernelResult report = _kernel.Apply([Here(0)]);
         Assert.Empty(report.Faults);
-        Assert.Equal([new PortRange("tcp", 80, 80)], report.Open.AsEnumerable());
         Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
         Assert.Equal(HostAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Host, new(HostAddress, 80)));
         Meet(_world.Containers[0].Inside, Any(8080), _world.Host, new(IPAddress.Loopback, 80));
@@ -139,8 +138,8 @@ public sealed class IngressKernelTests : IDisposable
         {
             other.Bind(new IPEndPoint(HostAddress, 80));
             other.Listen();
-            IngressReport refused = _kernel.Apply([Here(0), Here(1) with { Port = 81 }]);
-            Assert.Equal([new PortRange("tcp", 81, 81)], refused.Open.AsEnumerable());
+            KernelResult refused = _kernel.Apply([Here(0), Here(1) with { Port = 81 }]);
+            Assert.Equal(OutsideAddress, Meet(_world.Containers[1].Inside, Any(8080), _world.Outside, new(HostAddress, 81)));
             Assert.Equal("80/tcp is in use by another program: see 'ss -lntup'", refused.Faults.Select(fault => $"{fault.Key} {fault.Message}").Single());
             using Socket caller = _world.Outside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
             caller.Connect(new IPEndPoint(HostAddress, 80));
@@ -157,8 +156,8 @@ public sealed class IngressKernelTests : IDisposable
     public void A_port_that_a_container_publishes_is_left_to_it()
     {
         _world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1, new PublishedPort("tcp", null, 80, 80))));
-        IngressReport refused = _kernel.Apply([Here(0)]);
-        Assert.Empty(refused.Open);
+        KernelResult refused = _kernel.Apply([Here(0)]);
+        Assert.Equal("80/tcp", refused.Faults.Single().Key);
         Assert.StartsWith("is published by container 000000000000", refused.Faults.Single().Message, StringComparison.Ordinal);
     }
 
@@ -177,6 +176,19 @@ public sealed class IngressKernelTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void Moving_the_jump_into_the_chain_that_docker_creates_after_a_boot_is_no_edit()
+    {
+        _world.Host.Execute("sh", "-ec", "iptables -D FORWARD -j DOCKER-USER; iptables -F DOCKER-USER; iptables -X DOCKER-USER");
+        Assert.Empty(_kernel.Reconcile([Here(0)]).Faults);
+        _world.Host.Execute("sh", "-ec", "iptables -N DOCKER-USER; iptables -I FORWARD -j DOCKER-USER");
+
+        Assert.True(_kernel.Reconcile([Here(0)]).IsUnchanged);
+
+        Assert.Contains("-j meshnet_ingress", _world.Host.Execute("iptables", "-S", "DOCKER-USER"), StringComparison.Ordinal);
+        Assert.DoesNotContain("meshnet_ingress", _world.Host.Execute("iptables", "-S", "FORWARD"), StringComparison.Ordinal);
+    }
+
+    [PrivilegedFact]
     public void The_next_life_of_the_daemon_finds_all_right_and_nothing_remains_after_the_last_service()
     {
         IngressRoute both = new("tcp", 80, [Target(0), Target(0), Target(0) with { Members = 3 }]);
@@ -184,11 +196,11 @@ public sealed class IngressKernelTests : IDisposable
         _kernel.Dispose();
         Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
 
-        using IngressKernel next = new(_world.GatewayHost, $"{_world.LeaseDirectory}/ingress");
+        using IngressKernel next = new(_world.GatewayHost);
         Assert.Empty(next.Reconcile([both]).Edits);
-        Assert.Equal(2, next.Apply([]).Edits.Length);
+        Assert.Equal(2, next.Apply([]).Edits.Count);
         Assert.DoesNotContain("ingress", _world.Host.Execute("nft", "list", "ruleset"), StringComparison.Ordinal);
-        Assert.Empty(next.Remove().Edits);
+        Assert.Empty(next.Reconcile([]).Edits);
     }
 
     public void Dispose()

@@ -53,11 +53,14 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     public async Task Each_answer_has_the_figures_of_its_moment()
     {
         await _daemon!.InitAsync("", default);
+        _world.Node.Repairs.Add("networks", 2);
         Assert.Contains("\nmeshnet_repairs_total{part=\"networks\"} 2\n", await Scrape(), StringComparison.Ordinal);
 
-        _world.Node.Answers[typeof(GetDriverStatus)] = () => new DriverStatus([], new DriverCounters(Repairs: 3));
+        _world.Node.Repairs.Add("networks", 1);
+        _world.Node.Repairs.Add("tunnel", 4);
 
         Assert.Contains("\nmeshnet_repairs_total{part=\"networks\"} 3\n", await Scrape(), StringComparison.Ordinal);
+        Assert.Contains("\nmeshnet_repairs_total{part=\"tunnel\"} 4\n", await Scrape(), StringComparison.Ordinal);
     }
 
     [Fact]

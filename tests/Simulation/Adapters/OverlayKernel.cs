@@ -14,7 +14,7 @@ internal sealed class OverlayKernel : IOverlayKernel
 
     public ImmutableSortedSet<NetworkId> List() => [.. Overlays.Keys];
 
-    public OverlayReport Reconcile(NetworkPlan plan)
+    public KernelResult Reconcile(NetworkPlan plan)
     {
         ArgumentOutOfRangeException.ThrowIfZero(plan.Vni);
         int edits = 0;
@@ -40,14 +40,14 @@ internal sealed class OverlayKernel : IOverlayKernel
             edits++;
         }
 
-        return Report(edits + Program(overlay, plan.Remotes)) with { Ports = PortsOf(overlay) };
+        return Report(edits + Program(overlay, plan.Remotes));
     }
 
-    public OverlayReport Change(NetworkPlan plan, NetworkChange change)
+    public KernelResult Change(NetworkPlan plan, NetworkChange change)
     {
         if (!Overlays.TryGetValue(plan.Network, out Overlay? overlay))
         {
-            return OverlayReport.Failed(new(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory"));
+            return new KernelResult().Failed(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory");
         }
 
         int edits = 0;
@@ -63,25 +63,24 @@ internal sealed class OverlayKernel : IOverlayKernel
     public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) =>
         new("eth0", self.Mac ?? MacAddress.Zero, [.. hosts.Select(_ => "")]);
 
-    public OverlayReport Inspect(NetworkId network) =>
-        Overlays.TryGetValue(network, out Overlay? overlay) ? Report(0) with { Ports = PortsOf(overlay) } : OverlayReport.Nothing;
+    public OverlayState Inspect(NetworkId network) => new(Overlays.TryGetValue(network, out Overlay? overlay) ? PortsOf(overlay) : []);
 
-    public OverlayReport PrepareLink(NetworkPlan plan, OverlayLink link) => Make(plan, link, isWaiting: true);
+    public KernelResult PrepareLink(NetworkPlan plan, OverlayLink link) => Make(plan, link, isWaiting: true);
 
-    public OverlayReport AttachLink(NetworkPlan plan, OverlayLink link, int processId) => Make(plan, link, isWaiting: false);
+    public KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId) => Make(plan, link, isWaiting: false);
 
     /// <summary>No link of a simulated host changes what it carries.</summary>
-    public OverlayReport FitLink(NetworkPlan plan, OverlayLink link, int processId) => Report(0);
+    public KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId) => Report(0);
 
-    public OverlayReport RemoveLink(NetworkId network, string name) =>
+    public KernelResult RemoveLink(NetworkId network, string name) =>
         Report(Overlays.TryGetValue(network, out Overlay? overlay) && overlay.Veths.Remove(name) ? 1 : 0);
 
-    public OverlayReport Delete(NetworkId network) => Report(Overlays.Remove(network) ? 1 : 0);
+    public KernelResult Delete(NetworkId network) => Report(Overlays.Remove(network) ? 1 : 0);
 
     /// <summary>Whose packets are let in; null while nobody's are refused. It outlives the daemon.</summary>
     public UnderlayGuard? LetIn { get; private set; }
 
-    public OverlayReport Guard(UnderlayGuard guard)
+    public KernelResult Guard(UnderlayGuard guard)
     {
         IEnumerable<IPAddress> kept = guard.KeepsUnknown ? LetIn?.Members ?? [] : [];
         LetIn = guard with { Members = [.. guard.Members.Union(kept)] };
@@ -171,11 +170,11 @@ internal sealed class OverlayKernel : IOverlayKernel
         }
     }
 
-    private OverlayReport Make(NetworkPlan plan, OverlayLink link, bool isWaiting)
+    private KernelResult Make(NetworkPlan plan, OverlayLink link, bool isWaiting)
     {
         if (!Overlays.TryGetValue(plan.Network, out Overlay? overlay))
         {
-            return OverlayReport.Failed(new(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory"));
+            return new KernelResult().Failed(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory");
         }
 
         return Report(overlay.Veths.TryAdd(OverlayLinks.NameOf(link.Endpoint), new(link, isWaiting)) ? 1 : 0);
@@ -196,7 +195,7 @@ internal sealed class OverlayKernel : IOverlayKernel
         return edits;
     }
 
-    private static OverlayReport Report(int edits) => OverlayReport.Nothing with { Edits = edits };
+    private static KernelResult Report(int edits) => new() { Programmed = edits };
 
     private static ImmutableArray<OverlayPort> PortsOf(Overlay overlay) =>
         [.. overlay.Veths.Select(veth => new OverlayPort(veth.Key, veth.Value.IsWaiting))];

@@ -5,5 +5,7 @@ namespace MeshNet.Simulation.Adapters;
 /// <summary>No simulated host exports a bridge: the lab tests that on a real kernel.</summary>
 internal sealed class QuietBridges : IBridgeKernel
 {
-    public BridgeReport Reconcile(BridgePlan plan) => BridgeReport.Nothing;
+    public KernelResult Reconcile(BridgePlan plan) => new();
+
+    public KernelResult Remove() => new();
 }

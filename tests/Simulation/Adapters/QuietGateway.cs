@@ -17,13 +17,13 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public string? PortError(PublishedPort port) => null;
 
-    public GatewayReport Apply(GatewayPlan plan) => GatewayReport.Nothing;
+    public KernelResult Apply(GatewayPlan plan) => new();
 
-    public GatewayReport Reconcile(GatewayPlan plan) => GatewayReport.Nothing;
+    public KernelResult Reconcile(GatewayPlan plan) => new();
 
-    public GatewayReport Remove() => GatewayReport.Nothing;
+    public KernelResult Remove() => new();
 
-    public GatewayReport RepairEngineGateway(Block subnet) => GatewayReport.Nothing;
+    public KernelResult RepairEngineGateway(Block subnet) => new();
 
     public Task<EngineGateway?> FindAsync() => Task.FromResult(_gateway);
 

@@ -8,7 +8,7 @@ internal sealed class QuietIngress : IIngressKernel
 {
     public IngressLocation Locate(int processId) => new(null, "is simulated");
 
-    public IngressReport Apply(ImmutableArray<IngressRoute> routes) => IngressReport.Nothing;
+    public KernelResult Apply(ImmutableArray<IngressRoute> routes) => new();
 
-    public IngressReport Reconcile(ImmutableArray<IngressRoute> routes) => IngressReport.Nothing;
+    public KernelResult Reconcile(ImmutableArray<IngressRoute> routes) => new();
 }

@@ -7,9 +7,11 @@ internal sealed class QuietTunnel : ITunnelKernel
 {
     public ushort Port => 7949;
 
+    public WireGuardKey? Key => null;
+
     public string? FindError() => null;
 
-    public TunnelReport Reconcile(TunnelPlan plan, bool rotatesKey) => TunnelReport.Nothing;
+    public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => new();
 
-    public TunnelReport Remove() => TunnelReport.Nothing;
+    public KernelResult Remove() => new();
 }

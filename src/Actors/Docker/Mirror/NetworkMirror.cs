@@ -9,7 +9,7 @@ namespace MeshNet.Actors.Docker.Mirror;
 /// mesh, and closed ones are removed. Level-triggered, and a failing network blocks no other.
 /// </summary>
 /// <remarks>Pure: takes views, lists and results of steps, gives steps.</remarks>
-public sealed class NetworkMirror(Retry retry, int stepsMax, Sabotage sabotage = Sabotage.None)
+public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage = Sabotage.None)
 {
     private readonly SortedDictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 

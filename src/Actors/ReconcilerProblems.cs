@@ -1,0 +1,48 @@
+using System.Runtime.CompilerServices;
+
+namespace MeshNet.Actors;
+
+/// <summary>What every <see cref="Reconciler{TDesired}"/> reports.</summary>
+public static class ReconcilerProblems
+{
+    public static readonly ProblemType KernelError = new("kernel-error", Severity.Critical, "{part}: {error}", "meshnet doctor")
+    {
+        Delay = TimeSpan.FromSeconds(2),
+        Help = "A link, route, table entry or firewall rule could not be set up. The daemon retries until the cause, which the message names, is gone.",
+    };
+
+    public static readonly ProblemType Stalled = new("reconciler-stalled", Severity.Critical, "{part}: a kernel operation hangs", "systemctl restart meshnet")
+    {
+        Delay = TimeSpan.FromSeconds(25),
+        Help = "Changes do not reach the kernel. Another program may hold the iptables lock. A restart does not affect containers.",
+    };
+
+    public static readonly ProblemType Repaired = new(
+        "drift-repaired", Severity.Notice, "{part}: {count} kernel objects were changed externally and repaired; the last repair: {repair}", "meshnet events")
+    {
+        Help = "Another program or a person changed what the daemon had set up. If it recurs, look for a firewall script or a network manager.",
+    };
+}
+
+/// <summary>The kernel objects repaired since the daemon started, by <see cref="ReconcilerOptions.Part"/>. Thread-safe.</summary>
+public sealed class RepairCounters
+{
+    public const string Networks = "networks", Guard = "guard", Gateway = "gateway";
+
+    private static readonly ConditionalWeakTable<ActorSystem, RepairCounters> s_counters = [];
+
+    private readonly Lock _lock = new();
+
+    /// <summary>Overlays come and go, but their counter is there from the start.</summary>
+    public ImmutableSortedDictionary<string, long> ByPart { get; private set; } = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal).Add(Networks, 0);
+
+    public static RepairCounters Of(ActorSystem system) => s_counters.GetValue(system, _ => new());
+
+    public void Add(string part, long repairs)
+    {
+        lock (_lock)
+        {
+            ByPart = ByPart.SetItem(part, ByPart.GetValueOrDefault(part) + repairs);
+        }
+    }
+}
