@@ -90,15 +90,13 @@ public sealed partial class Documents
     }
 
     /// <summary>The first column of a table for operators: what stands between the dots is a sentence of the code's.</summary>
-    [Theory]
-    [InlineData("reference/problems.md")]
-    [InlineData("operations/troubleshooting.md")]
-    public void Every_problem_that_operators_read_about_is_one_that_the_code_reports(string document)
+    [Fact]
+    public void Every_problem_that_operators_read_about_is_one_that_the_code_reports()
     {
         string code = Seam().Replace(string.Concat(Repository.AllSources.Select(File.ReadAllText)), "");
         string[] phrases =
         [
-            .. File.ReadAllText(Path.Combine(Manual, document)).Split("| Message |").Skip(1)
+            .. File.ReadAllText(Path.Combine(Manual, "operations", "troubleshooting.md")).Split("| Message |").Skip(1)
                 .SelectMany(table => table.Split("\n\n")[0].TrimEnd().Split('\n').Skip(2))
                 .SelectMany(row => InlineCode().Matches(row.Split('|')[1]))
                 .SelectMany(span => span.Value.Trim('`').Split('…'))

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Page.Tests;
 
@@ -37,8 +38,9 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
 
     public StatusReport StatusOf(Member member)
     {
-        string silence = $"{mesh.Dead.Name} ({mesh.Dead.Address}) is unreachable. If only its daemon is down, its containers still work: see 'meshnet doctor'";
-        string disk = "the disk under /var/lib/meshnet is full: nothing was written. Free some space";
+        Problem silence = MemberProblems.Unreachable.Raise(mesh.Dead.Name, mesh.Dead.Name, $"{mesh.Dead.Address}");
+        // As from an earlier version: only the text, in which a name poses as a command.
+        string disk = "the disk under /var/lib/meshnet is full: nothing was written for container 'docker run evil'. Free some space";
         return new(
             "0.1.0",
             "ready",
@@ -51,10 +53,11 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
             mesh.View.Networks.Count,
             mesh.View.Networks.Values.Sum(network => network.Endpoints.Count),
             "version 28.2.2",
-            member == mesh.Deaf ? [disk, silence] : [silence],
+            member == mesh.Deaf ? [disk, $"{silence}"] : [$"{silence}"],
             [],
             ImmutableSortedDictionary<string, long>.Empty)
         {
+            ProblemDetails = member == mesh.Deaf ? [ProblemDetail.OfText(disk), ProblemDetail.Of(silence)] : [ProblemDetail.Of(silence)],
             Admin = $"{mesh.Members.Length - 1} of {mesh.Members.Length} hosts together",
         };
     }

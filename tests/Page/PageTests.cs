@@ -24,6 +24,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await Expect(problems.Nth(1)).ToContainTextAsync("docker-node2 (192.168.205.11:7947) is unreachable");
         await Expect(problems.Nth(2)).ToContainTextAsync("the disk under /var/lib/meshnet is full");
         await Expect(problems.Nth(2)).ToContainTextAsync("on docker-node3");
+        await Expect(problems.Nth(2).GetByRole(AriaRole.Button)).ToHaveCountAsync(0);
+        await Expect(problems.Nth(1)).ToContainTextAsync("host-unreachable");
         await problems.Nth(1).GetByRole(AriaRole.Button).ClickAsync();
         await Expect(problems.Nth(1).GetByRole(AriaRole.Button)).ToHaveTextAsync("Copied");
         Assert.Equal("meshnet doctor", await page.EvaluateAsync<string>("navigator.clipboard.readText()"));

@@ -14,14 +14,17 @@ public sealed record GetAdminStatus;
 /// <param name="Restarts">Restarts since the daemon started.</param>
 /// <param name="Expulsions">Restarts caused by its removal from the admin cluster.</param>
 /// <param name="Error">Why it does not run; null if it does, or is about to.</param>
-public sealed record AdminStatus(IReadOnlyList<AdminMember> Members, int Hosts, int Restarts, int Expulsions, string? Error)
+public sealed record AdminStatus(IReadOnlyList<AdminMember> Members, IReadOnlyList<NodeId> Hosts, int Restarts, int Expulsions, string? Error)
 {
+    /// <summary>Akka.Cluster keeps a dead host up until it is downed, so only live hosts count.</summary>
+    private int Together => Members.Where(member => member.Status == AdminMemberStatus.Up).Select(member => member.Host).Intersect(Hosts).Count();
+
     public int Count(AdminMemberStatus status) => Members.Count(member => member.Status == status);
 
     public override string ToString() =>
         Error is not null ? $"not running: {Error}"
         : Members.Count == 0 ? "looking for the other hosts"
-        : string.Create(CultureInfo.InvariantCulture, $"{Count(AdminMemberStatus.Up)} of {Hosts} hosts together");
+        : string.Create(CultureInfo.InvariantCulture, $"{Together} of {Hosts.Count} hosts together");
 }
 
 /// <summary>To the admin supervisor: restart the admin system, whatever its state. Reply: <see cref="Akka.Done"/>, immediately.</summary>

@@ -194,7 +194,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
 
     private AdminStatus Status() => new(
         _life?.Members ?? [],
-        _view?.Members.Values.Count(member => member.Status == MemberStatus.Alive && member.Admin != AdminPosition.None) ?? 0,
+        [.. (_view?.Members.Values ?? []).Where(member => member.Status == MemberStatus.Alive && member.Admin != AdminPosition.None).Select(member => member.Id)],
         _restarts,
         _expulsions,
         _error);

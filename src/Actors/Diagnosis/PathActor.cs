@@ -51,7 +51,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
     {
         if (_run is not null)
         {
-            Sender.Tell(new Refused("the paths to the other hosts are already being tested: try again in a moment"));
+            Sender.Tell(new Refused("the paths to the other hosts are already being tested: try again in a moment", RefusalCode.Unavailable));
             return;
         }
 

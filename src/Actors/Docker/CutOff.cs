@@ -11,8 +11,8 @@ internal sealed class CutOff
     private ImmutableSortedSet<string> _suspected = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _containers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    /// <summary>One message per container.</summary>
-    public ImmutableArray<string> Problems { get; private set; } = [];
+    /// <summary>One per container and network.</summary>
+    public ImmutableArray<Problem> Problems { get; private set; } = [];
 
     /// <summary>Whether any of these containers is cut off.</summary>
     public bool Has(ImmutableSortedSet<string> containers) => !_containers.Intersect(containers).IsEmpty;
@@ -43,12 +43,7 @@ internal sealed class CutOff
             listing.Ours.Where(network => !network.Attachments.IsEmpty && !view.Bindings.ContainsKey(network.Id)).Select(network => network.Id));
         _suspected = _suspected.Clear().Union(unknown.Select(pair => pair.Attachment.EndpointId));
         _containers = _containers.Clear().Union(certain.Select(pair => pair.Attachment.ContainerId));
-        Problems =
-        [
-            .. certain.Select(pair =>
-                $"container {pair.Attachment.ContainerName} is cut off from network {pair.Network.Name}, because this host was removed from the mesh and "
-                + $"rejoined, or has lost its state database: run 'docker restart {pair.Attachment.ContainerName}'").Order(StringComparer.Ordinal),
-        ];
+        Problems = [.. certain.Select(pair => DockerProblems.CutOff.Raise(pair.Attachment.ContainerName, pair.Attachment.ContainerName, pair.Network.Name))];
         return isOpen;
     }
 

@@ -3,6 +3,7 @@ using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Docker.Mirror;
 using MeshNet.Actors.Docker.References;
 using MeshNet.Actors.Docker.Revive;
+using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 
 namespace MeshNet.Actors.Docker;
@@ -19,7 +20,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
     private readonly ILoggingAdapter _log;
-    private readonly Notices _notices;
+    private readonly ProblemReporter _problems = new(Context.System);
     private readonly ImmutableArray<IActorRef> _children;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
@@ -44,7 +45,6 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         _mesh = mesh;
         _options = options;
         _log = Context.GetLogger();
-        _notices = new(options.NoticesMax, options.NoticeAge);
         _children =
         [
             Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
@@ -66,10 +66,10 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         Receive<Notice>(OnNotice);
         Receive<MirrorReport>(report => _mirrors = report);
         Receive<ImmutableArray<LabelStatus>>(containers => _status = _status with { Containers = containers });
-        Receive<ReferenceProblems>(problems => _status = _status with { Broken = problems.Sentences });
-        Receive<GetDockerStatus>(_ => Sender.Tell(_status with { Networks = _mirrors?.Lines ?? [], Notices = _notices.Recent(Now) }));
+        Receive<GetDockerStatus>(_ => Sender.Tell(
+            _status with { Networks = _mirrors?.Lines ?? [], Notices = [.. ProblemBoard.Of(Context.System).Notices.Select(notice => $"{notice}")] }));
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(refused => OnNotice(new($"Docker's state could not be reconciled with the mesh: {refused.Reason}")));
+        Receive<Refused>(refused => OnNotice(new(DockerProblems.CheckFailed.Raise("", "Docker's state could not be reconciled with the mesh", refused.Reason))));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -86,7 +86,11 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         OnConnect();
     }
 
-    protected override void PostStop() => _stream?.Dispose();
+    protected override void PostStop()
+    {
+        _stream?.Dispose();
+        _problems.Clear();
+    }
 
     /// <summary>Listing waits for the first view, because there is nothing to compare it with before.</summary>
     private void OnView(MeshView view)
@@ -185,6 +189,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         }
 
         _status = _status with { Reachable = false, Error = reason };
+        ReportProblems();
         Publish(new EngineAway());
         Timers.Cancel(ListTimer);
         Timers.StartSingleTimer(ConnectTimer, new Connect(), _options.Reconnect.After(++_failures));
@@ -239,7 +244,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         Reconcile(listed);
         Publish(new EngineListed(listed.Listing, listed.Began, _view!));
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
-        _status = _status with { CutOff = _cutOff.Problems };
+        ReportProblems();
         if (_listAgain || isOpen)
         {
             ListSoon();
@@ -260,6 +265,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
             return;
         }
         _status = _status with { Error = $"its containers and networks could not be listed: {failed.Reason}" };
+        ReportProblems();
         Timers.StartSingleTimer(ListTimer, new ListNow(), _options.Again.After(++_failures));
     }
 
@@ -281,17 +287,29 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         _mesh.Mesh.Tell(request with { Endpoints = request.Endpoints.Union(spared) });
         foreach ((NetworkView network, EndpointView endpoint) in dead)
         {
-            OnNotice(new($"endpoint {endpoint.Record.Name} ({network.Record.TextOf(endpoint.Record.Address)}) of network "
-                + $"{network.Record.Name} was removed: its container stopped while Docker could not notify meshnet"));
+            EndpointRecord record = endpoint.Record;
+            Problem removed = DockerProblems.EndpointRemoved.Raise(record.Name, record.Name, network.Record.TextOf(record.Address), network.Record.Name);
+            if (listed.Listing.First)
+            {
+                // This is what every boot looks like.
+                _log.Info("{0}", removed);
+            }
+            else
+            {
+                OnNotice(new(removed));
+            }
+
             _mesh.Names.Tell(new ReleaseSandbox(endpoint.Id));
             _mesh.Gateway.Tell(new DisconnectGatewayBridge(endpoint.Id));
             _mesh.Driver.Tell(new RemoveLink(network.Id, endpoint.Id));
         }
     }
 
+    private void ReportProblems() => _problems.Report(_status.Error.Length > 0 ? [DockerProblems.Unreachable.Raise("", _status.Error)] : _cutOff.Problems);
+
     private void OnNotice(Notice notice)
     {
-        if (_notices.Add(notice.Text, Now))
+        if (ProblemBoard.Of(Context.System).Announce(notice.Problem))
         {
             _log.Warning("{0}", notice.Text);
         }

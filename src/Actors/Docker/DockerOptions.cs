@@ -29,12 +29,6 @@ public sealed record DockerOptions
     /// <summary>How many containers are inspected, adopted or started at once: each is a call to the engine.</summary>
     public int ContainersMax { get; init; } = 16;
 
-    /// <summary>How many notices are kept for the status.</summary>
-    public int NoticesMax { get; init; } = 32;
-
-    /// <summary>How long a notice is kept.</summary>
-    public TimeSpan NoticeAge { get; init; } = TimeSpan.FromHours(1);
-
     /// <summary>For simulations only.</summary>
     public Sabotage Sabotage { get; init; }
 }

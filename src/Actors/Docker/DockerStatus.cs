@@ -18,12 +18,6 @@ public sealed record DockerStatus(
     ImmutableArray<LabelStatus> Containers,
     ImmutableArray<string> Notices)
 {
-    /// <summary>One message per container whose stale network reference could not be repaired.</summary>
-    public ImmutableArray<string> Broken { get; init; } = [];
-
-    /// <summary>One message per container that needs a restart to rejoin its networks.</summary>
-    public ImmutableArray<string> CutOff { get; init; } = [];
-
     /// <summary>The status before the first contact with Docker.</summary>
     public static readonly DockerStatus Unknown = new(false, "", "", [], [], []);
 }

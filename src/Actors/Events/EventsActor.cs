@@ -17,8 +17,8 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
     private MembershipView? _members;
     private MembershipView? _newestMembers;
     private EpochReport? _epoch;
-    private ImmutableArray<string> _lastSeen = [];
-    private ImmutableArray<string> _problems = [];
+    private ImmutableArray<Problem> _lastSeen = [];
+    private ImmutableArray<Problem> _problems = [];
 
     public EventsActor(IEventJournal journal)
     {
@@ -90,7 +90,8 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
     private void OnSnapshot(HostSnapshot snapshot)
     {
         // Report only problems present in two snapshots in a row: many clear within seconds.
-        ImmutableArray<string> lasting = [.. snapshot.Problems.Intersect(_lastSeen)];
+        HashSet<(string, string)> seen = [.. _lastSeen.Select(problem => problem.Key)];
+        ImmutableArray<Problem> lasting = [.. snapshot.Problems.Where(problem => !problem.Type.HasOwnEvent && seen.Contains(problem.Key))];
         Add([.. ProblemEvents.Between(EventKind.ProblemBegan, EventKind.ProblemEnded, _problems, lasting)]);
         _lastSeen = snapshot.Problems;
         _problems = lasting;

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.Transport;
 using MeshNet.Protocol;
@@ -24,15 +25,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     /// <summary>Limit on inputs per group commit, which bounds the latency of the first.</summary>
     private const int InputsPerCommitMax = 256;
 
-    private const int NoticesMax = 16;
-
     /// <summary>The interval between checks for dead members that never finished joining.</summary>
     private static readonly TimeSpan DismissInterval = TimeSpan.FromSeconds(5);
 
     private readonly GossipSetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<long, IActorRef> _askers = [];
-    private readonly Queue<string> _notices = [];
     private MeshStateMachine _machine = null!;
     private MeshView? _published;
     private MembershipView? _members;
@@ -93,7 +91,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void AwaitWritableStore()
     {
         Receive<GetMeshView>(_ => Sender.Tell(_published!), _ => _published is not null);
-        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Error!)));
+        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Error!, RefusalCode.Unavailable)));
         Receive<DescribeHost>(host => _setup.Described = host);
         Receive<GetGossipStatus>(_ => Sender.Tell(Status()));
         Receive<Tick>(_ =>
@@ -128,7 +126,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         foreach (IActorRef asker in _askers.Values)
         {
-            asker.Tell(new Refused(reason));
+            asker.Tell(new Refused(reason, RefusalCode.Unavailable));
         }
 
         _askers.Clear();
@@ -320,24 +318,17 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             case Effect.Spread spread:
                 _setup.Spread(spread.After);
                 break;
+            case Effect.Announce announce:
+                _log.Warning("{0}", announce.Notice);
+                ProblemBoard.Of(Context.System).Announce(announce.Notice);
+                break;
             case Effect.Tell { Warning: true } tell:
                 _log.Warning("{0}", tell.Text);
-                Notice(tell.Text);
                 break;
             case Effect.Tell tell:
                 _log.Info("{0}", tell.Text);
                 break;
         }
-    }
-
-    private void Notice(string text)
-    {
-        if (_notices.Count == NoticesMax)
-        {
-            _notices.Dequeue();
-        }
-
-        _notices.Enqueue(text);
     }
 
     private GossipStatus Status() => new(
@@ -347,8 +338,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _machine.Replicas.RootHash,
         _machine.Replicas.Logs.Count(),
         _machine.Replicas.Logs.Sum(log => log.Count),
-        _setup.Health.Error,
-        [.. _notices])
+        _setup.Health.Error)
     {
         Addresses = _machine.AddressUse,
         IsJoining = _machine.IsJoining,

@@ -9,7 +9,6 @@ public sealed record GetGossipStatus;
 /// <param name="Quarantine">Why this node neither allocates nor donates, or null.</param>
 /// <param name="Removed">An epoch has removed this host; <paramref name="Quarantine"/> has the message.</param>
 /// <param name="RootHash">Equal on two nodes exactly when their replicas are.</param>
-/// <param name="Notices">Recent warnings from the mesh state machine, oldest first.</param>
 /// <param name="StoreError">Why the store is not writable, or null.</param>
 public sealed record GossipStatus(
     bool Synced,
@@ -18,8 +17,7 @@ public sealed record GossipStatus(
     ulong RootHash,
     int Logs,
     int Records,
-    string? StoreError,
-    ImmutableArray<string> Notices)
+    string? StoreError)
 {
     /// <summary>How full each open network is.</summary>
     public ImmutableArray<AddressUse> Addresses { get; init; } = [];
@@ -27,6 +25,6 @@ public sealed record GossipStatus(
     /// <summary>This host has not received the mesh's state yet, and the others do not depend on it.</summary>
     public bool IsJoining { get; init; }
 
-    /// <summary>Messages about records that cannot be read and are ignored.</summary>
-    public ImmutableArray<string> Unreadable { get; init; } = [];
+    /// <summary>Records that cannot be read and are ignored.</summary>
+    public ImmutableArray<Problem> Unreadable { get; init; } = [];
 }

@@ -7,16 +7,33 @@ namespace MeshNet.Actors.Health;
 /// </summary>
 public sealed class ProblemBoard
 {
+    public const int NoticesMax = 48;
+
+    public static readonly TimeSpan NoticeLifetime = TimeSpan.FromHours(1);
+
     private static readonly ConditionalWeakTable<ActorSystem, ProblemBoard> s_boards = [];
 
     private readonly Lock _lock = new();
     private readonly ITimeProvider _clock;
     private readonly Dictionary<ProblemReporter, ImmutableArray<(Problem Problem, TimeSpan Since)>> _reports = [];
+    private readonly List<(Problem Problem, TimeSpan At)> _notices = [];
 
     private ProblemBoard(ITimeProvider clock) => _clock = clock;
 
     /// <summary>Every reported problem, including those that are delayed or explained by another.</summary>
     public ImmutableArray<Problem> Reported => [.. Read().Select(open => open.Problem)];
+
+    /// <summary>What was announced within <see cref="NoticeLifetime"/>, oldest first.</summary>
+    public ImmutableArray<Problem> Notices
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _notices.Where(notice => _clock.MonotonicClock < notice.At + NoticeLifetime).Select(notice => notice.Problem)];
+            }
+        }
+    }
 
     public static ProblemBoard Of(ActorSystem system) => s_boards.GetValue(system, created => new ProblemBoard(created.Scheduler));
 
@@ -34,6 +51,22 @@ public sealed class ProblemBoard
                     .ThenBy(entry => entry.Since)
                     .Select(entry => new OpenProblem(entry.Problem, now - entry.Since)),
             ];
+        }
+    }
+
+    /// <summary>Records something that happened once and has no end. It is a notice whatever its type's severity, and a repeated one moves to the end.</summary>
+    /// <returns>False if it was there already.</returns>
+    public bool Announce(Problem problem)
+    {
+        Problem notice = problem with { Type = problem.Type with { Severity = Severity.Notice } };
+        lock (_lock)
+        {
+            TimeSpan now = _clock.MonotonicClock;
+            _notices.RemoveAll(known => now >= known.At + NoticeLifetime);
+            bool isNew = _notices.RemoveAll(known => known.Problem == notice) == 0;
+            _notices.Add((notice, now));
+            _notices.RemoveRange(0, Math.Max(0, _notices.Count - NoticesMax));
+            return isNew;
         }
     }
 

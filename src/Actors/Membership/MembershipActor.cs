@@ -1,4 +1,5 @@
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Transport;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Membership;
@@ -18,6 +19,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
     private readonly IActorRef _transport;
     private readonly PeerRows _peers = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ProblemReporter _problems = new(Context.System);
     private readonly Swim _swim;
     private readonly List<IActorRef> _joining = [];
     private readonly List<IActorRef> _leaving = [];
@@ -70,6 +72,14 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         Execute(_swim.Start(Now));
     }
 
+    protected override void PostStop() => _problems.Clear();
+
+    /// <summary>A clone sends no probes, so its view of reachability means nothing.</summary>
+    private static IEnumerable<Problem> Unreachable(MembershipView view) =>
+        from member in view.Identity == IdentityState.Clone ? [] : view.Members.Values
+        where member.Status is MemberStatus.Suspect or MemberStatus.Dead
+        select MemberProblems.Unreachable.Raise(member.Name, member.Name, member.Address.ToString());
+
     private void Execute(IReadOnlyList<SwimEffect> effects)
     {
         List<StoreWrite> rows = [];
@@ -88,6 +98,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
                     Announce(raise.Event);
                     break;
                 case SwimEffect.ViewChanged changed:
+                    _problems.Report(changed.View.Problems.Concat(Unreachable(changed.View)));
                     Context.System.EventStream.Publish(changed.View);
                     break;
                 default:

@@ -68,7 +68,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
             }
             else
             {
-                Sender.Tell(new Refused($"meshnet is starting and {_options.WaitingMax} calls are already waiting: try again"));
+                Sender.Tell(new Refused($"meshnet is starting and {_options.WaitingMax} calls are already waiting: try again", RefusalCode.Unavailable));
             }
         });
     }
@@ -77,7 +77,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     private void Late()
     {
         Transitions();
-        ReceiveAny(_ => Sender.Tell(new Refused("MeshNet's daemon has not finished starting: see 'journalctl -u meshnet', then try again")));
+        ReceiveAny(_ => Sender.Tell(new Refused("MeshNet's daemon has not finished starting: see 'journalctl -u meshnet', then try again", RefusalCode.Unavailable)));
     }
 
     private void Transitions()
@@ -112,8 +112,8 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         Receive<ReleaseAddress>(_ => Sender.Tell(Acknowledged.Instance));
         Receive<DeleteEndpoint>(_ => Sender.Tell(Acknowledged.Instance));
         Receive<LeaveSandbox>(_ => Sender.Tell(Acknowledged.Instance));
-        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(NotInMesh)));
-        Receive<JoinSandbox>(_ => Sender.Tell(new Refused(NotInMesh)));
+        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(NotInMesh, RefusalCode.NotInMesh)));
+        Receive<JoinSandbox>(_ => Sender.Tell(new Refused(NotInMesh, RefusalCode.NotInMesh)));
     }
 
     private void Inside(MeshActors mesh)
@@ -140,7 +140,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
     {
         if (Context.GetChildren().Count() >= _options.JoinsMax)
         {
-            Sender.Tell(new Refused($"{_options.JoinsMax} containers are already joining networks on this host: try again"));
+            Sender.Tell(new Refused($"{_options.JoinsMax} containers are already joining networks on this host: try again", RefusalCode.Unavailable));
             return;
         }
         IActorRef caller = Sender;

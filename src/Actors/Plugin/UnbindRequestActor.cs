@@ -24,8 +24,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
 
     protected override void Fail(string reason)
     {
-        Context.System.EventStream.Publish(new Notice(
-            $"the removal of a network was refused, although Docker reported success, and the network is back on this host: {reason}"));
+        Context.System.EventStream.Publish(new Notice(DockerProblems.RemovalRefused.Raise("", reason)));
         End(new Refused(reason));
     }
 

@@ -10,6 +10,9 @@ public sealed record MeshEvent(EventKind Kind, string Subject, string Text)
 {
     /// <summary>The short id that prefixes related log lines on all hosts; empty if there is none.</summary>
     public string Correlation { get; init; } = "";
+
+    /// <summary>The code of the problem or conflict; null for other events.</summary>
+    public string? Code { get; init; }
 }
 
 /// <summary>The kind of an event; <c>meshnet events</c> prints it in kebab-case.</summary>

@@ -15,11 +15,20 @@ public enum Severity
 /// <summary>The one declaration of a kind of problem. Status, doctor, events, metrics, the page and the reference page all come from it.</summary>
 /// <param name="Code">Stable, because alerts and scripts match on it: lower case with hyphens.</param>
 /// <param name="Message">What is wrong, with placeholders such as <c>{host}</c>.</param>
-/// <param name="Remedy">One shell command, with placeholders. Each value becomes one word of it.</param>
+/// <param name="Remedy">One shell command, with placeholders. Each value becomes one word of it. A notice that asks for nothing has none.</param>
 public sealed record ProblemType(string Code, Severity Severity, string Message, string Remedy)
 {
+    /// <summary>Longer than any valid name or path. Only the message can show a longer value, because it may be shortened.</summary>
+    private const int WordLengthMax = 255;
+
     /// <summary>How long it must last before it shows, so that a normal start or stop raises no alarm.</summary>
     public TimeSpan Delay { get; init; }
+
+    /// <summary>The message says what to do, because that takes several steps or a decision. The remedy is then not appended to it.</summary>
+    public bool MessageHasAdvice { get; init; }
+
+    /// <summary>Another kind of event, such as <c>member-lost</c>, already tells when it begins and ends.</summary>
+    public bool HasOwnEvent { get; init; }
 
     /// <summary>For the reference page: the usual causes, and what to do where one command is not enough.</summary>
     public required string Help { get; init; }
@@ -35,7 +44,10 @@ public sealed record ProblemType(string Code, Severity Severity, string Message,
         }
 
         string[] given = [.. values];
-        return new(this, subject, Fill(Message, name => given[names.IndexOf(name)]), Fill(Remedy, name => ShellCommand.Word(given[names.IndexOf(name)])));
+        bool isRunnable = Placeholders(Remedy).All(name => ValueOf(name).Length <= WordLengthMax);
+        return new(this, Printable.Shorten(subject), Printable.Shorten(Fill(Message, ValueOf)), isRunnable ? Fill(Remedy, name => ShellCommand.Word(ValueOf(name))) : "");
+
+        string ValueOf(string name) => given[names.IndexOf(name)];
     }
 
     // Split at the braces, a template has its placeholders at the odd positions.
@@ -52,5 +64,5 @@ public sealed record Problem(ProblemType Type, string Subject, string Message, s
     public (string Code, string Subject) Key => (Type.Code, Subject);
 
     /// <summary>The message with its remedy, as one line of <c>meshnet status</c>.</summary>
-    public override string ToString() => $"{Message}: run '{Remedy}'";
+    public override string ToString() => Type.MessageHasAdvice || Remedy.Length == 0 ? Message : $"{Message}: run '{Remedy}'";
 }

@@ -62,7 +62,7 @@ public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeI
     public string? Quarantine { get; init; }
 
     /// <summary>Current problems for the operator: clones, and hosts rejected because the member table is full.</summary>
-    public ImmutableArray<string> Problems { get; init; } = [];
+    public ImmutableArray<Problem> Problems { get; init; } = [];
 }
 
 /// <summary>A daemon that starts at a new address may be a clone (R9). It does not announce itself until that is ruled out.</summary>

@@ -13,5 +13,31 @@ public sealed record Acknowledged
 }
 
 /// <summary>The request was rejected and nothing changed. The reason is a message for the user.</summary>
-/// <param name="IsAbsent">The named object does not exist.</param>
-public sealed record Refused(string Reason, bool IsAbsent = false);
+public sealed record Refused(string Reason, RefusalCode Code = RefusalCode.Conflict);
+
+/// <summary>Why a request was refused, for programs. The HTTP API sends it in kebab-case, so the names are stable.</summary>
+public enum RefusalCode
+{
+    /// <summary>The current state does not allow it, such as a name that is taken or a network in use.</summary>
+    Conflict,
+
+    /// <summary>The request is wrong in itself.</summary>
+    Invalid,
+    NotFound,
+    Forbidden,
+
+    /// <summary>This host has not joined a mesh, or is leaving it.</summary>
+    NotInMesh,
+
+    /// <summary>This host is in quarantine or was removed, and must rejoin.</summary>
+    Quarantined,
+
+    /// <summary>Something that it needs is down, busy or not ready. A retry may succeed.</summary>
+    Unavailable,
+
+    /// <summary>No answer came in time. The request may have taken effect.</summary>
+    Timeout,
+
+    /// <summary>A bug.</summary>
+    Internal,
+}

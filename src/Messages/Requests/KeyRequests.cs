@@ -24,7 +24,7 @@ public sealed record JoinSecret(ClusterSecret Secret);
 /// <param name="MadeBy">The name of the host that made it; empty for the one that the mesh was founded with.</param>
 /// <param name="Since">How long this host has had it since the daemon started.</param>
 /// <param name="Error">Why this host lacks a newer key that exists, or null.</param>
-public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, string? Error, ImmutableArray<HostKey> Hosts);
+public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, Problem? Error, ImmutableArray<HostKey> Hosts);
 
 /// <param name="Reachable">A rotation waits only for reachable hosts.</param>
 public sealed record HostKey(NodeId Node, string Name, bool Reachable, KeyProgress Progress);

@@ -21,6 +21,9 @@ public readonly struct ShellCommand(int literalLength, int formattedCount)
         ? "\"\""
         : string.Concat(Printable.Of(value).Select(character => IsPlain(character) ? $"{character}" : $"\\{character}"));
 
+    /// <summary>Several words that are separated by spaces, such as a route.</summary>
+    public static string Words(string text) => string.Join(' ', text.Split(' ').Select(Word));
+
     public void AppendLiteral(string literal) => _text.Append(literal);
 
     public void AppendFormatted(string value) => _text.Append(Word(value));

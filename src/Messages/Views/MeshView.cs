@@ -2,7 +2,7 @@ namespace MeshNet.Messages;
 
 /// <summary>A snapshot of this node's replica. Published on the event stream after each change.</summary>
 /// <param name="Bindings">This engine's network ids and the mesh's networks that they are bound to.</param>
-/// <param name="Conflicts">Messages about names, MACs and subnets that two hosts claimed concurrently: which lost, and the remedy (R16).</param>
+/// <param name="Conflicts">Names, MACs and subnets that two hosts claimed concurrently: which lost, and the remedy (R16).</param>
 /// <param name="Revision">Rises with each view published since the daemon started.</param>
 public sealed record MeshView(
     ulong Revision,
@@ -10,7 +10,7 @@ public sealed record MeshView(
     ImmutableSortedDictionary<NodeId, NodeRecord> Nodes,
     ImmutableSortedDictionary<NetworkId, NetworkView> Networks,
     ImmutableSortedDictionary<string, NetworkId> Bindings,
-    ImmutableArray<string> Conflicts)
+    ImmutableArray<Problem> Conflicts)
 {
     /// <summary>Since startup this daemon has fully synced with a peer, or it has none. Until then the view may be incomplete.</summary>
     public bool IsSynced { get; init; } = true;

@@ -7,7 +7,7 @@ internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
 {
     private readonly List<string> _missing = [];
 
-    /// <summary>One message per actor that timed out, sorted alphabetically.</summary>
+    /// <summary>The actors that timed out, sorted alphabetically.</summary>
     public ImmutableArray<string> Missing
     {
         get
@@ -37,8 +37,7 @@ internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
         {
             lock (_missing)
             {
-                _missing.Add($"{whom} did not respond within {timeout.TotalSeconds:0.#} s: see the daemon's log; "
-                    + "to restart it without disturbing any container, run 'systemctl restart meshnet'");
+                _missing.Add(whom);
             }
 
             return null;

@@ -25,8 +25,7 @@ public static class Question
         return answer switch
         {
             T expected => expected,
-            Refused { IsAbsent: true } refused => throw ControlException.NotFound(refused.Reason),
-            Refused refused => throw ControlException.Conflict(refused.Reason),
+            Refused refused => throw ControlException.Of(refused),
             _ => throw new InvalidOperationException($"{whom} answered {question.GetType().Name} with {answer.GetType().Name}"),
         };
     }

@@ -59,7 +59,7 @@ public sealed class AdminSystem : IAsyncDisposable
         }
         catch (AskTimeoutException)
         {
-            return new AdminStatus([], 0, 0, 0, "it does not respond: see the daemon's log");
+            return new AdminStatus([], [], 0, 0, "it does not respond: see the daemon's log");
         }
     }
 

@@ -72,5 +72,5 @@ internal sealed class HostApi : IHostApi, IDisposable
     }
 
     private static HostAnswer Refuse(HttpStatusCode status, string sentence) =>
-        new((int)status, JsonSerializer.SerializeToUtf8Bytes(new Failure(sentence), ModelJson.Sentences.Failure));
+        new((int)status, JsonSerializer.SerializeToUtf8Bytes(Failure.Of(sentence, ControlException.CodeOf((int)status)), ModelJson.Sentences.Failure));
 }

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Mesh;
+
 namespace MeshNet.Node.Api;
 
 /// <summary>A failed management call, with the HTTP status that classifies the error.</summary>
@@ -5,7 +7,24 @@ public sealed class ControlException(int status, string message, Exception? caus
 {
     public int Status { get; } = status;
 
-    public static ControlException NotInMesh() => new(409, "this host is not in a mesh: run 'meshnet init' or 'meshnet join'");
+    /// <summary>More specific than the status where several causes share one.</summary>
+    public RefusalCode Code { get; private init; } = CodeOf(status);
+
+    public static RefusalCode CodeOf(int status) => status switch
+    {
+        401 or 403 or 421 => RefusalCode.Forbidden,
+        404 => RefusalCode.NotFound,
+        409 => RefusalCode.Conflict,
+        408 or 504 => RefusalCode.Timeout,
+        429 or 502 or 503 => RefusalCode.Unavailable,
+        < 500 => RefusalCode.Invalid,
+        _ => RefusalCode.Internal,
+    };
+
+    /// <summary>Scripts rely on status 409 for every refusal but "not found", so only the code tells them apart.</summary>
+    public static ControlException Of(Refused refused) => new(refused.Code == RefusalCode.NotFound ? 404 : 409, refused.Reason) { Code = refused.Code };
+
+    public static ControlException NotInMesh() => Of(new(MeshProblems.NotInMesh.Message, RefusalCode.NotInMesh));
 
     public static ControlException Forbidden(string message) => new(403, message);
 

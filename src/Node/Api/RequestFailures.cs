@@ -42,7 +42,7 @@ internal sealed class RequestFailures(RequestFailed failed)
                 return;
             }
 
-            await WriteAsync(context, status, sentence).ConfigureAwait(false);
+            await WriteAsync(context, status, sentence, (error as ControlException)?.Code).ConfigureAwait(false);
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class RequestFailures(RequestFailed failed)
         };
     }
 
-    private static Task WriteAsync(HttpContext context, int status, string sentence)
+    private static Task WriteAsync(HttpContext context, int status, string sentence, RefusalCode? code = null)
     {
         HttpResponse response = context.Response;
         PathString path = context.Request.Path;
@@ -91,6 +91,7 @@ internal sealed class RequestFailures(RequestFailed failed)
             return response.WriteAsync($"Health Check Failed: {sentence}", context.RequestAborted);
         }
 
-        return response.WriteAsJsonAsync(new Failure(sentence), ModelJson.Sentences.Failure, cancellationToken: context.RequestAborted);
+        Failure failure = Failure.Of(sentence, code ?? ControlException.CodeOf(status));
+        return response.WriteAsJsonAsync(failure, ModelJson.Sentences.Failure, cancellationToken: context.RequestAborted);
     }
 }

@@ -33,7 +33,7 @@ public static class Rows
         report.Key.ToString(),
         report.MadeBy,
         (long)report.Since.TotalSeconds,
-        report.Error ?? "",
+        report.Error?.ToString() ?? "",
         [.. report.Hosts.Select(host => new HostKeyRow(host.Node.ToString(), host.Name, host.Reachable, Message(host.Progress)))]);
 
     private static string Message(KeyProgress progress) => progress switch

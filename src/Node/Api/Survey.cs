@@ -56,19 +56,19 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     /// <summary>Groups identical problems, those reported by the most hosts first.</summary>
     private async Task<ProblemRow[]> ProblemsAsync(CancellationToken cancellation)
     {
-        List<(string Text, string Host)> found = [];
+        List<(ProblemDetail Problem, string Host)> found = [];
         await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), Timeout, cancellation).ConfigureAwait(false))
         {
             (StatusReport? status, string error) = Read(result, ModelJson.Default.StatusReport);
             // An unreachable host is already reported by the others.
-            IEnumerable<string> texts = status is not null ? status.Problems : result.Host.Status == MemberStatus.Alive ? [error] : [];
-            found.AddRange(texts.Select(text => (text, result.Host.Name)));
+            IEnumerable<ProblemDetail> problems = status is not null ? status.ListProblems() : result.Host.Status == MemberStatus.Alive ? [ProblemDetail.OfText(error)] : [];
+            found.AddRange(problems.Select(problem => (problem, result.Host.Name)));
         }
 
         return
         [
-            .. found.GroupBy(problem => problem.Text, problem => problem.Host)
-                .Select(said => new ProblemRow(said.Key, [.. said.Distinct().Order(StringComparer.Ordinal)]))
+            .. found.GroupBy(report => report.Problem, report => report.Host)
+                .Select(said => new ProblemRow(said.Key.Text, [.. said.Distinct().Order(StringComparer.Ordinal)], said.Key.Code, said.Key.Remedy))
                 .OrderByDescending(problem => problem.Hosts.Length)
                 .ThenBy(problem => problem.Text, StringComparer.Ordinal),
         ];

@@ -90,7 +90,10 @@ internal sealed record HostReply<T>(HostLine Line, T? Answer)
     public TimeSpan After { get; init; }
 
     /// <summary>Why there is no answer, as a sentence with the host's name.</summary>
-    public string Silence => Line.Error is { } error && error.StartsWith(Host, StringComparison.Ordinal) ? error : $"{Host}: {Line.Error}";
+    public string Silence => ErrorNamesHost ? Line.Error ?? Host : $"{Host}: {Line.Error}";
+
+    /// <summary>True for errors that this host wrote about the other; the other host's own say "this host".</summary>
+    private bool ErrorNamesHost { get; init; }
 
     /// <param name="node">The host's membership row.</param>
     public static HostReply<T> Read(HostLine line, NodeRow? node, JsonTypeInfo<T> type)
@@ -106,13 +109,13 @@ internal sealed record HostReply<T>(HostLine Line, T? Answer)
             }
             catch (JsonException error)
             {
-                return new(line with { Answer = null, Error = isOther ? other : $"its answer cannot be read: {error.Message}" }, null);
+                return new(line with { Answer = null, Error = isOther ? other : $"its answer cannot be read: {error.Message}" }, null) { ErrorNamesHost = isOther };
             }
         }
 
         bool isUnknown = line.Status is null or (int)HttpStatusCode.NotFound or (int)HttpStatusCode.Forbidden;
         string reason = line.Error ?? Reason(line.Answer) ?? $"it answered {line.Status} without a reason: see its log";
-        return new(line with { Answer = null, Error = isOther && isUnknown ? other : reason }, null);
+        return new(line with { Answer = null, Error = isOther && isUnknown ? other : reason }, null) { ErrorNamesHost = (isOther && isUnknown) || line.Error is not null };
     }
 
     private static string? Reason(JsonElement? answer) =>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Node.Cli;
 
@@ -41,7 +42,8 @@ public static class KeyCommands
             output,
             ["ID", "NAME", "REACHABLE", "KEY"],
             status.Hosts.Select(host => new[] { host.Id[..8], host.Name, host.Reachable ? "yes" : "no", host.Progress }));
-        foreach (string line in status.Problems().Concat(status.Notices().Where(notice => notice != status.Describe())))
+        IEnumerable<string> problems = status.Problems().Where(problem => problem.Type != KeyProblems.Rotating).Select(problem => problem.ToString());
+        foreach (string line in status.Error.Length > 0 ? problems.Prepend(status.Error) : problems)
         {
             output.WriteLine(line);
         }

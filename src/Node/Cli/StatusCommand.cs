@@ -8,7 +8,8 @@ public static class StatusCommand
 {
     public static Command Create(CliContext context)
     {
-        Command command = new("status", "Show the state of this host, what is wrong, and how to fix it") { context.Json };
+        Option<bool> check = new("--check") { Description = "Exit with code 1 while there is a problem, as --all always does" };
+        Command command = new("status", "Show the state of this host, what is wrong, and how to fix it") { context.Json, check };
         AllHosts hosts = AllHosts.AddTo(command);
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
@@ -21,6 +22,10 @@ public static class StatusCommand
             using DaemonClient daemon = context.Connect(parsed);
             StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
             context.Show(parsed, status, ModelJson.Default.StatusReport, output => Print(output, status));
+            if (parsed.GetValue(check) && !status.Problems.IsEmpty)
+            {
+                throw new CliException(status.Problems.Length == 1 ? "this host has a problem" : $"this host has {status.Problems.Length} problems");
+            }
         }));
         return command;
     }
@@ -46,7 +51,7 @@ public static class StatusCommand
     private static void PrintProblems(TextWriter output, ImmutableArray<HostReply<StatusReport>> replies)
     {
         foreach (IGrouping<string, string> problem in replies
-            .SelectMany(reply => (reply.Answer?.Problems ?? []).Select(problem => (reply.Host, Problem: problem)))
+            .SelectMany(reply => (reply.Answer?.ListProblems() ?? []).Select(problem => (reply.Host, Problem: problem.ToString())))
             .GroupBy(found => found.Problem, found => found.Host))
         {
             output.WriteLine($"problem on {string.Join(", ", problem.Order(StringComparer.Ordinal))}: {problem.Key}");
@@ -92,9 +97,9 @@ public static class StatusCommand
         }
 
         Line("docker", status.Docker);
-        foreach (string problem in status.Problems)
+        foreach (ProblemDetail problem in status.ListProblems())
         {
-            Line("problem", problem);
+            Line("problem", problem.ToString());
         }
 
         foreach (string notice in status.Notices)

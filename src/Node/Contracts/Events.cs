@@ -11,7 +11,16 @@ namespace MeshNet.Node.Contracts;
 /// <param name="Subject">The container, network, host or plugin call concerned; empty if only the text names it.</param>
 /// <param name="Text">The human-readable message.</param>
 /// <param name="Correlation">The short id of the endpoint or network in all hosts' logs; empty if there is none.</param>
-public sealed record EventRow(ulong Number, DateTime Time, string Host, string Kind, string Subject, string Text, string Correlation = "");
+/// <param name="Code">The code of the problem or conflict; absent for other events, and from earlier versions.</param>
+public sealed record EventRow(
+    ulong Number,
+    DateTime Time,
+    string Host,
+    string Kind,
+    string Subject,
+    string Text,
+    string Correlation = "",
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Code = null);
 
 /// <summary>Events as JSON lines with minimal escaping, for streams and the journal file.</summary>
 [JsonSerializable(typeof(EventRow))]

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Node.Contracts;
 
@@ -21,39 +22,23 @@ public sealed record KeyStatus(string Key, string MadeBy, long Seconds, [propert
         ? $"the mesh's key is being rotated to {Key}; hosts not using it yet: {string.Join(", ", Waits)}"
         : $"the mesh uses key {Key}{(MadeBy.Length == 0 ? "" : $", made on {MadeBy}")}";
 
-    /// <summary>Conditions that need operator action.</summary>
-    public IEnumerable<string> Problems()
+    /// <summary>The problems and notices of a rotation, apart from <see cref="Error"/>.</summary>
+    public IEnumerable<Problem> Problems()
     {
-        if (Error.Length > 0)
+        if (IsChanging)
         {
-            yield return Error;
-        }
-
-        if (IsChanging && Seconds >= StuckAfterSeconds)
-        {
-            yield return $"{Describe()}: see their status; if a host is gone for good, remove it with 'meshnet node rm'";
+            yield return (Seconds >= StuckAfterSeconds ? KeyProblems.RotationStuck : KeyProblems.Rotating).Raise("", Describe());
         }
 
         foreach (HostKeyRow host in Hosts.Where(host => host.Progress == HostKeyRow.LeftOut))
         {
-            yield return $"{host.Name} joined with an old token while the mesh's key was being rotated, and is locked out: run 'meshnet reset --force' there, "
-                + "start the daemon, and join with what 'meshnet token' prints here";
-        }
-    }
-
-    /// <summary>Conditions that resolve by themselves.</summary>
-    public IEnumerable<string> Notices()
-    {
-        if (IsChanging && Seconds < StuckAfterSeconds)
-        {
-            yield return Describe();
+            yield return KeyProblems.HostLockedOut.Raise(host.Name, host.Name);
         }
 
         string[] away = [.. Hosts.Where(host => !host.Reachable && host.Progress == HostKeyRow.Lacks).Select(host => host.Name)];
         if (away.Length > 0)
         {
-            yield return $"the mesh's key was rotated while {string.Join(", ", away)} could not be reached: "
-                + "a host that comes back within seven days, and has missed no more than four rotations, gets it automatically";
+            yield return KeyProblems.HostsAway.Raise("", Printable.List(away));
         }
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace MeshNet.Node.Contracts;
 
 /// <param name="Advertise">The address that other hosts reach this one at, with an optional port; empty: chosen by the default route.</param>
@@ -34,4 +36,9 @@ public sealed record NetworkRequest(
 public sealed record Answer(string Message);
 
 /// <summary>The body of every status of 400 and above.</summary>
-public sealed record Failure(string Error);
+/// <param name="Error">The message for a person; its wording may change.</param>
+/// <param name="Code">A <see cref="RefusalCode"/> in kebab-case; empty from earlier versions.</param>
+public sealed record Failure(string Error, string Code = "")
+{
+    public static Failure Of(string error, RefusalCode code) => new(error, JsonNamingPolicy.KebabCaseLower.ConvertName(code.ToString()));
+}

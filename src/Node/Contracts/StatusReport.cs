@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace MeshNet.Node.Contracts;
@@ -42,9 +43,45 @@ public sealed record StatusReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Admin { get; init; }
 
-    /// <summary>The mesh-wide subset of the problems: conflicts, unreachable members and removals.</summary>
-    [JsonIgnore]
-    public ImmutableArray<string> MeshProblems { get; init => field = value.IsDefault ? [] : value; } = [];
+    /// <summary>The same as <see cref="Problems"/>, for programs. Earlier versions omit it.</summary>
+    public ImmutableArray<ProblemDetail> ProblemDetails { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The same as <see cref="Notices"/>, for programs. Earlier versions omit it.</summary>
+    public ImmutableArray<ProblemDetail> NoticeDetails { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Sets the problems and notices, in both forms.</summary>
+    public StatusReport With(IEnumerable<Problem> shown)
+    {
+        ILookup<bool, ProblemDetail> isNotice = shown.ToLookup(problem => problem.Type.Severity == Severity.Notice, ProblemDetail.Of);
+        return this with
+        {
+            Problems = [.. isNotice[false].Select(problem => problem.Text)],
+            ProblemDetails = [.. isNotice[false]],
+            Notices = [.. isNotice[true].Select(notice => notice.Text)],
+            NoticeDetails = [.. isNotice[true]],
+        };
+    }
+
+    /// <summary>The problems in detail, whichever version reported them.</summary>
+    public ImmutableArray<ProblemDetail> ListProblems() => ProblemDetails.IsEmpty ? [.. Problems.Select(ProblemDetail.OfText)] : ProblemDetails;
+}
+
+/// <summary>A problem or notice.</summary>
+/// <param name="Code">Stable; the reference lists them.</param>
+/// <param name="Severity">"notice", "warning" or "critical".</param>
+/// <param name="Subject">The host, network or container concerned; empty if it is the reporting host as a whole.</param>
+/// <param name="Remedy">A shell command to run on the reporting host, with its values escaped; empty if there is none.</param>
+/// <param name="Text">The message with the remedy, as <c>meshnet status</c> prints it.</param>
+public sealed record ProblemDetail(string Code, string Severity, string Subject, string Message, string Remedy, string Text)
+{
+    public static ProblemDetail Of(Problem problem) => new(
+        problem.Type.Code, JsonNamingPolicy.KebabCaseLower.ConvertName(problem.Type.Severity.ToString()), problem.Subject, problem.Message, problem.Remedy, problem.ToString());
+
+    /// <summary>For a problem of which only the text is known, such as one from an earlier version.</summary>
+    public static ProblemDetail OfText(string text) => new("", "", "", text, "", text);
+
+    /// <summary>The text with the code, by which the reference explains it.</summary>
+    public override string ToString() => Code.Length == 0 ? Text : $"{Text} [{Code}]";
 }
 
 /// <summary>How packets of a network go to another host.</summary>
@@ -59,4 +96,6 @@ public sealed record PublishedRow(string Container, int Port, string Protocol, s
 /// <summary>Something that is wrong in the mesh.</summary>
 /// <param name="Text">The problem and its remedy.</param>
 /// <param name="Hosts">The hosts that report it.</param>
-public sealed record ProblemRow(string Text, ImmutableArray<string> Hosts);
+/// <param name="Code">Empty from hosts of earlier versions, like <paramref name="Command"/>.</param>
+/// <param name="Command">The remedy, to run on those hosts.</param>
+public sealed record ProblemRow(string Text, ImmutableArray<string> Hosts, string Code = "", string Command = "");

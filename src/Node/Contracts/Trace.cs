@@ -174,4 +174,5 @@ public sealed record TraceReport(bool Works, TraceFault? Fault, TraceEnds Ends, 
 
 /// <param name="Node">The host on which to fix it.</param>
 /// <param name="Repair">The command, or what to do where no command can.</param>
-public sealed record TraceFault(string Node, string What, [property: JsonPropertyName("Mend")] string Repair);
+/// <param name="Command">The same if it is a command, fit to be copied and run; otherwise empty.</param>
+public sealed record TraceFault(string Node, string What, [property: JsonPropertyName("Mend")] string Repair, string Command = "");

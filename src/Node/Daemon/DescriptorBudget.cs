@@ -1,4 +1,5 @@
 using MeshNet.Linux.Host;
+using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Daemon;
 
@@ -25,8 +26,5 @@ internal readonly record struct DescriptorBudget(int Limit)
     public int GossipConnections => Limit / 8;
 
     /// <summary>Containers and networks use descriptors without a quota, so warn before they run out.</summary>
-    public string? Problem(int open) => open < Limit - (Limit / 10) ? null : string.Create(
-        CultureInfo.InvariantCulture,
-        $"the daemon uses over 90% of its {Limit} file descriptors, and DNS and container starts fail when they run out: raise LimitNOFILE= in its "
-            + $"systemd unit (--ulimit nofile in a container) and restart it");
+    public Problem? Problem(int open) => open < Limit - (Limit / 10) ? null : DaemonProblems.FewDescriptors.Raise("", Limit.ToString(CultureInfo.InvariantCulture));
 }

@@ -1,5 +1,6 @@
 using Akka.Event;
 using MeshNet.Node.Api;
+using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Daemon;
 
@@ -11,10 +12,10 @@ public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAs
 {
     private readonly CancellationTokenSource _stop = new();
     private Task _repeating = Task.CompletedTask;
-    private volatile string? _problem;
+    private volatile Problem? _problem;
 
     /// <summary>Why the listener is closed; null if it is open or not wanted.</summary>
-    public string? Problem => _problem;
+    public Problem? Problem => _problem;
 
     /// <summary>Returns after the first attempt, and retries in the background if that failed.</summary>
     public async Task OpenAsync(Func<Task> open)
@@ -56,9 +57,10 @@ public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAs
         }
         catch (ControlException failure)
         {
-            if (_problem != failure.Message)
+            Problem problem = DaemonProblems.ApiClosed.Raise("", failure.Message);
+            if (_problem != problem)
             {
-                _problem = failure.Message;
+                _problem = problem;
                 log.Warning("{0}", _problem);
             }
 

@@ -1,6 +1,7 @@
 using Akka.Event;
 using MeshNet.Hocon;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Health;
 using MeshNet.Node.Logging;
 
 namespace MeshNet.Node.Daemon;
@@ -26,14 +27,14 @@ public sealed class SettingsReload(
     private readonly Lock _gate = new();
     private MeshNetSettings _settings = started.Settings;
     private volatile ImmutableSortedDictionary<string, WrittenSetting> _inForce = started.Texts;
-    private volatile string? _problem;
-    private volatile string? _notice;
+    private volatile Problem? _problem;
+    private volatile Problem? _notice;
 
     /// <summary>Why the last reload failed; null if it succeeded.</summary>
-    public string? Problem => _problem;
+    public Problem? Problem => _problem;
 
     /// <summary>Lists changed settings that need a restart; null if there are none.</summary>
-    public string? Notice => _notice;
+    public Problem? Notice => _notice;
 
     /// <summary>Each setting's effective value and source, by path.</summary>
     public ImmutableSortedDictionary<string, WrittenSetting> InForce => _inForce;
@@ -60,7 +61,7 @@ public sealed class SettingsReload(
             }
             catch (Exception error) when (error is HoconException or IOException or UnauthorizedAccessException)
             {
-                _problem = $"the settings were not reloaded, and the previous ones stay in effect: {error.Message}";
+                _problem = DaemonProblems.ReloadFailed.Raise("", error.Message);
                 log.Error("{0}", _problem);
                 return;
             }
@@ -72,8 +73,7 @@ public sealed class SettingsReload(
             catch (Exception bug)
             {
                 // This runs in a signal handler, where an exception would kill the daemon.
-                _problem = $"some of the changed settings could not be applied ({bug.Message}): run 'systemctl restart meshnet', "
-                    + "which does not affect containers";
+                _problem = DaemonProblems.ApplyFailed.Raise("", bug.Message);
                 log.Error(bug, "{0}", _problem);
             }
         }
@@ -97,9 +97,7 @@ public sealed class SettingsReload(
         apply(_settings);
         _inForce = next;
         _problem = null;
-        _notice = waiting.Length == 0
-            ? null
-            : $"changed settings need a restart of the daemon: {string.Join(", ", waiting)}; run 'systemctl restart meshnet', which does not affect containers";
+        _notice = waiting.Length == 0 ? null : DaemonProblems.RestartNeeded.Raise("", string.Join(", ", waiting));
         log.Info("settings reloaded; {0}", applied.Length == 0 ? "no live setting changed" : $"applied: {string.Join(", ", applied)}");
         if (_notice is { } notice)
         {

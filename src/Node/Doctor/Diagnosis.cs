@@ -15,4 +15,14 @@ public sealed record Diagnosis(string Matter, string Seen, ImmutableArray<Findin
 /// <param name="What">What is wrong, and the consequence.</param>
 /// <param name="Repair">The command that fixes it, or what to do where no command can.</param>
 /// <param name="IsHarmless">It breaks nothing and does not change the exit code.</param>
-public sealed record Finding(string What, [property: JsonPropertyName("Mend")] string Repair, bool IsHarmless = false);
+public sealed record Finding(string What, [property: JsonPropertyName("Mend")] string Repair, bool IsHarmless = false)
+{
+    /// <summary>A shell command with its values escaped, fit to be copied and run; empty if the repair is prose.</summary>
+    public string Command { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The code of the problem that the daemon reports for the same cause; empty if there is none.</summary>
+    public string Code { get; init => field = value ?? ""; } = "";
+
+    /// <summary>A finding whose repair is one command and nothing else.</summary>
+    public static Finding Fix(string what, string command) => new(what, command) { Command = command };
+}

@@ -29,7 +29,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
                 node, mesh.Paths.FirstOrDefault(path => path.Id == node.Id), Mtu(host, mesh), host.Tunnel, cancellation))).ConfigureAwait(false);
         all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
         all.Add(BootCheck.Evaluate(HostProbe.Unit()));
-        all.Add(HostChecks.Status(mesh.State, mesh.Problems));
+        int daemonAt = all.Count;
         if (mesh.IsWhole)
         {
             // Skipped if the daemon is down or stuck: containers' networks outlive it and are not stale.
@@ -42,6 +42,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
             all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
         }
 
+        all.Insert(daemonAt, HostChecks.Status(mesh.State, mesh.Problems, [.. all.SelectMany(diagnosis => diagnosis.Findings)]));
         return all.ToImmutable();
     }
 

@@ -12,7 +12,7 @@ internal sealed record MeshFacts(
     string State,
     string Name,
     string Address,
-    ImmutableArray<string> Problems,
+    ImmutableArray<ProblemDetail> Problems,
     ImmutableArray<NodeRow> Nodes,
     ImmutableArray<NetworkRow> Networks,
     ImmutableArray<EndpointRow> Endpoints,
@@ -29,12 +29,12 @@ internal sealed record MeshFacts(
         }
         catch (CliException silence)
         {
-            return new(IsWhole: false, "no daemon", "", "", [silence.Message], [], [], [], []);
+            return new(IsWhole: false, "no daemon", "", "", [ProblemDetail.OfText(silence.Message)], [], [], [], []);
         }
 
         if (status.NodeId.Length == 0)
         {
-            return new(IsWhole: true, status.State, "", "", status.Problems, [], [], [], []);
+            return new(IsWhole: true, status.State, "", "", status.ListProblems(), [], [], [], []);
         }
 
         List<string> missing = [];
@@ -48,7 +48,7 @@ internal sealed record MeshFacts(
             status.State,
             status.Node,
             status.Address,
-            [.. status.Problems, .. missing.Distinct()],
+            [.. status.ListProblems(), .. missing.Distinct().Select(ProblemDetail.OfText)],
             [.. await nodes.ConfigureAwait(false)],
             [.. await networks.ConfigureAwait(false)],
             [.. await endpoints.ConfigureAwait(false)],

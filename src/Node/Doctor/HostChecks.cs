@@ -1,3 +1,6 @@
+using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Networks;
+
 namespace MeshNet.Node.Doctor;
 
 /// <summary>Turns facts into findings. Pure, so that every check can be tested without breaking a machine.</summary>
@@ -13,7 +16,7 @@ public static class HostChecks
             $"nftables refuses table {table.Name} ({feature.Refusal}), which is needed for {table.Purpose}",
             "install libnftables 0.9.8 or later, and all netfilter modules of the running kernel; after a kernel upgrade, reboot",
             IsHarmless: table.IsOptional)
-        : new($"the kernel cannot create a {feature.Name} ({feature.Refusal}), and overlays need it", $"modprobe {feature.Module}");
+        : Finding.Fix($"the kernel cannot create a {feature.Name} ({feature.Refusal}), and overlays need it", $"modprobe {feature.Module}");
 
     /// <param name="error">Why WireGuard is unavailable, with the remedy; null if it is available.</param>
     public static Diagnosis Encryption(string? error) => new(
@@ -33,7 +36,10 @@ public static class HostChecks
                where overlay.Subnet.Overlaps(other.Subnet)
                select new Finding(
                    $"network {overlay.Name} ({overlay.Subnet}) overlaps {other.What} ({other.Subnet}), which its containers cannot reach",
-                   ShellCommand.Of($"meshnet network rm {overlay.Name}, then create it with another --subnet")),
+                   ShellCommand.Of($"meshnet network rm {overlay.Name}, then create it with another --subnet"))
+               {
+                   Code = ConflictProblems.HostSubnet.Code,
+               },
         ]);
 
     public static Diagnosis Stale(StaleFacts facts)
@@ -52,13 +58,18 @@ public static class HostChecks
                 [
                     new(
                         $"left over, not part of any mesh: {string.Join(", ", left)}",
-                        facts.IsInMesh ? "wait 30 s for the daemon to remove them; if they stay, systemctl restart meshnet" : "meshnet reset"),
+                        facts.IsInMesh ? "wait 30 s for the daemon to remove them; if they stay, systemctl restart meshnet" : "meshnet reset")
+                    {
+                        Command = facts.IsInMesh ? "systemctl restart meshnet" : "meshnet reset",
+                    },
                 ]);
     }
 
-    public static Diagnosis Status(string state, ImmutableArray<string> problems) => new(
-        "daemon",
-        state,
-        [.. problems.Select(problem => new Finding(
-            problem, "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there"))]);
+    /// <param name="checks">The other checks' findings. They say more than the daemon's problem with the same code, which is left out.</param>
+    public static Diagnosis Status(string state, ImmutableArray<ProblemDetail> problems, ImmutableArray<Finding> checks) => new(
+        "daemon", state, [.. problems.Where(problem => problem.Code.Length == 0 || checks.All(finding => finding.Code != problem.Code)).Select(Of)]);
+
+    private static Finding Of(ProblemDetail problem) => problem.Remedy.Length > 0
+        ? Finding.Fix(problem.Message, problem.Remedy) with { Code = problem.Code }
+        : new(problem.Text, "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there") { Code = problem.Code };
 }

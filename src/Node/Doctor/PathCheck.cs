@@ -1,4 +1,5 @@
 using MeshNet.Node.Contracts;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Doctor;
 
@@ -7,22 +8,25 @@ public static class PathCheck
 {
     public static IEnumerable<Finding> Evaluate(PeerPath peer, Ports ports)
     {
-        string open = $"allow {ports} in and out on both hosts, and in any firewall between them";
         if (peer.Status is "suspect" or "dead")
         {
-            yield return new(
-                $"{peer.Name} ({peer.Address}) does not answer gossip datagrams; its status here is {peer.Status}",
-                $"check there that the daemon runs (systemctl status meshnet), then {open}");
+            yield return Unreachable(peer, ports) with { Code = MemberProblems.Unreachable.Code };
+            yield break;
         }
 
         if (peer.StreamRefusal is { } refusal)
         {
-            yield return new($"no TCP connection to {peer.Name} ({peer.Address}): {refusal}; large messages do not get through", open);
+            yield return new($"no TCP connection to {peer.Name} ({peer.Address}): {refusal}; large messages do not get through", Open(ports));
         }
 
         foreach (Finding finding in peer.Paths is { Stream: true } paths ? Paths(peer, paths, ports) : [])
         {
             yield return finding;
+        }
+
+        if (peer is { StreamRefusal: null, Paths: { Stream: false } or { VxlanOut: null } })
+        {
+            yield return new($"the daemon of {peer.Name} did not report in time, so its UDP ports are not fully tested", "meshnet doctor", IsHarmless: true);
         }
 
         if (peer is { IsReachableInTunnel: false, StreamRefusal: null })
@@ -47,17 +51,35 @@ public static class PathCheck
         }
     }
 
+    /// <summary>One finding, because every other probe fails for the same cause. What still answers tells which cause it is.</summary>
+    private static Finding Unreachable(PeerPath peer, Ports ports)
+    {
+        string host = $"{peer.Name} ({peer.Address}) does not answer gossip datagrams; its status here is {peer.Status}";
+        return peer switch
+        {
+            { StreamRefusal: null } => new($"{host}. It accepts TCP connections, so a firewall drops UDP, or its daemon hangs", Open(ports)),
+            { PacketBytesMax: > 0 } => new(
+                $"{host}. It answers pings, but not TCP ({peer.StreamRefusal}), so its daemon is down or a firewall is in between",
+                $"check there that the daemon runs (systemctl status meshnet), then {Open(ports)}"),
+            _ => new(
+                $"{host}. It answers neither pings nor TCP, so it is off or cut off",
+                $"switch it on and check its network; if it is gone for good, run '{ShellCommand.Of($"meshnet node rm {peer.Name}")}'"),
+        };
+    }
+
+    private static string Open(Ports ports) => $"allow {ports} in and out on both hosts, and in any firewall between them";
+
     /// <summary>The daemons coordinated the probe over TCP, so a missing packet was dropped in transit.</summary>
     private static IEnumerable<Finding> Paths(PeerPath peer, PathRow paths, Ports ports)
     {
         if (!paths.DatagramIn)
         {
-            yield return Lost($"UDP {ports.Gossip} from {peer.Name}", "here", $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Gossip} -j ACCEPT");
+            yield return Lost($"UDP {ports.Gossip} from {peer.Name}", "here", $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Gossip} -j ACCEPT", isHere: true);
         }
 
         if (paths.DatagramOut == false)
         {
-            yield return Lost($"UDP {ports.Gossip} from this host", $"at {peer.Name}", $"there: iptables -I INPUT -p udp --dport {ports.Gossip} -j ACCEPT");
+            yield return Lost($"UDP {ports.Gossip} from this host", $"at {peer.Name}", $"iptables -I INPUT -p udp --dport {ports.Gossip} -j ACCEPT", isHere: false);
         }
 
         if (!paths.VxlanIn)
@@ -65,7 +87,7 @@ public static class PathCheck
             yield return Lost(
                 $"UDP {ports.Vxlan} from {peer.Name}, which carries the containers' packets,",
                 "here",
-                $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT");
+                $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT", isHere: true);
         }
 
         if (paths.VxlanOut == false)
@@ -73,10 +95,14 @@ public static class PathCheck
             yield return Lost(
                 $"UDP {ports.Vxlan} from this host, which carries the containers' packets,",
                 $"at {peer.Name}",
-                $"there: iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT");
+                $"iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT", isHere: false);
         }
     }
 
-    private static Finding Lost(string what, string where, string repair) => new(
-        $"{what} does not arrive {where}: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts", repair);
+    private static Finding Lost(string what, string where, string command, bool isHere) => new(
+        $"{what} does not arrive {where}: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
+        isHere ? command : $"there: {command}")
+    {
+        Command = isHere ? command : "",
+    };
 }

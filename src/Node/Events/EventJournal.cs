@@ -45,7 +45,7 @@ public sealed class EventJournal : IEventJournal
         {
             DateTime now = Now();
             EventRow[] added = [.. events.Select(happened => new EventRow(
-                ++_last, now, _host, EventJson.NameOf(happened.Kind), happened.Subject, happened.Text, happened.Correlation))];
+                ++_last, now, _host, EventJson.NameOf(happened.Kind), Printable.Shorten(happened.Subject), Printable.Shorten(happened.Text), happened.Correlation, happened.Code))];
             foreach (EventRow row in added)
             {
                 _events.Enqueue(row);

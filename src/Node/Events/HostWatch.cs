@@ -65,7 +65,7 @@ public sealed class HostWatch : IAsyncDisposable
         Figures figures = await _control.FiguresAsync(_stop.Token).ConfigureAwait(false);
         StatusReport status = figures.Status;
         EpochReport? epoch = status.NodeId.Length > 0 ? await EpochAsync().ConfigureAwait(false) : null;
-        _system.EventStream.Publish(new HostSnapshot([.. status.Problems.Except(status.MeshProblems)], epoch)
+        _system.EventStream.Publish(new HostSnapshot(figures.Problems, epoch)
         {
             IsAnswered = figures.Told is null or { Missing.IsEmpty: true },
         });

@@ -1,9 +1,15 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
+using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Node.Health;
 
@@ -12,21 +18,55 @@ public static class ProblemRegistry
 {
     public static ImmutableArray<ProblemFeature> Features { get; } =
     [
-        new("Daemon", [DaemonProblems.TaskFailed]),
-        new("Network options", [Protocol.Networks.OptionProblems.Unchecked]),
+        new("Host and mesh",
+        [
+            MeshProblems.NotInMesh, MeshProblems.Quarantined, MeshProblems.Removed, MeshProblems.StoreUnwritable, MeshProblems.RecordUnreadable, MeshProblems.RowDropped,
+            MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
+            EpochProblems.AssertedOff,
+        ]),
+        new("Keys",
+        [
+            KeyProblems.LeftOut, KeyProblems.UnknownMaker, KeyProblems.Forged, KeyProblems.Stranger, KeyProblems.RotationStuck, KeyProblems.HostLockedOut, KeyProblems.Rotating,
+            KeyProblems.HostsAway, KeyProblems.PublicKeyChanged, KeyProblems.PublicKeyInvalid,
+        ]),
+        new("Daemon",
+        [
+            DaemonProblems.TaskFailed, DaemonProblems.Stuck, DaemonProblems.ReloadFailed, DaemonProblems.ApplyFailed, DaemonProblems.RestartNeeded, DaemonProblems.ApiClosed,
+            DaemonProblems.FewDescriptors, Notice.Uncoded,
+        ]),
+        new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
+        new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
+        new("Docker",
+        [
+            DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
+            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference,
+            DockerProblems.Reconnected, DockerProblems.Revived, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
+            DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused,
+        ]),
+        new("Network options", [OptionProblems.Unchecked]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
         new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink]),
         new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
         new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict]),
         new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
-        new("Encryption", [TunnelProblems.Unavailable]),
     ];
 
     public static ImmutableArray<ProblemCause> Causes { get; } =
     [
+        new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
+        new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending]),
+        new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, KeyProblems.LeftOut]),
+        new(MeshProblems.StoreUnwritable, RefusedByMesh),
+        new(KeyProblems.LeftOut, [MemberProblems.Unreachable]),
+        // After a boot the containers are gone, which only Docker can confirm.
+        new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing]),
     ];
 
     public static IEnumerable<ProblemType> Types => Features.SelectMany(feature => feature.Types);
+
+    /// <summary>What follows when the replicated state refuses every request.</summary>
+    private static ImmutableArray<ProblemType> RefusedByMesh =>
+        [DockerProblems.NetworkMissing, DockerProblems.NetworkRefused, DockerProblems.NetworkStray, DockerProblems.CheckFailed, EpochProblems.NoVoters];
 }
 
 /// <param name="Title">Its heading in the reference.</param>

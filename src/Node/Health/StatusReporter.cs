@@ -4,8 +4,6 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
-using MeshNet.Node.Api;
-using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Lifecycle;
@@ -13,16 +11,11 @@ using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Health;
 
-/// <summary>
-/// Combines all actors' statuses into one report, with a message per problem. An actor that timed out is itself a problem: status is needed most when something is stuck.
-/// </summary>
+/// <summary>Combines all actors' statuses into one report, to which <see cref="HealthCheck"/> adds the problems.</summary>
 public static class StatusReporter
 {
-    public static StatusReport Report(RunningMesh mesh, MeshNetSettings settings, ActorAnswers answers)
+    public static StatusReport Report(RunningMesh mesh, ActorAnswers answers)
     {
-        KeyStatus? key = answers.Key is { } report ? Rows.Key(report) : null;
-        ImmutableArray<string> problems =
-            [.. answers.Missing, .. mesh.UnderlayProblems, .. Problems(answers), .. key?.Problems() ?? []];
         Member[] members = [.. answers.Members?.Members.Values ?? []];
         return new StatusReport(
             ProductVersion.Text,
@@ -36,18 +29,12 @@ public static class StatusReporter
             answers.View?.Networks.Count ?? 0,
             answers.View?.Networks.Values.Sum(network => network.Endpoints.Count) ?? 0,
             Docker(answers.Docker),
-            problems,
-            [
-                .. (answers.Gossip?.Notices ?? []).Concat(answers.Docker?.Notices ?? []).Except(problems),
-                .. key?.Notices() ?? [],
-                .. Protocol.Networks.StoredOptions.Notices(answers.View?.Networks.Values ?? []).Select(notice => $"{notice}"),
-                .. settings.Mesh.EncryptsAll ? Unencrypted(answers) : [],
-            ],
+            [],
+            [],
             Counters(answers))
         {
             Underlay = Underlay(mesh.Underlay),
             Mtu = answers.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
-            MeshProblems = [.. MeshProblems(answers)],
             Paths =
             [
                 .. from network in answers.Driver?.Networks ?? []
@@ -87,7 +74,7 @@ public static class StatusReporter
     /// <param name="docker">The engine's version, or why it is unreachable.</param>
     public static StatusReport ReportOutside(string docker) => new(
         ProductVersion.Text, "not in a mesh", "", "", "", "", 0, 0, 0, 0, docker,
-        ["this host is not in a mesh: run 'meshnet init' or 'meshnet join'"],
+        [],
         [],
         ImmutableSortedDictionary<string, long>.Empty);
 
@@ -107,27 +94,9 @@ public static class StatusReporter
         _ => docker.Error,
     };
 
-    private static IEnumerable<string> Problems(ActorAnswers answers)
-    {
-        IEnumerable<string?> own = [answers.Gossip?.Quarantine, answers.Gossip?.StoreError, .. answers.Gossip?.Unreadable ?? []];
-        return own.OfType<string>().Concat(MeshProblems(answers)).Concat(Resolvers(answers.Names)).Concat(Engine(answers.Docker));
-    }
-
-    /// <summary>Mesh-wide problems, which other hosts report too.</summary>
-    private static IEnumerable<string> MeshProblems(ActorAnswers answers)
-    {
-        ImmutableArray<RemovalReport> removals = answers.Epoch?.Removals ?? [];
-        IEnumerable<string> waiting = answers.Epoch is null
-            ? []
-            : Rows.Epoch(answers.Epoch).Removals.Where(removal => !removal.Settled).Select(removal => removal.Describe());
-
-        // A cloned host sends no probes, so its view of reachability means nothing.
-        IEnumerable<string> unreachable = (answers.Members is { Identity: not IdentityState.Clone } members ? members.Members.Values : [])
-            .Where(member => member.Status is MemberStatus.Suspect or MemberStatus.Dead && removals.All(removal => removal.Node != member.Id))
-            .Select(member => $"{member.Name} ({member.Address}) is unreachable. If only its daemon is down, its containers still work: see 'meshnet doctor'");
-        return waiting.Concat(unreachable).Concat(answers.Members?.Problems ?? []).Concat(answers.View?.Conflicts ?? [])
-            .Concat(answers.View is { } view ? Protocol.Networks.Encryption.Problems(view) : []);
-    }
+    /// <summary>The messages that have no declaration.</summary>
+    public static IEnumerable<Problem> Uncoded(RunningMesh mesh, ActorAnswers answers) =>
+        mesh.UnderlayProblems.Concat(Resolvers(answers.Names)).Concat(Engine(answers.Docker)).Select(text => Notice.Uncoded.Raise(text, text));
 
     private static IEnumerable<string> Resolvers(DnsStatus? names) => names is null
         ? []
@@ -136,19 +105,7 @@ public static class StatusReporter
 
     private static IEnumerable<string> Engine(DockerStatus? docker) => docker is null
         ? []
-        : (docker.Error.Length == 0 ? Enumerable.Empty<string>() : [$"docker: {docker.Error}"])
-            .Concat(docker.Networks.Select(mirror => mirror.Error)
-                .Concat(docker.Containers.Select(label => label.Error))
-                .Concat(docker.Broken)
-                .Concat(docker.CutOff)
-                .Where(error => error.Length > 0));
-
-    /// <summary>With <c>encrypted = always</c>, the operator expects no unencrypted networks.</summary>
-    private static IEnumerable<string> Unencrypted(ActorAnswers answers) =>
-        from network in answers.View?.Networks.Values ?? []
-        where !network.IsEncrypted && !network.Closing
-        select $"network {network.Record.Name} is not encrypted: meshnet.overlay.encrypted = always was not set where it was created. Set it on every host, and "
-            + "recreate the network";
+        : docker.Containers.Select(label => label.Error).Where(error => error.Length > 0);
 
     /// <summary>Unknown counters are omitted.</summary>
     private static ImmutableSortedDictionary<string, long> Counters(ActorAnswers answers)

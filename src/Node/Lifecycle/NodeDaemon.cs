@@ -5,7 +5,6 @@ using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
-using MeshNet.Linux.Host;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
@@ -33,6 +32,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 {
     private readonly DaemonContext _context;
     private readonly VitalSigns _vitals = new();
+    private readonly HealthCheck _health;
     private readonly MeshPresence _presence;
     private readonly MeshEntry _entry;
     private readonly NodeRemoval _removal;
@@ -42,6 +42,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     public NodeDaemon(DaemonContext context, IActorRef plugin)
     {
         _context = context;
+        _health = new HealthCheck(context);
         _presence = new MeshPresence(context, plugin);
         _entry = new MeshEntry(context, _presence);
         _removal = new NodeRemoval(context.Adapters, _presence);
@@ -65,7 +66,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         if (_presence.Inside is { } mesh)
         {
             answers = await ActorAnswers.GatherAsync(mesh.Parts, _context.Times.Status, cancellation).ConfigureAwait(false);
-            report = Entered(StatusReporter.Report(mesh, _context.Settings, answers));
+            report = Entered(StatusReporter.Report(mesh, answers));
         }
         else
         {
@@ -73,16 +74,11 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         }
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
-        string? descriptors = DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen());
-        ImmutableArray<Problem> shown = ProblemFilter.Shown(ProblemBoard.Of(_context.System).Read(), ProblemRegistry.Causes);
-        ILookup<bool, string> lines = shown.ToLookup(problem => problem.Type.Severity == Severity.Notice, problem => problem.ToString());
-        report = report with { Problems = [.. report.Problems, .. lines[false]], Notices = [.. report.Notices, .. lines[true]] };
-        return new(answers, admin, report with
+        ImmutableArray<Problem> shown = _health.Run(answers, _presence.Inside is { } inside && answers is not null ? StatusReporter.Uncoded(inside, answers) : []);
+        return new(answers, admin, report.With(shown) with { Admin = admin?.ToString() })
         {
-            Admin = admin?.ToString(),
-            Problems = [.. report.Problems, .. new[] { _context.Reload.Problem, _context.Port.Problem, _context.Failures?.Problem?.ToString(), descriptors }.OfType<string>()],
-            Notices = _context.Reload.Notice is { } notice ? report.Notices.Add(notice) : report.Notices,
-        });
+            Problems = [.. shown.Where(problem => problem.Type.Severity != Severity.Notice)],
+        };
     }
 
     /// <summary>Reports "joining" while an init or join can still be rolled back.</summary>

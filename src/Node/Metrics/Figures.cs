@@ -10,6 +10,9 @@ namespace MeshNet.Node.Metrics;
 /// <param name="Status">The report that <c>meshnet status</c> prints.</param>
 public sealed record Figures(ActorAnswers? Told, AdminStatus? Admin, StatusReport Status)
 {
+    /// <summary>The problems that <see cref="Status"/> lists.</summary>
+    public ImmutableArray<Problem> Problems { get; init; } = [];
+
     /// <summary>The number of members with a status; null if unknown.</summary>
     public long? Count(MemberStatus status) => Told?.Members?.Members.Values.Count(member => member.Status == status);
 }

@@ -87,7 +87,7 @@ public static class Instruments
             { now.Admin?.Count(AdminMemberStatus.Quarantined), "state", "quarantined" },
             { now.Admin?.Count(AdminMemberStatus.Down), "state", "down" },
         });
-        read.Gauge("meshnet.admin.hosts", "Live hosts that should be in the admin cluster.", now => new() { now.Admin?.Hosts });
+        read.Gauge("meshnet.admin.hosts", "Live hosts that should be in the admin cluster.", now => new() { now.Admin?.Hosts.Count });
         read.Counter("meshnet.admin.restarts", "Restarts of the admin system to rejoin the admin cluster.", now => new() { now.Admin?.Restarts });
         read.Counter("meshnet.admin.expulsions", "Restarts of the admin system after its removal from the admin cluster.", now => new() { now.Admin?.Expulsions });
     }
@@ -114,6 +114,9 @@ public static class Instruments
         read.Gauge("meshnet.build.info", "Always 1; the version is in the label.", now => new() { { 1, "version", now.Status.Version } });
         read.Gauge("meshnet.ready", "1 while this host is in a mesh and ready to serve, else 0.", now => new() { now.Status.State == "ready" });
         read.Gauge("meshnet.problems", "Problems that 'meshnet status' lists.", now => new() { now.Status.Problems.Length });
+        // A family of its own: as samples of meshnet_problems they would double its sum and repeat its alerts.
+        read.Gauge("meshnet.problems.by_code", "The same by code and severity (warning or critical). A code without problems has no sample.", now =>
+            Values.Of(now.Problems.CountBy(problem => problem.Type), type => new() { { type.Value, "code", type.Key.Code, "severity", Label.Of(type.Key.Severity) } }));
         read.Gauge("meshnet.docker.up", "1 while this host's Docker engine is reachable, else 0.", now => new() { now.Told?.Docker?.Reachable });
         read.Counter("meshnet.netlink.requests", "Netlink requests sent to the kernel.", _ => new() { NetlinkCounters.Requests });
         read.Counter("meshnet.netlink.errors", "Netlink requests that failed. ENOENT and EEXIST are often expected.", _ =>

@@ -34,7 +34,7 @@ internal static class SqliteErrors
 
     public static string Damaged(string path, string said) =>
         $"the store {path} is damaged ({said}); the other hosts still have the networks. Keep a copy of it and rejoin as a new host: "
-        + "run 'meshnet reset --force', start the daemon, then run 'meshnet join'";
+        + "run 'meshnet reset --force', start the daemon, then run 'meshnet join' with --replace and this host's name";
 
     private static string Full(string directory) =>
         $"the disk under {directory} is full: nothing was written; free some space there, and the same command works again";

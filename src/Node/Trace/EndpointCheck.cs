@@ -17,31 +17,34 @@ internal static class EndpointCheck
         string prefixLength = half.Network.Subnet.Split('/')[^1];
         string peerSubnet = half.Network.PeerSubnet.Length > 0 ? half.Network.PeerSubnet : half.Network.Subnet;
         string enter = $"nsenter -t {container.ProcessId} -n ip";
+        // A container with NET_ADMIN chooses the names of its interfaces.
+        string link = ShellCommand.Word(container.Interface);
         return container switch
         {
-            { ProcessId: 0 } => new($"{name} is not running", ShellCommand.Of($"docker start {name}")),
-            { IsPaused: true } => new($"{name} is paused, so its programs do not respond", ShellCommand.Of($"docker unpause {name}")),
-            { Interface: "" } => new($"{name} has no interface on network {half.Network.Name}", ShellCommand.Of($"docker restart {name}")),
-            { IsUp: false } => new($"{container.Interface} of {name} is down", $"{enter} link set {container.Interface} up"),
-            _ when container.Mac != own.Mac && !half.Network.AllowsSpoofing => new(
+            { ProcessId: 0 } => Finding.Fix($"{name} is not running", ShellCommand.Of($"docker start {name}")),
+            { IsPaused: true } => Finding.Fix($"{name} is paused, so its programs do not respond", ShellCommand.Of($"docker unpause {name}")),
+            { Interface: "" } => Finding.Fix($"{name} has no interface on network {half.Network.Name}", ShellCommand.Of($"docker restart {name}")),
+            { IsUp: false } => Finding.Fix($"{container.Interface} of {name} is down", $"{enter} link set {link} up"),
+            _ when container.Mac != own.Mac && !half.Network.AllowsSpoofing => Finding.Fix(
                 $"{container.Interface} of {name} has the MAC {container.Mac}, but the mesh knows it by {own.Mac}, so its frames are dropped as spoofed",
-                $"{enter} link set {container.Interface} address {own.Mac}"),
-            _ when !container.Addresses.Any(address => address.StartsWith($"{own.Address}/", StringComparison.Ordinal)) => new(
+                $"{enter} link set {link} address {own.Mac}"),
+            _ when !container.Addresses.Any(address => address.StartsWith($"{own.Address}/", StringComparison.Ordinal)) => Finding.Fix(
                 $"{container.Interface} of {name} has lost its address {own.Address}",
-                $"{enter} address add {own.Address}/{prefixLength} dev {container.Interface}"),
-            { Usurped.Length: > 0 } => new(
-                $"{name} has the address of {half.Peer.Name} itself, {half.Peer.Address}, and so talks to itself", $"{enter} address del {container.Usurped}"),
-            _ when container.Route != container.Interface => new(
+                $"{enter} address add {own.Address}/{prefixLength} dev {link}"),
+            { Usurped.Length: > 0 } => Finding.Fix(
+                $"{name} has the address of {half.Peer.Name} itself, {half.Peer.Address}, and so talks to itself",
+                $"{enter} address del {ShellCommand.Words(container.Usurped)}"),
+            _ when container.Route != container.Interface => Finding.Fix(
                 $"{name} has no route to {half.Peer.Address} over {container.Interface}: packets go {(container.Route.Length == 0 ? "nowhere" : $"out of {container.Route}")}",
                 container.Detour.Length > 0
-                    ? $"{enter} route del {container.Detour}"
-                    : $"{enter} route replace {peerSubnet} dev {container.Interface} src {own.Address}"),
-            _ when container.FixedMac.Length > 0 && container.FixedMac != half.Peer.Mac => new(
+                    ? $"{enter} route del {ShellCommand.Words(container.Detour)}"
+                    : $"{enter} route replace {peerSubnet} dev {link} src {own.Address}"),
+            _ when container.FixedMac.Length > 0 && container.FixedMac != half.Peer.Mac => Finding.Fix(
                 $"{name} has a static neighbour entry that maps {half.Peer.Address} to {container.FixedMac}, but {half.Peer.Name} has {half.Peer.Mac}",
-                $"{enter} neigh del {half.Peer.Address} dev {container.Interface}"),
-            _ when container.LinkMtu > 0 && half.Overlay.Port is { } port && container.LinkMtu != port.Mtu => new(
+                $"{enter} neigh del {half.Peer.Address} dev {link}"),
+            _ when container.LinkMtu > 0 && half.Overlay.Port is { } port && container.LinkMtu != port.Mtu => Finding.Fix(
                 $"{container.Interface} of {name} has an MTU of {container.LinkMtu} bytes, but its veth peer has {port.Mtu}: larger packets are lost",
-                $"{enter} link set {container.Interface} mtu {port.Mtu}"),
+                $"{enter} link set {link} mtu {port.Mtu}"),
             _ => null,
         };
     }
@@ -54,7 +57,7 @@ internal static class EndpointCheck
             ?? Link(overlay.Port, $"the port of {name}")
             ?? (overlay.LetsSpeak
                 ? null
-                : new($"the rules on the port of {name} drop what it sends from its own address {half.Own.Address} and MAC {half.Own.Mac}", Restart));
+                : Finding.Fix($"the rules on the port of {name} drop what it sends from its own address {half.Own.Address} and MAC {half.Own.Mac}", Restart));
     }
 
     /// <summary>Compares the forwarding state for the peer with this host's replica and with that of the peer's host.</summary>
@@ -66,12 +69,12 @@ internal static class EndpointCheck
         TraceOverlay overlay = half.Overlay;
         if (peer.Error.Length > 0)
         {
-            return new($"nothing is sent to {peer.Name}: {peer.Error}", "meshnet status");
+            return Finding.Fix($"nothing is sent to {peer.Name}: {peer.Error}", "meshnet status");
         }
 
         if (other is not null && (peer.Address, peer.Mac, peer.Vtep) != (other.Own.Address, other.Own.Mac, other.Own.Vtep))
         {
-            return new(
+            return Finding.Fix(
                 $"{half.Node} knows {peer.Name} as {Place(peer)}, but {other.Node} says {Place(other.Own)}: the update has not been replicated yet", "meshnet doctor");
         }
 
@@ -82,17 +85,17 @@ internal static class EndpointCheck
 
         Finding? Entry(string kind, string key, string actual, string wanted) =>
             actual == wanted ? null
-            : actual.Length == 0 ? new($"there is no {kind} entry for {key}, so nothing reaches {peer.Name}: it should say {wanted}", Restart)
-            : new($"the {kind} entry for {key} says {actual}, but {peer.Name} is at {wanted}", Restart);
+            : actual.Length == 0 ? Finding.Fix($"there is no {kind} entry for {key}, so nothing reaches {peer.Name}: it should say {wanted}", Restart)
+            : Finding.Fix($"the {kind} entry for {key} says {actual}, but {peer.Name} is at {wanted}", Restart);
     }
 
     private static string Place(TraceStation endpoint) => $"{endpoint.Address} ({endpoint.Mac}) behind {endpoint.Vtep}";
 
     private static Finding? Link(TraceLink? link, string what) => link switch
     {
-        null => new($"{what} is missing", Restart),
-        { IsUp: false } => new($"{what}, {link.Name}, is down", Restart),
-        { IsOnBridge: false } => new($"{what}, {link.Name}, is not on its bridge", Restart),
+        null => Finding.Fix($"{what} is missing", Restart),
+        { IsUp: false } => Finding.Fix($"{what}, {link.Name}, is down", Restart),
+        { IsOnBridge: false } => Finding.Fix($"{what}, {link.Name}, is not on its bridge", Restart),
         _ => null,
     };
 }

@@ -38,7 +38,7 @@ internal static class FirewallRemedy
         string iptables = port is null ? $"{option} {address}" : $"-p udp {option} {address} --dport {port}";
         string nft = $"{(isIPv6 ? "ip6" : "ip")} {field} {address}{(port is null ? "" : $" udp dport {port}")}";
         IEnumerable<string> rules = (others ?? "").Split(Separator, StringSplitOptions.RemoveEmptyEntries)
-            .Select(other => $"{enter}nft insert rule {other} {nft} accept");
+            .Select(other => $"{enter}nft insert rule {ShellCommand.Words(other)} {nft} accept");
         return string.Join("; ", rules.Prepend($"{enter}{(isIPv6 ? "ip6tables" : "iptables")} -I {chain} {iptables} -j ACCEPT"));
     }
 }

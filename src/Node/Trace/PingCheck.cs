@@ -36,7 +36,7 @@ internal static class PingCheck
                 ShellCommand.Of($"meshnet policy explain {half.Own.Name} {peer} PORT"))),
             { Asked: false } => Leaving(half),
             { WasAnswered: true } => Arriving(half),
-            _ when other?.Container.IgnoresPings == true => (other.Node, new(
+            _ when other?.Container.IgnoresPings == true => (other.Node, Finding.Fix(
                 $"{peer} ignores all pings, so the path to it cannot be probed",
                 $"{Enter(other)}sysctl -w {PingSwitch(half.Peer.Address)}=0")),
             _ when there is { WasAsked: true, Answered: false, Asked: false } => Leaving(other!),
@@ -47,11 +47,11 @@ internal static class PingCheck
         };
     }
 
-    private static (string Node, Finding Fault) Leaving(TraceHalf at) => (at.Node, new(
+    private static (string Node, Finding Fault) Leaving(TraceHalf at) => (at.Node, Finding.Fix(
         $"firewall rules in {at.Own.Name} drop what it sends to {at.Peer.Name}: {Shown(at)}",
         FirewallRemedy.ForLeaving(at.Container.Rules, Enter(at), at.Peer.Address)));
 
-    private static (string Node, Finding Fault) Arriving(TraceHalf at) => (at.Node, new(
+    private static (string Node, Finding Fault) Arriving(TraceHalf at) => (at.Node, Finding.Fix(
         $"firewall rules in {at.Own.Name} drop what it gets from {at.Peer.Name}: {Shown(at)}",
         FirewallRemedy.ForArriving(at.Container.Rules, Enter(at), at.Peer.Address)));
 
@@ -73,7 +73,7 @@ internal static class PingCheck
         TraceHalf? filter = new[] { half, other }.FirstOrDefault(side => side?.Overlay.OtherTable.Length > 0);
         if (filter is not null)
         {
-            return (filter.Node, new(
+            return (filter.Node, Finding.Fix(
                 $"{lost}, and the network's namespace has foreign nftables rules: table {filter.Overlay.OtherTable}",
                 $"nsenter --net={filter.Overlay.Namespace} nft delete table {filter.Overlay.OtherTable}"));
         }
@@ -82,6 +82,6 @@ internal static class PingCheck
             ? new(
                 $"{lost}: something between the hosts drops packets with containers' addresses, as many clouds do",
                 $"allow such packets on the network between the hosts, or create network {half.Network.Name} without -o mode=direct")
-            : new($"{lost}, although no fault was found on the path", EndpointCheck.Restart));
+            : Finding.Fix($"{lost}, although no fault was found on the path", EndpointCheck.Restart));
     }
 }

@@ -74,7 +74,7 @@ public static class TraceCheck
         string prefix = new[] { from, to }.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
         return new[] { from, to }.Where(answer => answer.Half is null).DistinctBy(answer => answer.Node)
             .Select(answer => new TraceStep(
-                answer.Node, "its own view", "", new($"{prefix}{answer.Node} did not report its state: {answer.Error}", EndpointCheck.Restart)));
+                answer.Node, "its own view", "", Finding.Fix($"{prefix}{answer.Node} did not report its state: {answer.Error}", EndpointCheck.Restart)));
     }
 }
 

@@ -16,7 +16,9 @@ public static class TraceRun
     {
         TraceAnswer[] answers = await Task.WhenAll(ask(ends.From, ends.To), ask(ends.To, ends.From)).ConfigureAwait(false);
         ImmutableArray<TraceStep> steps = TraceCheck.Evaluate(answers[0], answers[1]);
-        TraceFault? fault = steps.Where(step => step.Fault is not null).Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair)).FirstOrDefault();
+        TraceFault? fault = steps.Where(step => step.Fault is not null)
+            .Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair, step.Fault.Command))
+            .FirstOrDefault();
         return new(fault is null, fault, ends, steps, [.. answers.Select(answer => answer.Half).OfType<TraceHalf>()]);
     }
 }

@@ -28,21 +28,21 @@ internal static class UnderlayCheck
         string host = $"{half.Peer.Node} ({half.Peer.Vtep})";
         return underlay switch
         {
-            { DownInterface.Length: > 0 } => new(
+            { DownInterface.Length: > 0 } => Finding.Fix(
                 $"{underlay.DownInterface} of {half.Node}, which has its address {underlay.Vtep}, is down", $"ip link set {underlay.DownInterface} up"),
-            { Interface: "", Detour.Length: > 0 } => new($"{half.Node} has a route that rejects packets for {host}", $"ip route del {underlay.Detour}"),
+            { Interface: "", Detour.Length: > 0 } => Finding.Fix($"{half.Node} has a route that rejects packets for {host}", $"ip route del {underlay.Detour}"),
             { Interface: "" } => new($"{half.Node} has no route to {host}", "see 'ip route', and add the route to that host"),
             { Tunnel.Answers: null } => new(
                 $"{half.Node} has no tunnel to {host}: WireGuard is missing on one of the two, or could not be set up",
                 $"see 'meshnet status', and the same on {half.Peer.Node}"),
-            { LetsOut: false } => new(
+            { LetsOut: false } => Finding.Fix(
                 $"firewall rules on {half.Node} drop UDP {underlay.VxlanPort} to {host}, which carries the containers' packets: 'nft list ruleset' shows them",
                 FirewallRemedy.ForLeaving(underlay.Rules, "", half.Peer.Vtep, underlay.VxlanPort)),
             // Arrive reports this, at the receiving host.
             _ when DropsAll(half) || DropsAll(other) => null,
-            { PacketBytesMax: null, Paths.Stream: false, Detour.Length: > 0 } => new(
+            { PacketBytesMax: null, Paths.Stream: false, Detour.Length: > 0 } => Finding.Fix(
                 $"{host} cannot be reached from {half.Node}, where a route overrides the link that they share", $"ip route del {underlay.Detour}"),
-            { PacketBytesMax: null, Paths.Stream: false, FixedNeighbour.Length: > 0 } => new(
+            { PacketBytesMax: null, Paths.Stream: false, FixedNeighbour.Length: > 0 } => Finding.Fix(
                 $"{host} cannot be reached from {half.Node}, which has a static neighbour entry for the next hop", $"ip neigh del {underlay.FixedNeighbour}"),
             { PacketBytesMax: null, Paths.Stream: false } => new(
                 $"{host} cannot be reached from {half.Node}: it answers neither pings nor connections",
@@ -62,13 +62,13 @@ internal static class UnderlayCheck
         (string sender, string address) = from is null ? (to!.Peer.Node, to.Peer.Vtep) : (from.Node, from.Underlay!.Vtep);
         if (to?.Underlay is { LetsPeerIn: false, Tunnel: null })
         {
-            return new(
+            return Finding.Fix(
                 $"{to.Node} refuses VXLAN packets from {sender}: its rules do not have {address} among the members' addresses", EndpointCheck.Restart);
         }
 
         if (DropsAll(to))
         {
-            return new(
+            return Finding.Fix(
                 $"firewall rules on {to!.Node} drop all packets from {sender} ({address}): 'nft list ruleset' shows them",
                 FirewallRemedy.ForArriving(to.Underlay!.Rules, "", address));
         }
@@ -79,7 +79,7 @@ internal static class UnderlayCheck
         {
             // A ping needs both directions, so which of them is closed is not known.
             return tunnel.Answers == false && report.Probe is { Small.Milliseconds: null }
-                ? new(
+                ? Finding.Fix(
                     $"UDP {port} from {sender}, by which WireGuard carries the containers' packets, is lost in transit to {to?.Node ?? report.Peer.Node}, or its answers "
                     + "are: 'nft list ruleset' on both hosts shows their rules; if none drops it, check the network between them",
                     FirewallRemedy.ForArriving(to?.Underlay?.Rules, "", address, port))
@@ -88,7 +88,7 @@ internal static class UnderlayCheck
 
         bool isLost = from?.Underlay?.Paths is { VxlanOut: false } || to?.Underlay?.Paths is { Stream: true, VxlanIn: false };
         return isLost
-            ? new(
+            ? Finding.Fix(
                 $"UDP {port} from {sender}, which carries the containers' packets, does not arrive at {to?.Node ?? from!.Peer.Node}: "
                 + "'nft list ruleset' there shows its rules; if none drops it, check the network between the hosts",
                 FirewallRemedy.ForArriving(to?.Underlay?.Rules, "", address, port))

@@ -2,11 +2,7 @@
 
 import { element } from './dom.js';
 
-/** Commands stand in quotation marks in the daemon's sentences. */
-const Quoted = /'((?:sudo |echo )?(?:meshnet|docker|systemctl|ip|nft|ss|nsenter|mount|timedatectl) (?:[^'\\]|\\.)+)'/g;
-
-export const commandsIn = sentence => [...new Set([...sentence.matchAll(Quoted)].map(match => match[1]))];
-
+/** @param text a remedy that the daemon sent as a command. Never a part of a message: those quote names that anybody can choose. */
 export function command(text) {
   const code = element('code', {}, text);
   const button = element('button', { type: 'button', 'aria-label': `Copy: ${text}`, click: () => copy(code, button) }, 'Copy');

@@ -58,7 +58,7 @@ async function refresh() {
 async function findProblems(status) {
   canAsk = Boolean(status.Admin);
   byId('survey-trouble').textContent = canAsk || status.Node === '' ? '' : 'Other hosts are not queried, because meshnet.admin.enabled is off here.';
-  return canAsk ? ask('survey/problems') : status.Problems.map(Text => ({ Text, Hosts: [status.Node || 'this host'] }));
+  return canAsk ? ask('survey/problems') : status.ProblemDetails.map(({ Text, Code, Remedy }) => ({ Text, Code, Command: Remedy, Hosts: [status.Node || 'this host'] }));
 }
 
 function show() {

@@ -1,6 +1,6 @@
 // What is wrong, first of all, and the command that mends it.
 
-import { command, commandsIn } from './command.js';
+import { command } from './command.js';
 import { byId, differs, element, number, plural } from './dom.js';
 
 const ShownAtFirst = 8;
@@ -8,7 +8,7 @@ const NamedMost = 3;
 
 let all = false;
 
-/** @param problems [{ Text, Hosts, Command? }], without a command the one that the sentence names */
+/** @param problems [{ Text, Hosts, Code?, Command? }]; hosts of earlier versions send neither code nor command */
 export function showProblems(problems) {
   if (!differs(byId('problem-list'), [problems, all])) {
     return;
@@ -28,8 +28,7 @@ export function showProblems(problems) {
   byId('problem-list').replaceChildren(...shown);
 }
 
-function problem({ Text, Hosts, Command }) {
-  const commands = Command ? [Command] : commandsIn(Text);
-  const place = element('p', { class: 'aside' }, Hosts.length > NamedMost ? `${number(Hosts.length)} hosts report this` : `on ${Hosts.join(', ')}`);
-  return element('li', {}, element('p', {}, Text), place, ...commands.map(text => command(text)));
+function problem({ Text, Hosts, Code, Command }) {
+  const place = element('p', { class: 'aside' }, Hosts.length > NamedMost ? `${number(Hosts.length)} hosts report this` : `on ${Hosts.join(', ')}`, Code ? ` · ${Code}` : '');
+  return element('li', {}, element('p', {}, Text), place, Command ? command(Command) : '');
 }

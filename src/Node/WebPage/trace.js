@@ -65,5 +65,7 @@ function describe({ Works, Fault, Steps }, from, to) {
   const seen = element('ol', {}, ...good.map(step => element('li', {}, element('strong', {}, `${step.Node}, ${step.Matter}`), ` ${step.Seen}`)));
   return Works
     ? [element('p', { class: 'well' }, `${from.Name} and ${to.Name} reach each other.`), seen]
-    : [element('p', { class: 'broken' }, Fault.What), element('p', { class: 'aside' }, `on ${Fault.Node}`), command(Fault.Mend), seen];
+    : [element('p', { class: 'broken' }, Fault.What), element('p', { class: 'aside' }, `on ${Fault.Node}`), remedy(Fault), seen];
 }
+
+const remedy = ({ Mend, Command }) => (Command ? command(Command) : element('p', {}, Mend));

@@ -150,7 +150,7 @@ public sealed class EpochService
     {
         foreach (Removal removal in Note(epoch).Where(removal => removal.Node != _context.Self))
         {
-            _context.Outbox.Warn($"{removal.Name} ({removal.Node.ToShortString()}) was removed from the mesh by {removal.By}, in epoch {removal.Epoch}");
+            _context.Outbox.Announce(EpochProblems.HostRemoved.Raise(removal.Name, removal.Name, removal.Node.ToShortString(), removal.By, $"{removal.Epoch}"));
         }
     }
 

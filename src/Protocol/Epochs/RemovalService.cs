@@ -35,7 +35,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         }
         else if (!coordinator.CanDecide(asked.AssertOff ? [.. wanted.Targets.Select(target => target.Node)] : []))
         {
-            context.Outbox.Refuse(request, NoMajority(wanted));
+            context.Outbox.Refuse(request, NoMajority(wanted), RefusalCode.Unavailable);
         }
         else
         {
@@ -52,7 +52,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             if (context.Epochs.IsRemoved(context.Self))
             {
                 Drop(wanted);
-                context.Outbox.Refuse(wanted.Request, "this host has itself been removed from the mesh: run the command on another host");
+                context.Outbox.Refuse(wanted.Request, "this host has itself been removed from the mesh: run the command on another host", RefusalCode.Quarantined);
             }
             else if (IsDecided(wanted))
             {
@@ -62,7 +62,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             else if (context.Now >= wanted.Deadline)
             {
                 Drop(wanted);
-                context.Outbox.Refuse(wanted.Request, $"no majority of the voters answered in time: {NoMajority(wanted)}");
+                context.Outbox.Refuse(wanted.Request, $"no majority of the voters answered in time: {NoMajority(wanted)}", RefusalCode.Timeout);
             }
         }
 
@@ -106,7 +106,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             foreach (RemovalTarget target in wanted.Targets.Where(target => !orphans.IsOut(target.Node)))
             {
                 string self = context.Table.NameOf(context.Self);
-                context.Outbox.Warn($"an operator asserted on {self} that {target.Name} ({target.Node}) is off for good: its addresses may be used again");
+                context.Outbox.Announce(EpochProblems.AssertedOff.Raise(target.Name, self, target.Name, $"{target.Node}"));
                 context.Journal.Put(RecordKey.AssertedOff(target.Node), new AssertedOff(self).Encode());
             }
         }

@@ -24,9 +24,7 @@ internal sealed class KnownKeys(MeshContext context)
         {
             if (!known.Equals(key))
             {
-                context.Outbox.Warn(
-                    $"the log of {context.Table.NameOf(node)} shows a changed public key, which is ignored: if that host was not restored "
-                    + "from a backup, somebody who has the token forged it: see /usr/share/doc/meshnet/docs/operations/rotate-keys.md");
+                Announce(KeyProblems.PublicKeyChanged, node);
             }
         }
         else if (KeyPair.IsOnCurve(key))
@@ -37,9 +35,11 @@ internal sealed class KnownKeys(MeshContext context)
         }
         else
         {
-            context.Outbox.Warn($"the log of {context.Table.NameOf(node)} shows an invalid public key: that host will not get new mesh keys");
+            Announce(KeyProblems.PublicKeyInvalid, node);
         }
     }
+
+    private void Announce(ProblemType type, NodeId node) => context.Outbox.Announce(type.Raise(context.Table.NameOf(node), context.Table.NameOf(node)));
 
     internal static StoreWrite ToRow(NodeId node, PublicKey key)
     {

@@ -189,7 +189,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules ru
     /// stops, in <see cref="Refutation"/>.
     /// </summary>
     private void RaiseConflict(NodeId id, IPEndPoint first, IPEndPoint second) =>
-        context.Problems.Report(id, new MembershipEvent.TwoMachinesOneId(id, first, second));
+        context.Problems.Report(id, MemberProblems.Cloned, new MembershipEvent.TwoMachinesOneId(id, first, second));
 
     private sealed record Challenge(NodeId Id, IPEndPoint Address, Conflict? Conflict, TimeSpan ExpiresAt);
 

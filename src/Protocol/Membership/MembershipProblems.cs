@@ -8,18 +8,18 @@ internal sealed class MembershipProblems(SwimContext context)
     /// <summary>A clone is detected again about every ten seconds.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
-    private readonly SortedDictionary<NodeId, (string Text, TimeSpan Until)> _open = [];
+    private readonly SortedDictionary<NodeId, (Problem Problem, TimeSpan Until)> _open = [];
 
-    public void Report(NodeId about, MembershipEvent happened)
+    public void Report(NodeId about, ProblemType type, MembershipEvent happened)
     {
-        if (_open.TryGetValue(about, out (string Text, TimeSpan Until) known))
+        if (_open.TryGetValue(about, out (Problem Problem, TimeSpan Until) known))
         {
-            _open[about] = (known.Text, context.Now + Lifetime);
+            _open[about] = (known.Problem, context.Now + Lifetime);
         }
         else if (_open.Count < ProblemsMax)
         {
-            string text = context.Table.TryGet(about, out MemberEntry entry) ? $"{entry.Member.Name}: {happened.Text}" : happened.Text;
-            _open[about] = (text, context.Now + Lifetime);
+            string? name = context.Table.TryGet(about, out MemberEntry entry) ? entry.Member.Name : null;
+            _open[about] = (type.Raise(name ?? about.ToShortString(), name is null ? happened.Text : $"{name}: {happened.Text}"), context.Now + Lifetime);
             context.Raise(happened);
             Publish();
         }
@@ -39,5 +39,5 @@ internal sealed class MembershipProblems(SwimContext context)
         }
     }
 
-    private void Publish() => context.Table.Annotate(view => view with { Problems = [.. _open.Values.Select(problem => problem.Text)] });
+    private void Publish() => context.Table.Annotate(view => view with { Problems = [.. _open.Values.Select(open => open.Problem)] });
 }

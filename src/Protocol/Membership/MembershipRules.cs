@@ -139,7 +139,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
     {
         if (context.Table.Count >= context.Options.MembersMax)
         {
-            context.Problems.Report(claim.Member.Id, new MembershipEvent.TableFull(context.Options.MembersMax, claim.Member.Id));
+            context.Problems.Report(claim.Member.Id, MemberProblems.MeshFull, new MembershipEvent.TableFull(context.Options.MembersMax, claim.Member.Id));
             return;
         }
 

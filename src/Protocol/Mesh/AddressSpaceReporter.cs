@@ -15,7 +15,7 @@ internal static class AddressSpaceReporter
         NetworkView? ipamOnlyNetwork = Block.TryParse(asked.NetworkName, out Block subnet) ? context.Table.IpamOnly(subnet) : null;
         if ((ipamOnlyNetwork ?? context.Table.OpenByName(asked.NetworkName)) is not { } network)
         {
-            return new Refused($"network {asked.NetworkName} not found: see 'meshnet network ls'", IsAbsent: true);
+            return new Refused($"network {asked.NetworkName} not found: see 'meshnet network ls'", RefusalCode.NotFound);
         }
 
         // Containers on IPAM-only networks have no endpoint record: only the allocating host knows their addresses.

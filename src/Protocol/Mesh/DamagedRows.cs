@@ -39,7 +39,7 @@ internal sealed class DamagedRows(ReadBucket read, Outbox outbox)
             else if (_found.Add((bucket, Convert.ToHexString(key))))
             {
                 outbox.WriteLater(bucket, key, null);
-                outbox.Warn($"a row of '{bucket}' in this host's store cannot be read ({damage.Message}) and was dropped: check the disk");
+                outbox.Announce(MeshProblems.RowDropped.Raise(bucket, bucket, damage.Message));
             }
 
             return false;

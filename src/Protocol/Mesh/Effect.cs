@@ -30,6 +30,9 @@ public abstract record Effect
     /// <param name="After">The time from its push until the last of them had confirmed it.</param>
     public sealed record Spread(TimeSpan After) : Effect;
 
+    /// <summary>Something that happened once, for the log and the status.</summary>
+    public sealed record Announce(Problem Notice) : Effect;
+
     /// <summary>A log message; <paramref name="Warning"/> if the operator may have to act.</summary>
     public sealed record Tell(bool Warning, string Text) : Effect;
 }

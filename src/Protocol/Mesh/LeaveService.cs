@@ -52,7 +52,8 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         {
             context.Outbox.Refuse(
                 request,
-                "no other host can be reached to take over this host's addresses: try again when one can be, or abandon them with 'meshnet reset --force'");
+                "no other host can be reached to take over this host's addresses: try again when one can be, or abandon them with 'meshnet reset --force'",
+                RefusalCode.Unavailable);
             return;
         }
 

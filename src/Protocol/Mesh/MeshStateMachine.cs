@@ -109,7 +109,7 @@ public sealed class MeshStateMachine
     public ImmutableArray<AddressUse> AddressUse => AddressUseReporter.Report(_context);
 
     /// <summary>Sentences about records that cannot be read.</summary>
-    public ImmutableArray<string> Unreadable => UnreadableRecords.Describe(_context);
+    public ImmutableArray<Problem> Unreadable => UnreadableRecords.Describe(_context);
 
     /// <summary>Creates the mesh's subnet and VNI spaces; called once, on the first node.</summary>
     public void Found(TimeSpan now)

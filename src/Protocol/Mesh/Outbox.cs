@@ -37,13 +37,15 @@ public sealed class Outbox
 
     public void Reply(long request, object answer) => Effects.Add(new Effect.Reply(request, answer));
 
-    public void Refuse(long request, string reason) => Reply(request, new Refused(reason));
+    public void Refuse(long request, string reason, RefusalCode code = RefusalCode.Conflict) => Reply(request, new Refused(reason, code));
 
     public void Forget(NodeId node) => Effects.Add(new Effect.Forget(node));
 
     public void Tell(string text) => Effects.Add(new Effect.Tell(Warning: false, text));
 
     public void Warn(string text) => Effects.Add(new Effect.Tell(Warning: true, text));
+
+    public void Announce(Problem notice) => Effects.Add(new Effect.Announce(notice));
 
     public void Committed()
     {

@@ -13,15 +13,15 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret;
         if (echo.Quarantine is { } reason && !isQuestion)
         {
-            context.Outbox.Refuse(request, reason);
+            context.Outbox.Refuse(request, reason, RefusalCode.Quarantined);
         }
         else if (context.Replicas.HasLeft(context.Self) && !isQuestion && asked is not LeaveMesh)
         {
-            context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'");
+            context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'", RefusalCode.NotInMesh);
         }
         else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or RotateKey)
         {
-            context.Outbox.Refuse(request, "this host is leaving the mesh: use another host");
+            context.Outbox.Refuse(request, "this host is leaving the mesh: use another host", RefusalCode.NotInMesh);
         }
         else if (services.Join.IsPending && asked is LeaveMesh)
         {
@@ -30,7 +30,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         }
         else if (TextLimits.Check(asked) is { } excess)
         {
-            context.Outbox.Refuse(request, excess);
+            context.Outbox.Refuse(request, excess, RefusalCode.Invalid);
         }
         else if (!isQuestion && MustWait(asked))
         {
@@ -49,7 +49,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             if (echo.Quarantine is { } reason)
             {
                 _deferred.Remove(waiting);
-                context.Outbox.Refuse(waiting.Request, reason);
+                context.Outbox.Refuse(waiting.Request, reason, RefusalCode.Quarantined);
             }
             else if (!MustWait(waiting.Asked) || (context.Now >= waiting.Deadline && WaitsForEncryption(waiting.Asked)))
             {
@@ -61,7 +61,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
                 _deferred.Remove(waiting);
                 context.Outbox.Refuse(waiting.Request, services.Join.IsPending ? "this host is still joining the mesh: try again when 'meshnet join' has finished"
                     : waiting.Asked is RequestAddress address && services.Pools.IsProvisional(address.PoolId) ? "meshnet could not adopt this network: see 'meshnet status'"
-                    : "Docker has not told meshnet the name of this network: check in 'meshnet status' that Docker is reachable, then try again");
+                    : "Docker has not told meshnet the name of this network: check in 'meshnet status' that Docker is reachable, then try again", RefusalCode.Unavailable);
             }
         }
     }

@@ -5,15 +5,14 @@ namespace MeshNet.Protocol.Mesh;
 /// <summary>What follows from records that cannot be decoded: see <see cref="NodeLog.Unreadable"/>.</summary>
 internal static class UnreadableRecords
 {
-    /// <summary>One sentence for each log that has any.</summary>
-    public static ImmutableArray<string> Describe(MeshContext context) =>
+    /// <summary>One problem for each log that has any.</summary>
+    public static ImmutableArray<Problem> Describe(MeshContext context) =>
     [
         .. from log in context.Replicas.Logs
            where !log.Unreadable.IsEmpty && !context.Epochs.IsRemoved(log.Owner)
            let first = log.Unreadable.First()
            let host = context.Table.NameOf(log.Owner)
-           select $"record {first.Key} of {host}{(log.Unreadable.Count > 1 ? $", like {log.Unreadable.Count - 1} more," : "")} cannot be read ({first.Value}) "
-               + $"and is ignored: run one version of MeshNet on all hosts; if that does not help, let {host} leave the mesh and join again",
+           select MeshProblems.RecordUnreadable.Raise(host, $"{first.Key}", host, log.Unreadable.Count > 1 ? $", like {log.Unreadable.Count - 1} more," : "", first.Value),
     ];
 
     /// <summary>

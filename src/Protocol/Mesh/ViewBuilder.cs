@@ -12,7 +12,7 @@ internal sealed class ViewBuilder
     private readonly ulong _revisionsBefore;
     private (ulong Table, ulong Bindings, bool IsSynced, ClusterSecret? Secret) _made;
     private ulong? _disputes;
-    private ImmutableArray<string> _conflicts = [];
+    private ImmutableArray<Problem> _conflicts = [];
     private MeshView? _view;
 
     public ViewBuilder(MeshContext context, NetworkService networks, Func<bool> isSynced, Func<ClusterSecret> secret)
@@ -55,7 +55,7 @@ internal sealed class ViewBuilder
     }
 
     /// <summary>Cached, since few changes affect conflicts.</summary>
-    private ImmutableArray<string> FindConflicts()
+    private ImmutableArray<Problem> FindConflicts()
     {
         if (_disputes != _context.Table.Disputes)
         {

@@ -6,24 +6,22 @@ namespace MeshNet.Protocol.Networks;
 public static class Conflicts
 {
     /// <param name="self">The node whose local subnets are checked against the networks; each node checks its own.</param>
-    public static ImmutableArray<string> Of(NetworkTable table, NodeId self)
+    public static ImmutableArray<Problem> Of(NetworkTable table, NodeId self)
     {
-        ImmutableArray<string>.Builder sentences = ImmutableArray.CreateBuilder<string>();
+        ImmutableArray<Problem>.Builder problems = ImmutableArray.CreateBuilder<Problem>();
         ImmutableArray<NetworkView> disputed = table.Disputed;
         foreach (NetworkView network in disputed)
         {
             if (network.NameLoses)
             {
-                sentences.Add(
-                    $"network {network.Record.Name} ({network.Record.Subnets}) on {table.NameOf(network.Creator)} was created while another of that name "
-                    + "existed elsewhere, and takes no new containers: move its containers to the other one, then remove it");
+                problems.Add(ConflictProblems.NetworkName.Raise(network.Record.Name, network.Record.Name, $"{network.Record.Subnets}", table.NameOf(network.Creator)));
             }
 
             foreach (EndpointView endpoint in table.Endpoints(network.Id).NameLosers.Values)
             {
-                sentences.Add(
-                    $"container {endpoint.Record.Name} ({network.Record.TextOf(endpoint.Record.Address)}) on {table.NameOf(endpoint.Owner)} cannot be reached by its "
-                    + $"name in network {network.Record.Name}, because another container has that name: rename one of the two");
+                EndpointRecord record = endpoint.Record;
+                problems.Add(ConflictProblems.ContainerName.Raise(
+                    record.Name, record.Name, network.Record.TextOf(record.Address), table.NameOf(endpoint.Owner), network.Record.Name));
             }
         }
 
@@ -31,9 +29,7 @@ public static class Conflicts
         {
             if (table.SubnetWinner(network.Id) is { } winner)
             {
-                sentences.Add(
-                    $"{network.Title}, created on {table.NameOf(network.Creator)}, overlaps {winner.Title}"
-                    + " and lost the conflict, so it takes no new containers: remove one of the two");
+                problems.Add(ConflictProblems.Subnet.Raise(network.Record.Name, network.Title, table.NameOf(network.Creator), winner.Title));
             }
         }
 
@@ -41,16 +37,15 @@ public static class Conflicts
         {
             IEnumerable<NetworkView> overlapping = here.Subnets.SelectMany(taken => table.Overlapping(taken.Subnet))
                 .Concat(here.Ipv6.SelectMany(taken => table.Overlapping(taken.Subnet)));
-            sentences.AddRange(
+            problems.AddRange(
                 from network in overlapping.DistinctBy(network => network.Id)
                 where !network.IsIpamOnly && !network.Closing
                 orderby network.Id
                 from overlap in Overlaps(network.Record, here)
-                select $"network {network.Record.Name} ({overlap.Subnet}) overlaps {overlap.Other} on this host, which its containers here cannot "
-                    + "reach: remove what has that subnet, or recreate the network with another --subnet");
+                select ConflictProblems.HostSubnet.Raise(network.Record.Name, network.Record.Name, overlap.Subnet, overlap.Other));
         }
 
-        return sentences.ToImmutable();
+        return problems.ToImmutable();
     }
 
     /// <summary>The first overlap of each address family.</summary>

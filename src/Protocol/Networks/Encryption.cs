@@ -39,15 +39,12 @@ public sealed class Encryption(MeshContext context)
     }
 
     /// <summary>One problem per host that carries encrypted networks in cleartext: it joined with an earlier version, or was downgraded.</summary>
-    public static IEnumerable<string> Problems(MeshView view)
+    public static IEnumerable<Problem> Problems(MeshView view)
     {
-        const int NamesMax = 5;
         string[] networks = [.. view.Networks.Values.Where(network => network.IsEncrypted).Select(network => network.Record.Name).Order(StringComparer.Ordinal)];
-        string names = string.Join(", ", networks.Take(NamesMax)) + (networks.Length > NamesMax ? " and others" : "");
         return from host in view.Nodes
                where networks.Length > 0 && !Encrypts(host.Value, view.Tunnels.GetValueOrDefault(host.Key))
-               select $"host {host.Value.Name} runs an earlier version of MeshNet without encryption, so what its containers send on encrypted networks "
-                   + $"({names}) is not encrypted: update it, or remove it from the mesh";
+               select EncryptionProblems.HostSendsCleartext.Raise(host.Value.Name, host.Value.Name, Printable.List(networks));
     }
 
     /// <summary>The first other host that is not known to encrypt.</summary>

@@ -164,9 +164,10 @@ public sealed class NetworkService(
 
     public void Create(long request, CreateNetwork asked)
     {
-        if ((NameTaken(asked.Name) ?? DriverOptionRules.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.DriverOptions)) is { } reason)
+        string? invalid = NetworkName.Check(asked.Name) ?? DriverOptionRules.Check(asked.Options, asked.Internal);
+        if ((invalid ?? NameTaken(asked.Name) ?? encryption.Error(asked.DriverOptions)) is { } reason)
         {
-            context.Outbox.Refuse(request, reason);
+            context.Outbox.Refuse(request, reason, invalid is null ? RefusalCode.Conflict : RefusalCode.Invalid);
             return;
         }
 
@@ -181,7 +182,7 @@ public sealed class NetworkService(
             string ranged = wanted.FirstOrDefault(subnet => PoolService.FindRange(subnet, asked.Range, out _) is null, asked.Subnet);
             if ((PoolService.FindRange(ranged, asked.Range, out Block? range) ?? TooMany(wanted.Length)) is { } wrong)
             {
-                context.Outbox.Refuse(request, wrong);
+                context.Outbox.Refuse(request, wrong, RefusalCode.Invalid);
                 return;
             }
 
@@ -217,7 +218,7 @@ public sealed class NetworkService(
     {
         if (context.Table.OpenByName(asked.Name) is not { } network)
         {
-            context.Outbox.Reply(request, new Refused($"network {asked.Name} not found: see 'meshnet network ls'", IsAbsent: true));
+            context.Outbox.Reply(request, new Refused($"network {asked.Name} not found: see 'meshnet network ls'", RefusalCode.NotFound));
             return;
         }
 

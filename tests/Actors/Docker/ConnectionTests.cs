@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -156,7 +157,8 @@ public sealed class ConnectionTests : EngineTestKit
         Assert.Contains(new RemoveLink(Demo, WebEndpoint), Asked);
         Assert.Contains(new ReleaseSandbox(WebEndpoint), Asked);
         Assert.Contains(new DisconnectGatewayBridge(WebEndpoint), Asked);
-        Assert.Contains("endpoint web (10.50.0.2) of network demo was removed", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        // The first listing after every boot finds such endpoints.
+        Assert.Empty(Status.Notices);
     }
 
     /// <summary>The plugin may be told of its end this very moment: it is still the plugin's to remove.</summary>
@@ -240,14 +242,14 @@ public sealed class ConnectionTests : EngineTestKit
     [Fact]
     public void Notices_are_bounded_not_said_twice_and_forgotten_after_a_while()
     {
-        Start(new() { NoticesMax = 3, NoticeAge = TimeSpan.FromMinutes(5) });
-        foreach (int number in new[] { 1, 2, 3, 4, 3 })
+        Start();
+        foreach (int number in Enumerable.Range(0, ProblemBoard.NoticesMax + 1).Append(2))
         {
-            Do(() => Events.Tell(new Notice($"notice {number}"), TestActor));
+            Do(() => Events.Tell(new Notice(DockerProblems.CheckFailed.Raise("", "notice", $"{number}")), TestActor));
         }
 
-        Assert.Equal(["notice 2", "notice 4", "notice 3"], Status.Notices.AsEnumerable());
-        Advance(TimeSpan.FromMinutes(5));
+        Assert.Equal(Enumerable.Range(3, ProblemBoard.NoticesMax - 2).Prepend(1).Append(2).Select(number => $"notice: {number}"), Status.Notices);
+        Advance(ProblemBoard.NoticeLifetime);
         Assert.Empty(Status.Notices);
     }
 }

@@ -10,7 +10,7 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
         _mirror.Observe([Mesh.Engine(EngineDemo, "mine")]);
         _mirror.Observe(Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo));
         MirrorStep.Evict path = Assert.IsType<MirrorStep.Evict>(Assert.Single(_mirror.Begin(Now)));
-        Assert.EndsWith("was being created here: use another subnet", path.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("was being created here: use another subnet", $"{path.Cause}: {path.Outcome}", StringComparison.Ordinal);
         _mirror.Failed(path, "it has active endpoints", Now);
         Assert.Contains(_mirror.Status(), status => status.Error.EndsWith(
             "was being created here: it must be removed from Docker on this host, but is in use: it has active endpoints", StringComparison.Ordinal));

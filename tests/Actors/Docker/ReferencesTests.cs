@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -12,6 +13,8 @@ public sealed class ReferencesTests : EngineTestKit
         Engine.Networks.Add(Mesh.Engine(Mesh.EngineId(Demo), "demo", Mesh.Net(7)));
         View = Mesh.Empty.With(Mesh.Network(Mesh.Net(7), "demo")).Bound(Mesh.EngineId(Demo), Mesh.Net(7));
     }
+
+    private IEnumerable<Problem> Broken => ProblemBoard.Of(Sys).Reported.Where(problem => problem.Type == DockerProblems.StaleReference);
 
     [Fact]
     public void Containers_that_do_not_run_are_told_by_id_by_name_and_by_label()
@@ -163,14 +166,14 @@ public sealed class ReferencesTests : EngineTestKit
         Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0);
         Engine.Refusals["reconnect a demo d"] = "invalid address 10.99.0.5";
         Start();
-        string problem = Assert.Single(Status.Broken);
+        string problem = Assert.Single(Broken).Message;
         Assert.Contains("container web refers to an old copy of network demo", problem);
         Assert.Contains("invalid address 10.99.0.5", problem);
 
         Engine.Containers.Clear();
         Engine.Emit(EngineEventKind.ContainerDestroyed, containerId: Mesh.EngineId('a'), time: 2);
         RunUntilIdle();
-        Assert.Empty(Status.Broken);
+        Assert.Empty(Broken);
     }
 
     [Fact]
@@ -178,11 +181,11 @@ public sealed class ReferencesTests : EngineTestKit
     {
         Break("invalid address 10.99.0.5");
         Start();
-        Assert.Single(Status.Broken);
+        Assert.Single(Broken);
 
         Engine.Containers[0] = Stopped('a', "web", "demo", Mesh.EngineId(Demo)) with { Running = true };
         List();
-        Assert.Empty(Status.Broken);
+        Assert.Empty(Broken);
     }
 
     [Fact]
@@ -192,7 +195,7 @@ public sealed class ReferencesTests : EngineTestKit
         Start();
         Engine.Containers.Clear();
         List();
-        Assert.Empty(Status.Broken);
+        Assert.Empty(Broken);
     }
 
     [Fact]
@@ -206,7 +209,7 @@ public sealed class ReferencesTests : EngineTestKit
         RunUntilIdle();
         Do(() => Engine.Release("reconnect a demo d"));
         RunUntilIdle();
-        Assert.Empty(Status.Broken);
+        Assert.Empty(Broken);
     }
 
     [Fact]

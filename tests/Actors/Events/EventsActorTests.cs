@@ -1,5 +1,7 @@
 using MeshNet.Actors.Events;
 using MeshNet.Actors.Tests.Driver;
+using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Tests.Events;
 
@@ -64,12 +66,12 @@ public sealed class EventsActorTests : ActorTestKit
     [Fact]
     public void A_conflict_is_told_when_it_comes_and_when_it_goes()
     {
-        See(Demo.View() with { Conflicts = ["demo is there twice"] });
-        Tells("conflict-began : demo is there twice");
-        See(Demo.View() with { Conflicts = ["demo is there twice", "so is other"] });
-        Tells("conflict-began : so is other");
+        See(Demo.View() with { Conflicts = [Conflict("demo", "demo is there twice")] });
+        Tells("conflict-began demo: demo is there twice");
+        See(Demo.View() with { Conflicts = [Conflict("demo", "demo is there twice"), Conflict("other", "so is other")] });
+        Tells("conflict-began other: so is other");
         See(Demo);
-        Tells("conflict-ended : demo is there twice", "conflict-ended : so is other");
+        Tells("conflict-ended demo: demo is there twice", "conflict-ended other: so is other");
     }
 
     [Fact]
@@ -116,11 +118,21 @@ public sealed class EventsActorTests : ActorTestKit
         Look(["the disk is full", "a veth is awaited"]);
         Tells();
         Look(["the disk is full"]);
-        Tells("problem-began : the disk is full");
+        Tells("problem-began disk: the disk is full");
         Look(["the disk is full"]);
         Tells();
         Look([]);
-        Tells("problem-ended : the disk is full");
+        Tells("problem-ended disk: the disk is full");
+    }
+
+    [Fact]
+    public void A_problem_has_its_code_and_a_new_wording_is_no_new_problem()
+    {
+        Look(["the disk is full"]);
+        Look(["the disk is read-only"]);
+        Assert.Equal("store-unwritable", Assert.Single(_journal.Take()).Code);
+        Look(["the disk is failing"]);
+        Tells();
     }
 
     [Fact]
@@ -164,7 +176,10 @@ public sealed class EventsActorTests : ActorTestKit
 
     private void See(MeshView view) => Publish(view);
 
-    private void Look(ImmutableArray<string> problems, EpochReport? epoch = null) => Publish(new HostSnapshot(problems, epoch));
+    private static Problem Conflict(string subject, string message) => new(ConflictProblems.NetworkName, subject, message, "");
+
+    private void Look(ImmutableArray<string> problems, EpochReport? epoch = null) =>
+        Publish(new HostSnapshot([.. problems.Select(text => MeshProblems.StoreUnwritable.Raise(text.Split(' ')[1], text))], epoch));
 
     private void Publish(object message) => Do(() => Sys.EventStream.Publish(message));
 

@@ -14,7 +14,7 @@ public sealed class EarlierDaemonTests
         StatusReport status = JsonSerializer.Deserialize("{}", ModelJson.Default.StatusReport)!;
 
         Assert.Equal(("", "", ""), (network.IPv6Subnet, endpoint.IPv6Address, status.Underlay));
-        Assert.Empty(status.MeshProblems);
+        Assert.Empty(status.ProblemDetails);
         Assert.Empty(status.Paths);
     }
 }

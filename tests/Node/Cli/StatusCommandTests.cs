@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Storage;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Tests.Cli;
 
@@ -47,15 +48,32 @@ public sealed class StatusCommandTests : IDisposable
         Assert.All(words, character => Assert.True(character is '\n' or (>= ' ' and <= '~')));
     }
 
+    [Fact]
+    public async Task Only_with_check_does_a_problem_change_the_exit_code()
+    {
+        string broken = JsonSerializer.Serialize(Report.With([MeshProblems.StoreUnwritable.Raise("", "the disk is full")]), ModelJson.Default.StatusReport);
+        string noticed = JsonSerializer.Serialize(Report.With([MeshProblems.RowDropped.Raise("", "log", "short")]), ModelJson.Default.StatusReport);
+        string earlier = JsonSerializer.Serialize(Report with { Problems = ["the disk is full"] }, ModelJson.Default.StatusReport);
+
+        Assert.Contains("problem:    the disk is full [store-unwritable]\n", await Print(broken), StringComparison.Ordinal);
+        Assert.Equal((1, 0, 1), ((await Run(broken, "--check")).Exit, (await Run(noticed, "--check")).Exit, (await Run(earlier, "--check", "--json")).Exit));
+    }
+
     private async Task<string> Print(string answer)
     {
-        string socket = Path.Combine(_directory.Path, "cli.sock");
+        (int exit, string output, string error) = await Run(answer);
+        Assert.Equal((0, ""), (exit, error));
+        return output;
+    }
+
+    private async Task<(int Exit, string Output, string Error)> Run(string answer, params string[] options)
+    {
+        string socket = Path.Combine(_directory.Path, Path.GetRandomFileName());
         await using ScriptedDaemon daemon = new(socket, new Dictionary<string, string> { ["/meshnet/status"] = answer });
         await daemon.StartAsync();
         StringWriter output = new();
         StringWriter error = new();
-        int exit = await CommandTree.Create().Parse(["status", "--socket", socket]).InvokeAsync(new() { Output = output, Error = error });
-        Assert.Equal((0, ""), (exit, error.ToString()));
-        return output.ToString();
+        int exit = await CommandTree.Create().Parse(["status", "--socket", socket, .. options]).InvokeAsync(new() { Output = output, Error = error });
+        return (exit, output.ToString(), error.ToString());
     }
 }

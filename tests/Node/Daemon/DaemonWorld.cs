@@ -26,6 +26,7 @@ using MeshNet.Node.Transport;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Node.Tests.Daemon;
 
@@ -274,8 +275,8 @@ internal sealed class NodeScript
         GetMembershipView => Members(),
         GetMembershipStatus => new SwimStatus(0, 1, 0, 0, 0, 0, 0, 0, 0),
         GetMeshView => new MeshView(1, new NodeId(1), ImmutableSortedDictionary<NodeId, NodeRecord>.Empty,
-            ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty, ["two networks clash"]),
-        GetGossipStatus => new GossipStatus(true, null, false, 0, 3, 4, null, []),
+            ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty, [new(ConflictProblems.NetworkName, "demo", "two networks clash", "")]),
+        GetGossipStatus => new GossipStatus(true, null, false, 0, 3, 4, null),
         GetEpoch => new EpochReport(1, [], []),
         GetKeyReport => new KeyReport(new KeyId(0, 5), "", TimeSpan.Zero, null, []),
         GetJoinSecret => new JoinSecret(new ClusterSecret(new byte[ClusterSecret.Length])),

@@ -21,7 +21,7 @@ public sealed class DescriptorBudgetTests
     public void A_problem_comes_before_the_descriptors_run_out()
     {
         Assert.Null(new DescriptorBudget(1000).Problem(open: 899));
-        Assert.Contains("LimitNOFILE=", new DescriptorBudget(1000).Problem(open: 900), StringComparison.Ordinal);
+        Assert.Contains("LimitNOFILE=", new DescriptorBudget(1000).Problem(open: 900)?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

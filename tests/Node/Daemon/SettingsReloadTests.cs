@@ -46,7 +46,7 @@ public sealed class SettingsReloadTests : IDisposable
         Assert.Equal((LogLevel.DebugLevel, 1400, "10.0.0.1:53"), (settings.LogLevel, settings.UnderlayMtu, settings.Dns.Upstreams[0].ToString()));
         Assert.Equal(1000, settings.GossipPort);
         Assert.Null(reload.Problem);
-        Assert.Contains("meshnet.gossip-port; run 'systemctl restart meshnet'", reload.Notice, StringComparison.Ordinal);
+        Assert.Contains("meshnet.gossip-port; run 'systemctl restart meshnet'", reload.Notice?.Message, StringComparison.Ordinal);
         Assert.Contains("applied: meshnet.dns.upstreams, meshnet.driver.underlay-mtu, meshnet.log-level", _log.ToString(), StringComparison.Ordinal);
 
         File.WriteAllText(ConfigFile, "meshnet.gossip-port = 1000");
@@ -63,12 +63,12 @@ public sealed class SettingsReloadTests : IDisposable
         reload.Run();
 
         Assert.Empty(_applied);
-        Assert.Contains("were not reloaded", reload.Problem, StringComparison.Ordinal);
-        Assert.Contains($"{ConfigFile}:2", reload.Problem, StringComparison.Ordinal);
+        Assert.Contains("were not reloaded", reload.Problem?.Message, StringComparison.Ordinal);
+        Assert.Contains($"{ConfigFile}:2", reload.Problem?.Message, StringComparison.Ordinal);
 
         File.Delete(ConfigFile);
         reload.Run();
-        Assert.Contains(ConfigFile, reload.Problem, StringComparison.Ordinal);
+        Assert.Contains(ConfigFile, reload.Problem?.Message, StringComparison.Ordinal);
 
         File.WriteAllText(ConfigFile, "meshnet.gossip-port = 1000");
         reload.Run();
@@ -81,7 +81,7 @@ public sealed class SettingsReloadTests : IDisposable
         SettingsReload reload = Started();
         File.WriteAllText(ConfigFile, "meshnet { gossip-port = 1000, advertise = \"2001:db8::1\" }");
         reload.Run();
-        Assert.Contains("meshnet.advertise", reload.Notice, StringComparison.Ordinal);
+        Assert.Contains("meshnet.advertise", reload.Notice?.Message, StringComparison.Ordinal);
         Assert.Null(_applied[^1].Advertise);
 
         File.WriteAllText(ConfigFile, "meshnet { gossip-port = 1000, advertise = 192.0.2.1 }");
@@ -115,7 +115,7 @@ public sealed class SettingsReloadTests : IDisposable
         File.WriteAllText(ConfigFile, "meshnet { gossip-port = 1000, log-level = debug }");
 
         reload.Run();
-        Assert.Contains("could not be applied", reload.Problem, StringComparison.Ordinal);
+        Assert.Contains("could not be applied", reload.Problem?.Message, StringComparison.Ordinal);
         Assert.Contains("could not be applied", _log.ToString(), StringComparison.Ordinal);
 
         fails = false;

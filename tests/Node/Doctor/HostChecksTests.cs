@@ -1,5 +1,6 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Tests.Doctor;
 
@@ -55,7 +56,9 @@ public sealed class HostChecksTests
         Assert.Contains("UDP 7947 from this host does not arrive at node2", What(AllOpen with { DatagramOut = false }), StringComparison.Ordinal);
         Assert.Contains("UDP 7948 from node2, which carries the containers' packets, does not arrive here", What(AllOpen with { VxlanIn = false }), StringComparison.Ordinal);
         Assert.Contains("UDP 7948 from this host, which carries the containers' packets, does not arrive at node2", What(AllOpen with { VxlanOut = false }), StringComparison.Ordinal);
-        Assert.Empty(HostChecks.Paths([Good with { Paths = AllOpen with { Stream = false, VxlanIn = false } }], Ports).Findings);
+        Finding untested = Assert.Single(HostChecks.Paths([Good with { Paths = AllOpen with { Stream = false, VxlanIn = false } }], Ports).Findings);
+        Assert.True(untested.IsHarmless);
+        Assert.Contains("not fully tested", untested.What, StringComparison.Ordinal);
 
         static string What(PathRow paths) => Only(HostChecks.Paths([Good with { Paths = paths }], Ports)).What;
     }
@@ -98,8 +101,27 @@ public sealed class HostChecksTests
     [Fact]
     public void What_the_daemon_calls_a_problem_is_one()
     {
-        Assert.True(HostChecks.Status("ready", []).IsHealthy);
-        Assert.False(HostChecks.Status("ready", ["the disk is full"]).IsHealthy);
+        Assert.True(HostChecks.Status("ready", [], []).IsHealthy);
+        Assert.False(HostChecks.Status("ready", [ProblemDetail.OfText("the disk is full")], []).IsHealthy);
+    }
+
+    [Fact]
+    public void Only_a_remedy_that_the_daemon_sent_as_a_command_is_one()
+    {
+        Assert.Equal("", Only(HostChecks.Status("ready", [ProblemDetail.OfText("container a: run 'docker rm a'")], [])).Command);
+        Finding finding = Only(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", "node2", "192.0.2.2"))], []));
+        Assert.Equal(("host-unreachable", "meshnet doctor", "meshnet doctor"), (finding.Code, finding.Repair, finding.Command));
+    }
+
+    [Fact]
+    public void A_host_that_is_off_is_one_finding_and_no_firewall_is_blamed()
+    {
+        Diagnosis paths = HostChecks.Paths([Good with { Status = "dead", StreamRefusal = "no answer", PacketBytesMax = 0, IsReachableInTunnel = false }], Ports);
+
+        Finding finding = Only(paths);
+        Assert.Contains("it is off or cut off", finding.What, StringComparison.Ordinal);
+        Assert.DoesNotContain("firewall", finding.What + finding.Repair, StringComparison.Ordinal);
+        Assert.Empty(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", "node2", "192.0.2.2"))], paths.Findings).Findings);
     }
 
     private static Finding Only(Diagnosis diagnosis)

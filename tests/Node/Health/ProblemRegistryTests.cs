@@ -28,7 +28,7 @@ public sealed class ProblemRegistryTests
     public void Every_type_has_a_code_a_remedy_and_help() => Assert.All(ProblemRegistry.Types, type =>
     {
         Assert.Matches("^[a-z][a-z0-9]*(-[a-z0-9]+)+$", type.Code);
-        Assert.NotEmpty(type.Remedy);
+        Assert.True(type.Remedy.Length > 0 || type.Severity == Severity.Notice, $"{type.Code} has no remedy");
         Assert.EndsWith(".", type.Help, StringComparison.Ordinal);
     });
 }

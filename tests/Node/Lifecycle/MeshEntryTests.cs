@@ -220,7 +220,7 @@ public sealed class MeshEntryTests : DaemonTest
         await _world.AssertNothingIsLeftAsync(daemon);
     }
 
-    private void NotSynced() => _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, null, false, 0, 0, 0, null, []);
+    private void NotSynced() => _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, null, false, 0, 0, 0, null);
 
     private void FailAt(string step)
     {

@@ -54,10 +54,10 @@ public sealed class NodeDaemonTests : DaemonTest
     {
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
-        _world.Node.Answers[typeof(CloseNetwork)] = () => new Refused("network demo not found", IsAbsent: true);
+        _world.Node.Answers[typeof(CloseNetwork)] = () => new Refused("network demo not found", RefusalCode.NotFound);
         ControlException failure = await Assert.ThrowsAsync<ControlException>(() => daemon.AskAsync<Acknowledged>(new CloseNetwork("demo"), default));
 
-        Assert.Equal((404, "network demo not found"), (failure.Status, failure.Message));
+        Assert.Equal((404, "network demo not found", RefusalCode.NotFound), (failure.Status, failure.Message, failure.Code));
     }
 
     /// <summary>Containers start meanwhile.</summary>
@@ -100,9 +100,9 @@ public sealed class NodeDaemonTests : DaemonTest
         StatusReport status = await daemon.StatusAsync(default);
 
         Assert.Equal(("ready", 1, "not known"), (status.State, status.NodesAlive, status.Docker));
-        Assert.StartsWith("the Docker watcher did not respond within 3 s: ", status.Problems[0], StringComparison.Ordinal);
-        Assert.StartsWith("the driver did not respond within 3 s: ", status.Problems[1], StringComparison.Ordinal);
-        Assert.Equal("two networks clash", status.Problems[2]);
+        Assert.StartsWith("the Docker watcher, the driver did not respond within 3 s: ", status.Problems[0], StringComparison.Ordinal);
+        Assert.Equal("two networks clash", status.Problems[1]);
+        Assert.Equal(["daemon-stuck", "network-name-conflict"], status.ProblemDetails.Select(problem => problem.Code));
         Assert.Equal((3, 11), (status.Counters["logs"], status.Counters["dns-queries"]));
         Assert.DoesNotContain("kernel-repairs", status.Counters.Keys);
         await daemon.DisposeAsync();
@@ -122,7 +122,8 @@ public sealed class NodeDaemonTests : DaemonTest
         StatusReport status = await daemon.StatusAsync(default);
 
         Assert.Equal("not answering", status.State);
-        Assert.Equal(4, status.Problems.Count(problem => problem.Contains("did not respond", StringComparison.Ordinal)));
+        Assert.StartsWith(
+            "the epoch service, the gossip actor, the membership actor, the mesh state did not respond", Assert.Single(status.Problems), StringComparison.Ordinal);
         Assert.Equal("version 29.1", status.Docker);
         await daemon.DisposeAsync();
     }

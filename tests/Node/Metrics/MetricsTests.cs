@@ -46,6 +46,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
 
         Assert.Contains("\nmeshnet_ready{} 0\n", page, StringComparison.Ordinal);
         Assert.Contains("\nmeshnet_problems{} 1\n", page, StringComparison.Ordinal);
+        Assert.Contains("\nmeshnet_problems_by_code{code=\"not-in-mesh\",severity=\"critical\"} 1\n", page, StringComparison.Ordinal);
         Assert.DoesNotContain("meshnet_members", page, StringComparison.Ordinal);
     }
 
@@ -107,7 +108,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         {
             Traffic = ImmutableSortedDictionary<WireType, Traffic>.Empty.Add(WireType.Push, new(1, 100, 2, 200)),
         };
-        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(true, null, false, 0, 3, 4, null, [])
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(true, null, false, 0, 3, 4, null)
         {
             Addresses = [new AddressUse("demo", 1, 2, 3, 248)],
         };

@@ -34,6 +34,9 @@ public sealed class ReferencePageTests
             LabelNames.All.Select(label => new[] { $"`{label.Name}`", $"`{label.Example}`", label.Description, LabelNames.IsForJoining(label.Name) ? "no" : "yes" })));
 
     [Fact]
+    public void The_problems_pages_are_current() => Assert.All(ProblemsReference.Pages, page => ReferencePage.Check(page, ProblemsReference.Of(page)));
+
+    [Fact]
     public void The_http_page_is_current()
     {
         using JsonDocument openApi = JsonDocument.Parse(OpenApiFile.Text);

@@ -115,7 +115,7 @@ public sealed class Keys_change
         KeyReport report = cluster.Ask<KeyReport>(0, GetKeyReport.Instance);
         Assert.Equal(KeyProgress.LeftOut, report.Hosts.Single(host => host.Node == cluster.Nodes[joiner]).Progress);
         Assert.StartsWith(
-            "the mesh's key was rotated without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Error, StringComparison.Ordinal);
+            "the mesh's key was rotated without this host", cluster.Ask<KeyReport>(joiner, GetKeyReport.Instance).Error?.Message, StringComparison.Ordinal);
         Assert.All([0, 1, 2], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Primary.Stamp: 1 }));
     }
 
@@ -135,7 +135,7 @@ public sealed class Keys_change
         Assert.Null(cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error);
         cluster.Pass(Soon);
         cluster.Machine(2).Refused(cluster.Now);
-        Assert.StartsWith("the mesh's key was rotated without this host", cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error, StringComparison.Ordinal);
+        Assert.StartsWith("the mesh's key was rotated without this host", cluster.Ask<KeyReport>(2, GetKeyReport.Instance).Error?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

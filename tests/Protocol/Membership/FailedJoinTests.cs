@@ -64,7 +64,7 @@ public sealed class FailedJoinTests
         cluster.RunFor(Over);
 
         Assert.Contains("knows 2 hosts, which is the limit", Failure(joiner), StringComparison.Ordinal);
-        Assert.Contains("is not accepted", Assert.Single(cluster.Nodes[0].View.Problems), StringComparison.Ordinal);
+        Assert.Contains("is not accepted", Assert.Single(cluster.Nodes[0].View.Problems).Message, StringComparison.Ordinal);
     }
 
     private static string Failure(SwimNode node) => node.Events.OfType<MembershipEvent.JoinFailed>().Single().Reason;

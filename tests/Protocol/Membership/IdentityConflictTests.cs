@@ -20,7 +20,7 @@ public sealed class IdentityConflictTests
         cluster.RunFor(TimeSpan.FromMinutes(1));
 
         AssertIsContained(cluster, original, clone);
-        string problem = Assert.Single(original.View.Problems);
+        string problem = Assert.Single(original.View.Problems).Message;
         Assert.All(["two machines use host id", $"{original.Address}", $"{CloneAddress}"], part => Assert.Contains(part, problem, StringComparison.Ordinal));
 
         clone.Crash();

@@ -86,7 +86,7 @@ public sealed class Bad_records_stop_no_host
 
         RestartWith(new(Buckets.Log, LogRows.Key(entry.Key), LogRows.Value(entry)));
 
-        Assert.Contains("of host1 cannot be read", Assert.Single(_cluster.Machine(0).Unreadable), StringComparison.Ordinal);
+        Assert.Contains("of host1 cannot be read", Assert.Single(_cluster.Machine(0).Unreadable).Message, StringComparison.Ordinal);
         AssertContainersStart();
     }
 

@@ -46,7 +46,7 @@ public sealed class Encrypted_networks
         Run(1, revision);
 
         Assert.StartsWith("host host2 runs an earlier version of MeshNet", Refusal(0), StringComparison.Ordinal);
-        Assert.Matches("host2 .*payroll.* is not encrypted", Assert.Single(Encryption.Problems(_cluster.Machine(0).View)));
+        Assert.Matches("host2 .*payroll.* is not encrypted", Assert.Single(Encryption.Problems(_cluster.Machine(0).View)).Message);
         Run(1, ProtocolRevision.SyntheticNonces);
         Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
     }
@@ -111,7 +111,7 @@ public sealed class Encrypted_networks
         foreach (MeshView view in new[] { _cluster.Machine(0).View, _cluster.Machine(1).View })
         {
             Assert.All(made, id => Assert.Equal(id != made[encrypting], view.Networks[id].NameLoses));
-            Assert.Equal(2, view.Conflicts.Count(conflict => conflict.Contains($" on host{2 - encrypting}", StringComparison.Ordinal)));
+            Assert.Equal(2, view.Conflicts.Count(conflict => conflict.Message.Contains($" on host{2 - encrypting}", StringComparison.Ordinal)));
         }
     }
 

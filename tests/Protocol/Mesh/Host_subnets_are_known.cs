@@ -48,7 +48,7 @@ public sealed class Host_subnets_are_known
         Describe(1, ("10.61.0.0/16", "interface wg0"));
         Assert.StartsWith(
             "network demo (10.61.0.0/24) overlaps 10.61.0.0/16 of interface wg0 on this host",
-            Assert.Single(_cluster.Machine(1).View.Conflicts),
+            Assert.Single(_cluster.Machine(1).View.Conflicts).Message,
             StringComparison.Ordinal);
         Assert.Empty(_cluster.Machine(0).View.Conflicts);
         Describe(1);
@@ -95,7 +95,7 @@ public sealed class Host_subnets_are_known
         DescribeIpv6("fd00:8::/48", "interface wg0");
         Assert.StartsWith(
             "network demo (fd00:8::/64) overlaps fd00:8::/48 of interface wg0 on this host",
-            Assert.Single(_cluster.Machine(1).View.Conflicts),
+            Assert.Single(_cluster.Machine(1).View.Conflicts).Message,
             StringComparison.Ordinal);
         Assert.Empty(_cluster.Machine(0).View.Conflicts);
     }

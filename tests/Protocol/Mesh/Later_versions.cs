@@ -35,7 +35,7 @@ public sealed class Later_versions
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
         Assert.All(Enumerable.Range(0, _cluster.Nodes.Count), i => Assert.Equal([0xFF], _cluster.Machine(i).Replicas.Log(Later)?.Entry(RecordKey.Network(_network))?.Value));
-        Assert.Contains("of later cannot be read", Assert.Single(_cluster.Machine(2).Unreadable), StringComparison.Ordinal);
+        Assert.Contains("of later cannot be read", Assert.Single(_cluster.Machine(2).Unreadable).Message, StringComparison.Ordinal);
     }
 
     [Fact]

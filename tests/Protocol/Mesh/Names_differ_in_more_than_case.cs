@@ -55,6 +55,6 @@ public sealed class Names_differ_in_more_than_case
         EndpointView[] both = [.. _cluster.Machine(1).View.Networks[id].Endpoints.Values.Where(endpoint => endpoint.Record.Name is "Db" or "dB")];
         Assert.Equal(2, both.Length);
         Assert.NotEqual(both[0].NameLoses, both[1].NameLoses);
-        Assert.Single(_cluster.Machine(3).View.Conflicts, sentence => sentence.Contains("cannot be reached by its name", StringComparison.Ordinal));
+        Assert.Single(_cluster.Machine(3).View.Conflicts, conflict => conflict.Message.Contains("cannot be reached by its name", StringComparison.Ordinal));
     }
 }

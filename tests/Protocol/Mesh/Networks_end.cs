@@ -33,8 +33,8 @@ public sealed class Networks_end
     public void What_is_asked_of_a_network_that_is_not_there_is_refused_as_such()
     {
         StateMachineCluster cluster = new(1);
-        Assert.True(cluster.Ask<Refused>(0, new CloseNetwork("demo")).IsAbsent);
-        Assert.True(cluster.Ask<Refused>(0, new GetAddressSpace("demo")).IsAbsent);
+        Assert.Equal(RefusalCode.NotFound, cluster.Ask<Refused>(0, new CloseNetwork("demo")).Code);
+        Assert.Equal(RefusalCode.NotFound, cluster.Ask<Refused>(0, new GetAddressSpace("demo")).Code);
     }
 
     /// <summary>dockerd hides a network that it removes from its lists before it tells the driver.</summary>

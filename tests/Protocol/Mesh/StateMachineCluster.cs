@@ -336,6 +336,9 @@ internal sealed class StateMachineCluster
                 case Effect.Tell tell:
                     Told.Add((node, tell.Text));
                     break;
+                case Effect.Announce announce:
+                    Told.Add((node, announce.Notice.Message));
+                    break;
                 case Effect.Spread spread:
                     Spread.Add((node, spread.After));
                     break;

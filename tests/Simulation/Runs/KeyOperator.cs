@@ -15,7 +15,7 @@ internal sealed class KeyOperator(World world, Workload workload)
     {
         foreach (Host host in world.Members.Where(host => host.Parts is not null).ToArray())
         {
-            string advice = Report(host).Error ?? "";
+            string advice = Report(host).Error?.Message ?? "";
             if (advice.Contains("meshnet reset --force", StringComparison.Ordinal) || (advice.Length > 0 && NeverGotState(host)))
             {
                 // The machine is set up anew, and what it was ends.

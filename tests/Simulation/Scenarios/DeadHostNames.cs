@@ -53,7 +53,7 @@ internal static class DeadHostNames
         stage.Until(Bound, stage.FindStranger);
         Stage.Require(stage.Hosts.All(host => Endpoint(host, former.Container).NameLoses), "R16", "the name has gone back to the host that returned");
         Stage.Require(
-            Stage.View(former.Host).Conflicts.Any(conflict => conflict.Contains("container db ", StringComparison.Ordinal)),
+            Stage.View(former.Host).Conflicts.Any(conflict => conflict.Message.Contains("container db ", StringComparison.Ordinal)),
             "R16",
             $"{former.Host.Name} does not report the conflict");
         stage.Remove(former.Host, former.Container);

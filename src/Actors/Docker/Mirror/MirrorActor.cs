@@ -1,3 +1,4 @@
+using MeshNet.Actors.Health;
 using MeshNet.Actors.HostSubnets;
 
 namespace MeshNet.Actors.Docker.Mirror;
@@ -11,6 +12,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
     private readonly NetworkMirror _mirror;
+    private readonly ProblemReporter _problems = new(Context.System);
     private bool _away = true;
 
     /// <summary>The engine supports no network plugins (Podman).</summary>
@@ -63,6 +65,8 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         _mesh.Mesh.Tell(GetMeshView.Instance);
     }
 
+    protected override void PostStop() => _problems.Clear();
+
     private void OnView(MeshView view)
     {
         if (_mirror.HasRelevantChange(view))
@@ -90,6 +94,8 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
                 Timers.StartSingleTimer(RetryTimer, new Retry(), next - Now);
             }
         }
+
+        _problems.Report(_away || _lacksPlugins ? [] : _mirror.Problems);
         Context.Parent.Tell(_mirror.Report());
     }
 
@@ -155,12 +161,11 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     {
         if (step is MirrorStep.Discard discard)
         {
-            Context.Parent.Tell(new Notice(
-                $"network {discard.Name}, which was created on this host, was removed from Docker again: {discard.Reason}"));
+            Context.Parent.Tell(new Notice(DockerProblems.NetworkDiscarded.Raise(discard.Name, discard.Name, discard.Reason)));
         }
-        if (step is MirrorStep.Evict path)
+        if (step is MirrorStep.Evict evict)
         {
-            Context.Parent.Tell(new Notice(path.Reason));
+            Context.Parent.Tell(new Notice(DockerProblems.NetworkEvicted.Raise(evict.Name, evict.Cause, evict.Outcome)));
         }
 
         _mirror.Succeeded(step);

@@ -17,21 +17,21 @@ public abstract record MirrorStep
 
     internal static string KeyOf(string engineNetworkId) => $"engine {engineNetworkId}";
 
-    /// <summary>The error message for a failure of this step.</summary>
+    /// <summary>The problem that a failure of this step amounts to.</summary>
     /// <param name="namesake">A network of another driver with the same name.</param>
-    internal string FailureMessage(string reason, EngineNetwork? namesake) => this switch
+    internal Problem Failure(string reason, EngineNetwork? namesake) => this switch
     {
-        Create when namesake is { } other =>
-            $"network {Name} is missing in Docker on this host, because a network with driver {other.Driver} has that name: "
-            + $"remove that one with 'docker network rm {other.Id[..12]}', or the mesh's with 'meshnet network rm {ShellCommand.Word(Name)}'",
-        Create => $"network {Name} cannot be created in Docker on this host: {reason}",
-        Remove => $"network {Name} was deleted but still exists in Docker on this host: {reason}",
-        Evict path => $"{path.Cause}: it must be removed from Docker on this host, but is in use: {reason}",
-        Discard(_, var conflict) => $"network {Name} on this host is not part of the mesh: {conflict}. "
-            + $"It cannot be removed, because it is in use: {reason}",
-        RegisterIpamOnly => $"network {Name} on this host gets no addresses from meshnet: {reason}",
-        _ => $"network {Name} on this host is not part of the mesh: {reason}",
+        Create when namesake is { } other => DockerProblems.NetworkNameTaken.Raise(Name, Name, other.Driver, ShortId(other), ShellCommand.Word(Name)),
+        Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, Name, reason, ShortId(engine)),
+        Evict(var engine, var cause, _) => DockerProblems.NetworkNotEvicted.Raise(Name, cause, reason, ShortId(engine)),
+        Discard(var engine, var conflict) => DockerProblems.NetworkStray.Raise(Name, Name, $"{conflict}. It cannot be removed, because it is in use: {reason}", ShortId(engine)),
+        RegisterIpamOnly(var engine) => DockerProblems.IpamRefused.Raise(Name, Name, reason, ShortId(engine)),
+        Announce(var engine) => DockerProblems.NetworkStray.Raise(Name, Name, reason, ShortId(engine)),
+        Rebind(var engine, _) => DockerProblems.NetworkStray.Raise(Name, Name, reason, ShortId(engine)),
+        _ => DockerProblems.NetworkRefused.Raise(Name, Name, reason),
     };
+
+    private static string ShortId(EngineNetwork network) => EndpointRecord.ShortId(network.Id);
 
     /// <summary>Create the mesh's network in the engine.</summary>
     public sealed record Create(NetworkId Network, EngineNetworkSpec Spec) : MirrorStep
@@ -54,9 +54,6 @@ public abstract record MirrorStep
     /// <param name="Outcome">The consequence, reported afterwards.</param>
     public sealed record Evict(EngineNetwork Engine, string Cause, string Outcome) : MirrorStep
     {
-        /// <summary>What is reported when it is done.</summary>
-        public string Reason => $"{Cause}: {Outcome}";
-
         public override string Key => KeyOf(Engine.Id);
 
         public override string Name => Engine.Name;

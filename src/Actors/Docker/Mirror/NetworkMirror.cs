@@ -11,6 +11,9 @@ namespace MeshNet.Actors.Docker.Mirror;
 /// <remarks>Pure: takes views, lists and results of steps, gives steps.</remarks>
 public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage = Sabotage.None)
 {
+    /// <summary>A host that joins a large mesh lacks thousands of networks at first.</summary>
+    private const int MissingReportedMax = 8;
+
     private readonly SortedDictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 
     /// <summary>User-created networks that lost a name race, by engine id, with the mesh's message.</summary>
@@ -26,6 +29,13 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         .Where(attempt => attempt.Running is null)
         .Select(attempt => (TimeSpan?)attempt.NotBefore)
         .Min();
+
+    /// <summary>The failed steps, and the networks that the engine lacks although no step has failed.</summary>
+    public IEnumerable<Problem> Problems => _attempts.Values.Select(attempt => attempt.Problem).OfType<Problem>().Concat(
+        from id in _state.Unbound.Take(MissingReportedMax)
+        let name = _state.View!.Networks[id].Record.Name
+        where _attempts.GetValueOrDefault(MirrorStep.KeyOf(id))?.Problem is null && !_state.EngineNamed(name).Any(engine => engine.Driver == EngineNames.Driver)
+        select DockerProblems.NetworkMissing.Raise(name, name));
 
     public void Observe(MeshView view) => _state = _state.With(view);
 
@@ -168,7 +178,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         }
 
         attempt.Failures++;
-        attempt.Error = step.FailureMessage(reason, Namesake(step.Name));
+        attempt.Problem = step.Failure(reason, Namesake(step.Name));
         attempt.NotBefore = now + retry.After(attempt.Failures);
         attempt.Running = null;
     }
@@ -178,7 +188,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
 
     internal MirrorReport Report() => new(
         _state,
-        _attempts.Where(entry => entry.Value.Error.Length > 0).ToImmutableSortedDictionary(entry => entry.Key, entry => entry.Value.Error, StringComparer.Ordinal));
+        _attempts.Where(entry => entry.Value.Problem is not null).ToImmutableSortedDictionary(entry => entry.Key, entry => entry.Value.Problem!.Message, StringComparer.Ordinal));
 
     /// <summary>
     /// During a partition, hosts may have created two networks with the same subnet. Docker's pool request carries no network name, so creating both at once could mix
@@ -296,6 +306,6 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
 
         public TimeSpan NotBefore { get; set; }
 
-        public string Error { get; set; } = "";
+        public Problem? Problem { get; set; }
     }
 }

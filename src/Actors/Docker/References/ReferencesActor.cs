@@ -1,3 +1,5 @@
+using MeshNet.Actors.Health;
+
 namespace MeshNet.Actors.Docker.References;
 
 /// <summary>
@@ -23,7 +25,8 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
     /// <summary>Containers with an unconfirmed repair attempt. They are retried after the next listing.</summary>
     private readonly SortedSet<string> _tried = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, string> _problems = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Problem> _problems = new(StringComparer.Ordinal);
+    private readonly ProblemReporter _reporter = new(Context.System);
     private MeshView? _view;
 
     /// <summary>When the last listing began; null before the first.</summary>
@@ -56,6 +59,8 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         Context.System.EventStream.Subscribe<MeshView>(Self);
         _mesh.Mesh.Tell(GetMeshView.Instance);
     }
+
+    protected override void PostStop() => _reporter.Clear();
 
     private void OnListed(EngineListed listed)
     {
@@ -242,22 +247,18 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         string names = string.Join(", ", broken.Select(one => one.Present.Name));
         Await(
             RepairAsync(container, broken),
-            message => new Repaired(container.Id, message, ""),
-            failure => new Repaired(
-                container.Id,
-                "",
-                $"container {container.Name} refers to an old copy of network {names}, which Docker has since recreated, and cannot be "
-                    + $"connected to the current one: {failure.Message}. Remove the container and create it again"));
+            notice => new Repaired(container.Id, notice, Failure: null),
+            failure => new Repaired(container.Id, Notice: null, DockerProblems.StaleReference.Raise(container.Name, container.Name, names, failure.Message)));
     }
 
     /// <summary>Inspects again before changing anything, because the references may be stale.</summary>
-    private async Task<string> RepairAsync(
+    private async Task<Problem?> RepairAsync(
         EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
     {
         EngineContainerDetails? details = await _engine.InspectContainerAsync(container.Id, CancellationToken.None);
         if (details is null or { Running: true })
         {
-            return "";
+            return null;
         }
 
         bool isReconnected = false;
@@ -272,18 +273,16 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
         if (!isReconnected)
         {
-            return "";
+            return null;
         }
 
-        string message = $"container {container.Name} referred to an old copy of a recreated network and was reconnected: "
-            + "it can be started";
         if (details.NeverRan || details.RestartPolicy is not ("always" or "unless-stopped") || details.StartError.Length == 0)
         {
-            return message;
+            return DockerProblems.Reconnected.Raise(container.Name, container.Name, "");
         }
 
         await _engine.StartContainerAsync(container.Id, CancellationToken.None);
-        return $"{message}, and has been, because its restart policy asks for it";
+        return DockerProblems.Reconnected.Raise(container.Name, container.Name, ", and has been, because its restart policy asks for it");
     }
 
     private void OnRepaired(Repaired repaired)
@@ -294,28 +293,25 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
             return;
         }
 
-        if (repaired.Message.Length > 0)
+        if (repaired.Notice is { } notice)
         {
-            Context.Parent.Tell(new Notice(repaired.Message));
+            Context.Parent.Tell(new Notice(notice));
             LookUp(repaired.Id);
         }
-        else if (repaired.Problem.Length > 0)
+        else if (repaired.Failure is { } failure)
         {
-            _problems[repaired.Id] = repaired.Problem;
+            _problems[repaired.Id] = failure;
             ReportProblems();
         }
     }
 
-    private void ReportProblems() => Context.Parent.Tell(new ReferenceProblems([.. _problems.Values]));
+    private void ReportProblems() => _reporter.Report(_problems.Values);
 
     private sealed record Seen(string Id, EngineContainer? Container, TimeSpan Began);
 
     private sealed record NetworkSeen(EngineNetwork? Network);
 
-    private sealed record Repaired(string Id, string Message, string Problem);
+    private sealed record Repaired(string Id, Problem? Notice, Problem? Failure);
 
     private sealed record CheckSuspects;
 }
-
-/// <summary>To the parent: one message per container whose references could not be repaired.</summary>
-internal sealed record ReferenceProblems(ImmutableArray<string> Sentences);

@@ -107,7 +107,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
                 // A starting container cannot be inspected, so report that only if it persists.
                 if (outcome.Seen || failures == QuietFailures)
                 {
-                    Context.Parent.Tell(new Notice(outcome.Message));
+                    Context.Parent.Tell(new Notice(outcome.Notice!));
                 }
 
                 continue;
@@ -116,7 +116,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             _failures.Remove(outcome.Id);
             if (outcome.Seen)
             {
-                Context.Parent.Tell(new Notice(outcome.Message));
+                Context.Parent.Tell(new Notice(outcome.Notice!));
             }
             else if (!outcome.MayRestart)
             {
@@ -135,7 +135,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             _failures[id] = _failures.GetValueOrDefault(id) + 1;
         }
 
-        Context.Parent.Tell(new Notice($"could not check for containers that Docker failed to restart: {failed.Reason}"));
+        Context.Parent.Tell(new Notice(DockerProblems.CheckFailed.Raise("", "could not check for containers that Docker failed to restart", failed.Reason)));
         Repeat();
     }
 
@@ -159,7 +159,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             {
                 outcomes.Add(failure is not null ? NotStarted(id, id, seen: false, failure)
                     : details is { Running: false } && FailedForTheNetwork(details) ? await StartAsync(details)
-                    : new(id, Failed: false, Seen: false, "") { MayRestart = details is not null && IsRestarted(details) });
+                    : new(id, Failed: false, Seen: false, Notice: null) { MayRestart = details is not null && IsRestarted(details) });
             }
         }
 
@@ -183,8 +183,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         try
         {
             await _engine.StartContainerAsync(container.Id, CancellationToken.None);
-            return new(
-                container.Id, Failed: false, Seen: true, $"container {container.Name} was started, after Docker's own attempt had failed ({container.StartError})");
+            return new(container.Id, Failed: false, Seen: true, DockerProblems.Revived.Raise(container.Name, container.Name, container.StartError));
         }
         catch (EngineException failure)
         {
@@ -193,7 +192,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     }
 
     private static Outcome NotStarted(string id, string name, bool seen, EngineException failure) =>
-        new(id, Failed: true, seen, $"container {name} may need to be running, but could not be started: {failure.Message}");
+        new(id, Failed: true, seen, DockerProblems.NotRevived.Raise(name, name, failure.Message));
 
     /// <summary>Docker keeps the error of the last failed start; a container that a user stopped, or that simply ended, has none.</summary>
     private static bool FailedForTheNetwork(EngineContainerDetails container) =>
@@ -207,7 +206,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
 
     private static bool IsRestarted(EngineContainerDetails container) => container.RestartPolicy is "always" or "unless-stopped" or "on-failure";
 
-    private sealed record Outcome(string Id, bool Failed, bool Seen, string Message)
+    private sealed record Outcome(string Id, bool Failed, bool Seen, Problem? Notice)
     {
         /// <summary>Docker may still try to restart it, and fail.</summary>
         public bool MayRestart { get; init; }

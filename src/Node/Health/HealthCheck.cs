@@ -1,0 +1,67 @@
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
+using MeshNet.Linux.Host;
+using MeshNet.Node.Api;
+using MeshNet.Node.Daemon;
+using MeshNet.Node.Lifecycle;
+using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Node.Health;
+
+/// <summary>
+/// Lists a daemon's problems. Most parts report theirs as they arise; this adds those that are polled, because they follow from the replicated state, which changes far
+/// more often than it is looked at, or from a part that cannot speak for itself, such as a stuck actor.
+/// </summary>
+internal sealed class HealthCheck(DaemonContext context)
+{
+    private readonly ProblemReporter _polled = new(context.System);
+
+    /// <param name="answers">Null while this host is in no mesh.</param>
+    /// <returns>The problems and notices to show.</returns>
+    public ImmutableArray<Problem> Run(ActorAnswers? answers, IEnumerable<Problem> uncoded)
+    {
+        Problem?[] daemon =
+        [
+            context.Reload.Problem, context.Reload.Notice, context.Port.Problem, context.Failures?.Problem, DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()),
+        ];
+        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).Concat(uncoded).OfType<Problem>());
+        return ProblemFilter.Shown(ProblemBoard.Of(context.System), ProblemRegistry.Causes);
+    }
+
+    private IEnumerable<Problem?> InMesh(ActorAnswers answers) =>
+    [
+        answers.Missing.IsEmpty
+            ? null
+            : DaemonProblems.Stuck.Raise("", Printable.List(answers.Missing), context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture)),
+        .. answers.Gossip is { } gossip ? OfStore(gossip) : [],
+        .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
+        .. answers.View is { } view ? OfView(view) : [],
+        .. answers.Key is { } key ? Rows.Key(key).Problems() : [],
+        answers.Key?.Error,
+    ];
+
+    private static IEnumerable<Problem?> OfStore(GossipStatus gossip) =>
+    [
+        gossip.Quarantine is { } reason ? (gossip.Removed ? MeshProblems.Removed : MeshProblems.Quarantined).Raise("", reason) : null,
+        gossip.StoreError is { } error ? MeshProblems.StoreUnwritable.Raise("", error) : null,
+        .. gossip.Unreadable,
+    ];
+
+    private static IEnumerable<Problem?> OfEpoch(EpochReport epoch, MembershipView members) =>
+    [
+        .. Rows.Epoch(epoch).Removals.Where(removal => !removal.Settled).Select(removal => EpochProblems.RemovalPending.Raise(removal.Name, removal.Describe())),
+        epoch.Voters.Any(voter => members.Members.GetValueOrDefault(voter) is { Status: not MemberStatus.Left }) ? null : EpochProblems.NoVoters.Raise(""),
+    ];
+
+    private IEnumerable<Problem> OfView(MeshView view) =>
+    [
+        .. view.Conflicts,
+        .. Encryption.Problems(view),
+        .. StoredOptions.Notices(view.Networks.Values),
+        .. from network in view.Networks.Values
+           where context.Settings.Mesh.EncryptsAll && !network.IsEncrypted && !network.Closing
+           select EncryptionProblems.NetworkUnencrypted.Raise(network.Record.Name, network.Record.Name),
+    ];
+}

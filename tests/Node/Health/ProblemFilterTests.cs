@@ -1,0 +1,65 @@
+using Akka.Actor;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Health;
+using MeshNet.Node.Health;
+using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Mesh;
+
+namespace MeshNet.Node.Tests.Health;
+
+public sealed class ProblemFilterTests : IDisposable
+{
+    private readonly ActorSystem _system = ActorSystem.Create("filter");
+
+    public void Dispose() => _system.Dispose();
+
+    [Fact]
+    public void A_problem_shows_only_after_its_delay() =>
+        Assert.Equal(["host-unreachable b"], Shown((MemberProblems.Unreachable with { Delay = TimeSpan.FromHours(1) }).Raise("a", "a", ""), Unreachable("b")));
+
+    [Fact]
+    public void A_cause_hides_its_effects() =>
+        Assert.Equal(["host-quarantined "], Shown(DockerProblems.NetworkRefused.Raise("demo", "demo", "no"), MeshProblems.Quarantined.Raise("", "a clone")));
+
+    [Fact]
+    public void A_cause_about_one_host_hides_nothing_about_another() =>
+        Assert.Equal(["host-unreachable b", "removal-pending a"], Shown(Unreachable("a"), Unreachable("b"), EpochProblems.RemovalPending.Raise("a", "waits")));
+
+    [Fact]
+    public void An_announced_problem_is_a_notice_and_is_not_shown_beside_itself()
+    {
+        Problem problem = DockerProblems.CutOff.Raise("web", "web", "demo");
+        ProblemBoard board = ProblemBoard.Of(_system);
+        board.Announce(problem);
+        Assert.Equal(Severity.Notice, Assert.Single(ProblemFilter.Shown(board, [])).Type.Severity);
+
+        new ProblemReporter(_system).Report(problem);
+        Assert.Equal(Severity.Critical, Assert.Single(ProblemFilter.Shown(board, [])).Type.Severity);
+    }
+
+    /// <summary>Two problems that hide each other would leave the status empty.</summary>
+    [Fact]
+    public void No_problem_explains_itself()
+    {
+        ILookup<ProblemType, ProblemType> effects = ProblemRegistry.Causes.SelectMany(cause => cause.Effects, (cause, effect) => (cause.Cause, effect))
+            .ToLookup(pair => pair.Cause, pair => pair.effect);
+        Assert.All(effects, cause =>
+        {
+            ProblemType[] reached = [.. cause];
+            for (int step = 0; reached.Length > 0 && step < effects.Count; step++)
+            {
+                Assert.DoesNotContain(cause.Key, reached);
+                reached = [.. reached.SelectMany(effect => effects[effect]).Distinct()];
+            }
+        });
+    }
+
+    private static Problem Unreachable(string host) => (MemberProblems.Unreachable with { Delay = TimeSpan.Zero }).Raise(host, host, "");
+
+    private IEnumerable<string> Shown(params Problem[] problems)
+    {
+        new ProblemReporter(_system).Report(problems);
+        return ProblemFilter.Shown(ProblemBoard.Of(_system), ProblemRegistry.Causes).Select(problem => $"{problem.Type.Code} {problem.Subject}");
+    }
+}
