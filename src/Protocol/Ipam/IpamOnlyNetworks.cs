@@ -15,6 +15,10 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
         {
             context.Outbox.Reply(request, new NetworkBound(bound.Network));
         }
+        else if (asked.Subnet.Start == 0)
+        {
+            context.Outbox.Refuse(request, $"Docker before 29 does not report which subnet it got for {asked.Subnet}: create the network again with an explicit --subnet");
+        }
         else if (context.Table.IpamOnly(asked.Subnet) is { } ipamOnlyNetwork)
         {
             Hold(request, asked, ipamOnlyNetwork.Id, ipamOnlyNetwork.Record with { Range = asked.Range });

@@ -82,13 +82,20 @@ public sealed class Ipv6Subnets(MeshContext context)
     {
         if (wanted.Length == 0)
         {
-            subnet = Draw();
+            subnet = Draw(AutomaticPrefix);
             return null;
         }
 
         if (!Ipv6Subnet.TryParse(wanted, out subnet))
         {
             return $"'{wanted}' is not an IPv6 subnet: write it like fd12:3456:789a:1::/64";
+        }
+
+        // Docker's way to ask for an automatic subnet of a given size: ::/64.
+        if (subnet.Start == UInt128.Zero && subnet.PrefixLength > s_uniqueLocal.PrefixLength)
+        {
+            subnet = Draw(subnet.PrefixLength);
+            return null;
         }
 
         Ipv6Subnet found = subnet;
@@ -98,13 +105,13 @@ public sealed class Ipv6Subnets(MeshContext context)
     }
 
     /// <summary>A subnet at random that overlaps nothing; the last one drawn, if all did.</summary>
-    private Ipv6Subnet Draw()
+    private Ipv6Subnet Draw(byte prefix)
     {
         Ipv6Subnet subnet = default;
         for (int draw = 0; draw < DrawsMax; draw++)
         {
             UInt128 random = context.Random.NextUInt128() >> s_uniqueLocal.PrefixLength;
-            subnet = Ipv6Subnet.Containing(s_uniqueLocal.Start | random, AutomaticPrefix);
+            subnet = Ipv6Subnet.Containing(s_uniqueLocal.Start | random, prefix);
             if (Overlap(subnet) is null)
             {
                 break;

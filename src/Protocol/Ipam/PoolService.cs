@@ -44,13 +44,13 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return;
         }
 
-        if (Block.TryParse(asked.Pool, out Block wanted) && mirrors.Find(wanted) is { } mirrored)
+        if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Find(wanted) is { } mirrored)
         {
             Grant(request, mirrored.Id, wanted, mirrored.Record.Parts.First(part => part.Subnet == wanted).Gateway);
             return;
         }
 
-        if (wanted.PrefixLength > 0 && context.Table.IpamOnly(wanted) is { } ipamOnlyNetwork)
+        if (wanted.Start != 0 && context.Table.IpamOnly(wanted) is { } ipamOnlyNetwork)
         {
             Grant(request, ipamOnlyNetwork.Id, wanted, ipamOnlyNetwork.Record.Gateway);
             return;
@@ -86,9 +86,10 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return $"--ip-range {text} is not a part of an IPv4 subnet in CIDR notation: write it like 10.50.0.64/26{AddressText.Hint(text)}";
         }
 
-        if (!Block.TryParse(subnetText, out Block subnet) || !subnet.Contains(part))
+        bool isAutomatic = subnetText.Length == 0 || Subnets.SizeAlone(subnetText) is not null;
+        if (isAutomatic || !Block.TryParse(subnetText, out Block subnet) || !subnet.Contains(part))
         {
-            return $"--ip-range {part} is not in {(subnetText.Length == 0 ? "an explicit subnet: add --subnet" : subnetText)}";
+            return $"--ip-range {part} is not in {(isAutomatic ? "an explicit subnet: add --subnet" : subnetText)}";
         }
 
         range = part == subnet ? null : part;
@@ -112,7 +113,8 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     /// <summary>Creates a pool with a random id, which becomes its network's. This host initially owns all its addresses.</summary>
     public void Make(string subnetText, Action<ProvisionalPool?, string> done)
     {
-        if (Block.TryParse(subnetText, out Block wanted) && _pools.Values.SelectMany(made => made.Pool.Subnets.All).Where(wanted.Overlaps).ToArray() is [var other, ..])
+        if (Block.TryParse(subnetText, out Block wanted) && wanted.Start != 0
+            && _pools.Values.SelectMany(made => made.Pool.Subnets.All).Where(wanted.Overlaps).ToArray() is [var other, ..])
         {
             done(null, $"subnet {wanted} overlaps {other}, for which this host is creating a network right now");
             return;
@@ -157,6 +159,8 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
                 return;
             }
 
+            // The place of an automatic subnet is known only now.
+            all = [.. all.OrderBy(one => one.Subnet)];
             ProvisionalPool whole = WithAll(all[0], [.. all.Skip(1).Select(other => new NetworkSubnet(other.Subnet, other.Gateway))]);
             Join(whole);
             done(whole, "");

@@ -20,15 +20,18 @@ public sealed class Subnets(MeshContext context)
         (new(0xF0000000, 4), "reserved"),
     ];
 
-    /// <summary>The first sixteenth of the pool is used last: Swarm has the same default pool, starts at its first address, and ignores other users of it.</summary>
-    private uint _cursor = context.Settings.AutomaticPool.Start + (uint)(context.Settings.AutomaticPool.Size / 16);
+    private AutomaticSubnets Automatic => field ??= new(context, Obstacle);
+
+    /// <summary>Docker's way to ask for an automatic subnet of a given size: <c>--subnet 0.0.0.0/26</c>.</summary>
+    /// <returns>The prefix length; null for any other text.</returns>
+    public static byte? SizeAlone(string text) => Block.TryParse(text, out Block subnet) && subnet.Start == 0 ? subnet.PrefixLength : null;
 
     /// <summary>Finds a subnet, owned where it must be (R17), and calls <paramref name="done"/> with it or with a reason.</summary>
     public void Obtain(string wanted, Action<Block?, string> done)
     {
-        if (wanted.Length == 0)
+        if ((wanted.Length == 0 ? context.Settings.AutomaticPrefix : SizeAlone(wanted)) is { } prefix and >= PrefixMin and <= PrefixMax)
         {
-            ObtainAutomatic(done);
+            Automatic.Obtain(prefix, done);
             return;
         }
 
@@ -62,29 +65,7 @@ public sealed class Subnets(MeshContext context)
     /// The error if a subnet overlaps a host's underlay address or local subnets. Other drivers may still use it: a macvlan network has the subnet of the link that
     /// it is on.
     /// </summary>
-    public string? Error(Block subnet)
-    {
-        foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)
-        {
-            if (record.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork && subnet.Contains(Ipv4.ToUnit(record.Vtep)))
-            {
-                return $"subnet {subnet} overlaps the underlay: {context.Table.NameOf(node)} has the address {record.Vtep} in it: choose another --subnet";
-            }
-        }
-
-        foreach ((NodeId node, HostSubnetsRecord taken) in context.Table.Taken)
-        {
-            foreach (TakenSubnet other in taken.Subnets)
-            {
-                if (other.Subnet.Overlaps(subnet))
-                {
-                    return $"subnet {subnet} overlaps {other.Subnet} of {other.Holder} on {context.Table.NameOf(node)}: choose another --subnet";
-                }
-            }
-        }
-
-        return null;
-    }
+    public string? Error(Block subnet) => OnHosts(subnet) is { } other ? $"subnet {subnet} overlaps {other.Description}: choose another --subnet" : null;
 
     /// <summary>The same for all subnets of a network.</summary>
     public string? Error(NetworkSubnets subnets) => subnets.All.Select(Error).FirstOrDefault(error => error is not null);
@@ -113,53 +94,37 @@ public sealed class Subnets(MeshContext context)
         }
     }
 
-    /// <summary>The search for the next automatic subnet continues after this one, unless it is already further on.</summary>
-    public void ResumeAfter(Block subnet) => _cursor = Math.Max(_cursor, subnet.Last + 1);
+    /// <inheritdoc cref="AutomaticSubnets.ResumeAfter"/>
+    public void ResumeAfter(Block subnet) => Automatic.ResumeAfter(subnet);
 
     private FreeSpace Pool => context.Ledger.Space(SpaceId.AutomaticPool);
 
-    private void ObtainAutomatic(Action<Block?, string> done)
+    private SubnetObstacle? Obstacle(Block subnet) =>
+        OnHosts(subnet)
+        ?? s_special.Where(special => special.Block.Overlaps(subnet)).Select(special => new SubnetObstacle(special.Block, $"{special.Block}, which is {special.Use}"))
+            .FirstOrDefault()
+        ?? (context.Table.OpenOverlapping(subnet) is { } network ? new(network.Record.Ipv4Subnets.All.FirstOrDefault(subnet.Overlaps, subnet), network.Title) : null);
+
+    /// <summary>A host's underlay address in the subnet, or else a local subnet of a host that overlaps it.</summary>
+    private SubnetObstacle? OnHosts(Block subnet)
     {
-        byte prefix = context.Settings.AutomaticPrefix;
-        context.Requester.Acquire(SpaceId.AutomaticPool, null, prefix, context.Now, refusal =>
+        foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)
         {
-            if (refusal is not null)
+            if (record.Vtep.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork && subnet.Contains(Ipv4.ToUnit(record.Vtep)))
             {
-                done(null, $"no /{prefix} is free in the automatic pool {context.Settings.AutomaticPool} ({refusal}): choose a subnet with --subnet");
-                return;
+                return new(Block.Single(Ipv4.ToUnit(record.Vtep)), $"the underlay: {context.Table.NameOf(node)} has the address {record.Vtep} in it");
             }
+        }
 
-            if (NextAutomatic(prefix) is not { } subnet)
-            {
-                done(null, $"every free /{prefix} in this host's share of {context.Settings.AutomaticPool} overlaps a subnet that a host of the mesh uses "
-                    + "already: choose a subnet with --subnet");
-                return;
-            }
-
-            _cursor = subnet.Last + 1;
-            Pool.Use(subnet);
-            done(subnet, "");
-        });
-    }
-
-    /// <summary>The next free subnet that overlaps nothing. Each attempt continues after the last, and their number is bounded.</summary>
-    private Block? NextAutomatic(byte prefix)
-    {
-        const int AttemptsMax = 4096;
-        uint from = _cursor;
-        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        foreach ((NodeId node, HostSubnetsRecord taken) in context.Table.Taken)
         {
-            if (Pool.FindFree(prefix, from) is not { } subnet)
+            foreach (TakenSubnet other in taken.Subnets)
             {
-                return null;
+                if (other.Subnet.Overlaps(subnet))
+                {
+                    return new(other.Subnet, $"{other.Subnet} of {other.Holder} on {context.Table.NameOf(node)}");
+                }
             }
-
-            if ((Special(subnet) ?? Overlap(subnet) ?? Error(subnet)) is null)
-            {
-                return subnet;
-            }
-
-            from = subnet.Last + 1;
         }
 
         return null;

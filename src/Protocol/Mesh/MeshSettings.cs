@@ -18,7 +18,10 @@ public sealed record MeshSettings
     public TimeSpan TombstoneRetention { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>Where networks without <c>--subnet</c> get theirs.</summary>
-    public Block AutomaticPool { get; init; } = new(0x0A000000, 8);
+    public Block AutomaticPool { get; init; } = DefaultPool;
+
+    /// <summary>10.0.0.0/8.</summary>
+    public static Block DefaultPool => new(0x0A000000, 8);
 
     /// <summary>The prefix length of an automatic subnet.</summary>
     public byte AutomaticPrefix { get; init; } = 24;

@@ -68,8 +68,13 @@ internal static class MirroredNetworks
     /// <summary>If only IPv4 subnets were given, Docker lists no IPv6 one. <c>docker network create</c> passes subnets in any order.</summary>
     private static bool HasSubnetsOf(EngineNetwork engine, NetworkRecord record) =>
         engine.EnablesIpv6 == (record.Ipv6 is not null)
-        && engine.Subnets.Where(subnet => !IsIpv6(subnet)).ToHashSet().SetEquals(record.Ipv4Texts)
-        && engine.Subnets.Where(IsIpv6).All(subnet => Ipv6Subnet.TryParse(subnet, out Ipv6Subnet parsed) && parsed == record.Ipv6);
+        && engine.Subnets.Where(subnet => !IsIpv6(subnet)).Select(subnet => Chosen(subnet, engine, record)).ToHashSet().SetEquals(record.Ipv4Texts)
+        && engine.Subnets.Where(IsIpv6).All(subnet => Ipv6Subnet.TryParse(subnet, out Ipv6Subnet parsed) && (parsed.Start == UInt128.Zero || parsed == record.Ipv6));
+
+    /// <summary>Before version 29, Docker lists <c>0.0.0.0/26</c> as it was given, not the subnet that was chosen for it.</summary>
+    private static string Chosen(string subnet, EngineNetwork engine, NetworkRecord record) => Subnets.SizeAlone(subnet) is { } prefix
+        ? record.Ipv4Subnets.All.Where(own => own.PrefixLength == prefix).Select(own => own.ToString()).Except(engine.Subnets).FirstOrDefault(subnet)
+        : subnet;
 
     private static bool IsIpv6(string subnet) => subnet.Contains(':', StringComparison.Ordinal);
 }
