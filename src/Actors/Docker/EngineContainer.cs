@@ -68,6 +68,9 @@ public sealed record EngineContainerDetails(
 
     /// <summary>The path of its network namespace while it runs; empty if the engine does not report it.</summary>
     public string SandboxPath { get; init; } = "";
+
+    /// <summary>The name of its OCI runtime, as <c>--runtime</c> takes it.</summary>
+    public string Runtime { get; init; } = "";
 }
 
 /// <summary>An endpoint as container inspect reports it.</summary>

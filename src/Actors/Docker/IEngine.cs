@@ -52,6 +52,9 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     /// <summary>Podman serves Docker's API but has no network plugins, so its containers attach by label.</summary>
     public const string Podman = "Podman";
 
+    /// <summary>The program of each configured OCI runtime, by the runtime's name.</summary>
+    public ImmutableSortedDictionary<string, string> Runtimes { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 
     /// <summary>Formats a version for use in a message.</summary>

@@ -12,6 +12,7 @@ internal static class SandboxNamespace
 {
     /// <summary>Waits until the file is there and a namespace is mounted on it.</summary>
     /// <exception cref="SandboxGoneException">The timeout expired.</exception>
+    /// <exception cref="IOException">The file is there, but the mount is out of reach.</exception>
     public static async Task<NetworkNamespace> OpenAsync(string path, TimeSpan timeout, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -29,6 +30,11 @@ internal static class SandboxNamespace
                 await Task.Delay(StartPause.After(Stopwatch.GetElapsedTime(began)), limit.Token).ConfigureAwait(false);
             }
         }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested && File.Exists(path))
+        {
+            throw new IOException(
+                $"serve DNS in {path}: the file holds no network namespace. If dockerd has its own mount namespace, meshnet must run in the same PID namespace as dockerd");
+        }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new SandboxGoneException(
@@ -42,7 +48,8 @@ internal static class SandboxNamespace
         try
         {
             using NetworkNamespace? found = TryOpen(path);
-            return found?.Inode == inode;
+            // While a dockerd with its own mounts is down, only the file shows that it has not removed the sandbox.
+            return found is null ? EngineMounts.OfThisHost.AreSeparate && File.Exists(path) : found.Inode == inode;
         }
         catch (SystemCallException)
         {
@@ -51,7 +58,10 @@ internal static class SandboxNamespace
         }
     }
 
-    private static NetworkNamespace? TryOpen(string path)
+    private static NetworkNamespace? TryOpen(string path) =>
+        TryOpenHere(path) ?? EngineMounts.OfThisHost.Translate(path).Select(TryOpenHere).FirstOrDefault(found => found is not null);
+
+    private static NetworkNamespace? TryOpenHere(string path)
     {
         // Avoids an exception while Docker has not created the file yet.
         if (!File.Exists(path))

@@ -29,8 +29,8 @@ public sealed class BundleWatch : IDisposable
             path => Try(() => OnArrived(path)), () => Try(() => Follow("/", isNew: true)), failure => unwatched(failure.Message));
     }
 
-    /// <summary>The default state directories of the engine's own containerd and of the system's.</summary>
-    public static IReadOnlyList<string> States { get; } = ["/run/docker/containerd/daemon", "/run/containerd"];
+    /// <summary>The default state directories of the engine's own containerd, of the system's and of the snap's.</summary>
+    public static IReadOnlyList<string> States { get; } = ["/run/docker/containerd/daemon", "/run/containerd", "/run/snap.docker/containerd/daemon"];
 
     /// <param name="states">State directories, which need not exist yet.</param>
     /// <param name="starting">Called with the container's id, from any thread.</param>

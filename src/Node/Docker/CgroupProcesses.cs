@@ -129,7 +129,8 @@ public sealed partial class CgroupProcesses
 
     private int ProcessIn(string? group, string containerId)
     {
-        IEnumerable<string> listed = group is null ? [] : Lines(Path.Combine(group, "cgroup.procs"));
+        // With the systemd cgroup driver, crun puts the process into a subgroup of the container's scope, called "container" by default.
+        IEnumerable<string> listed = group is null ? [] : Children(group).Prepend(group).SelectMany(one => Lines(Path.Combine(one, "cgroup.procs")));
         foreach (string line in listed.Concat(_options.ContainerdStates.SelectMany(state => Lines(BundleWatch.ProcessFile(state, containerId)))))
         {
             // A process outside of this daemon's PID namespace reads as 0.

@@ -7,7 +7,7 @@ namespace MeshNet.Node.Docker;
 /// <summary>Detects starting containers through containerd's directories, and has the kernel pause their processes.</summary>
 /// <param name="processes">Finds their processes.</param>
 /// <param name="timeout">The longest time for which a process is paused; zero disables pausing.</param>
-/// <param name="containerdStates">containerd's state directories.</param>
+/// <param name="containerdStates">containerd's usual state directories, which are watched even before it runs.</param>
 public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, IReadOnlyList<string> containerdStates) : IContainerProcesses
 {
     /// <summary>An instance for the local engine.</summary>
@@ -15,7 +15,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
         new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, BundleWatch.States);
 
     public IDisposable WatchStarts(Action<string> starting, Action<string> unwatched) =>
-        BundleWatch.Open(containerdStates, starting, unwatched);
+        BundleWatch.Open(ContainerdStates.Find(containerdStates), starting, unwatched);
 
     public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) =>
         StopNoteWatch.Open(engineRoot, signalled, unwatched);

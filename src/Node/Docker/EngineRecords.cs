@@ -17,7 +17,10 @@ internal static class EngineRecords
     /// <summary>Until an endpoint has a container, network inspect lists it under this prefix plus its own id.</summary>
     private const string EndpointKeyPrefix = "ep-";
 
-    public static EngineDescription From(SystemInfoResponse info) => new(info.ServerVersion ?? "", info.DockerRootDir ?? "");
+    public static EngineDescription From(SystemInfoResponse info) => new(info.ServerVersion ?? "", info.DockerRootDir ?? "")
+    {
+        Runtimes = Sorted(info.Runtimes?.ToDictionary(runtime => runtime.Key, runtime => runtime.Value?.Path ?? "")),
+    };
 
     /// <summary>Null for an event that no actor handles.</summary>
     public static EngineEvent? From(Message? happened)
@@ -81,6 +84,7 @@ internal static class EngineRecords
             StopSignal = StopSignal.Parse(details.Config?.StopSignal ?? ""),
             ExposedPorts = [.. Present(details.Config?.ExposedPorts?.Keys)],
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",
+            Runtime = details.HostConfig?.Runtime ?? "",
         };
     }
 

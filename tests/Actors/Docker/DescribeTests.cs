@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -41,6 +42,26 @@ public sealed class DescribeTests : EngineTestKit
         Inspectable();
         Do(() => Engine.Emit(kind, EngineDemo, "meshnet", Web));
         Assert.Single(Questions<DescribeEndpoint>());
+    }
+
+    [Theory]
+    [InlineData("runsc", 1)]
+    [InlineData("io.containerd.kata.v2", 1)]
+    [InlineData("runc", 0)]
+    [InlineData("nvidia", 0)]
+    public void A_runtime_with_its_own_network_stack_is_a_problem_while_its_container_runs(string runtime, int problems)
+    {
+        Start();
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { Runtime = runtime };
+
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal(problems, Reported().Count(problem => problem.Message.StartsWith($"container web uses the runtime {runtime},", StringComparison.Ordinal)));
+
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Assert.Empty(Reported());
+
+        IEnumerable<Problem> Reported() => ProblemBoard.Of(Sys).Reported.Where(problem => problem.Type == RuntimeProblems.Unsupported);
     }
 
     [Fact]

@@ -30,6 +30,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public bool Away { get; set; }
 
+    public int StartWatches { get; private set; }
+
     public string Version { get; set; } = "20.10.24";
 
     /// <summary>The containers whose process stands still.</summary>
@@ -161,7 +163,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     {
         _starting = starting;
         _unwatched = unwatched;
-        return new Undo(() => _starting = null);
+        StartWatches++;
+        return new Undo(() => _starting = --StartWatches == 0 ? null : _starting);
     }
 
     public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched)

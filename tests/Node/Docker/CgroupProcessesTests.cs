@@ -23,6 +23,8 @@ public sealed class CgroupProcessesTests : IDisposable
     [InlineData("devices/mn-h1/ID")]
     [InlineData("system.slice/docker-ID.scope")]
     [InlineData("user.slice/a/b/c/ID")]
+    // Podman with crun and systemd.
+    [InlineData("machine.slice/libpod-ID.scope/container")]
     public async Task A_process_is_found_wherever_its_group_lies(string group)
     {
         if (!group.StartsWith("devices", StringComparison.Ordinal))

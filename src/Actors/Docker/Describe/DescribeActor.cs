@@ -38,6 +38,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
     /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
     private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
+    private readonly RuntimeCheck _runtimes = new(new(Context.System));
     private IDisposable? _signals;
 
     public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -59,6 +60,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
             _engineRoot = listed.Listing.Engine.RootDirectory;
             WatchSignals(_engineRoot);
+            _runtimes.Follow(listed.Listing);
             OnListed(listed.Listing, _view!);
         });
         Receive<EngineAway>(_ =>
@@ -86,7 +88,11 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         _mesh.Mesh.Tell(GetMeshView.Instance);
     }
 
-    protected override void PostStop() => _signals?.Dispose();
+    protected override void PostStop()
+    {
+        _signals?.Dispose();
+        _runtimes.Clear();
+    }
 
     private void OnEvent(EngineEvent happened)
     {
@@ -106,7 +112,11 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.ContainerSignalled when EndpointsSharingNames(happened.ContainerId).Any():
                 OnSignal(happened.ContainerId, happened.Signal);
                 break;
+            case EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && _runtimes.Forget(happened.ContainerId):
+                Want(happened.ContainerId);
+                break;
             case EngineEventKind.ContainerDied:
+                _runtimes.Forget(happened.ContainerId);
                 ForgetSignal(happened.ContainerId);
                 break;
         }
@@ -219,6 +229,11 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             if (_stopping.ContainsKey(inspected.Id))
             {
                 details = details with { Health = EndpointHealth.Stopping };
+            }
+
+            if (IsOnMesh(details))
+            {
+                _runtimes.Check(details);
             }
 
             Describe(details);

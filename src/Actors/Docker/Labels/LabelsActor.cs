@@ -47,11 +47,19 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
         _mesh.Mesh.Tell(GetMeshView.Instance);
+        WatchStarts();
+    }
+
+    /// <summary>Replaces the watch without a gap. Where the engine keeps its files is known only while it runs.</summary>
+    private void WatchStarts()
+    {
         IActorRef self = Self;
         IActorRef parent = Context.Parent;
         try
         {
-            _watch = _processes.WatchStarts(id => self.Tell(new Starting(id), ActorRefs.NoSender), Unwatched);
+            IDisposable watch = _processes.WatchStarts(id => self.Tell(new Starting(id), ActorRefs.NoSender), Unwatched);
+            _watch?.Dispose();
+            _watch = watch;
         }
         catch (IOException unwatched)
         {
@@ -77,6 +85,11 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     {
         _view ??= listed.View;
         _description = listed.Listing.Engine;
+        if (listed.Listing.First)
+        {
+            WatchStarts();
+        }
+
         TimeSpan cutoff = listed.Began - _options.Grace;
         Dictionary<string, EngineContainer> listing = listed.Listing.Containers.ToDictionary(container => container.Id, StringComparer.Ordinal);
         _starts.ForgetAllBut(listing.ContainsKey);

@@ -1,0 +1,53 @@
+namespace MeshNet.Lab.Tests;
+
+/// <summary>Docker as people install it, on the second of two hosts.</summary>
+[Trait("Category", "Lab")]
+public sealed class InstallationTests : IAsyncLifetime
+{
+    private const string Settings = """
+        {"exec-root": "/var/run/elsewhere", "runtimes": {"sandboxed": {"path": "/run/lab/bin/runsc"}}}
+        """;
+
+    /// <summary>The lab starts whichever dockerd comes first in the PATH. gVisor is played by runc under its name.</summary>
+    private const string Install = $"""
+        echo '{Settings}' >/etc/docker/daemon.json
+        ln -s "$(command -v runc)" /run/lab/bin/runsc
+        printf '#!/bin/sh\nexec unshare --mount --propagation slave %s "$@"\n' "$(command -v dockerd)" >/run/lab/bin/dockerd
+        chmod +x /run/lab/bin/dockerd
+        """;
+
+    private readonly DockerLab _lab = DockerLab.Another(hosts: 2);
+
+    public Task InitializeAsync() => _lab.InitializeAsync();
+
+    public Task DisposeAsync() => _lab.DisposeAsync();
+
+    [Fact]
+    public async Task A_dockerd_with_its_own_mounts_and_exec_root_gets_mesh_names_and_a_foreign_runtime_is_reported()
+    {
+        (LabHost plain, LabHost snap) = (_lab.Hosts[0], _lab.Hosts[1]);
+        _ = (await _lab.Script("stop", ["2", LabHost.DockerDaemon])).Output;
+        _ = (await snap.Exec("sh", "-ec", Install)).Output;
+        _ = (await _lab.Script("start", ["2", LabHost.DockerDaemon])).Output;
+        _ = (await plain.CreateNetwork("demo")).Output;
+        await plain.RunIdle("far", "--network", "demo");
+        await Eventually.Becomes("demo is there", snap.Networks, networks => networks.Contains("demo"));
+
+        await snap.RunIdle("near", "--network", "demo");
+        string sandbox = (await snap.Docker("inspect", "-f", "{{.NetworkSettings.SandboxKey}}", "near")).Output;
+        Assert.StartsWith("/var/run/elsewhere/", sandbox, StringComparison.Ordinal);
+        Assert.False((await snap.Exec("nsenter", $"--net={sandbox}", "true")).Ok, "the host is not meant to see the sandbox");
+        await Eventually.Prints("a container resolves one on another host", () => snap.In("near", "ping", "-c", "1", "-W", "1", "far"), _ => true);
+        _ = (await snap.Docker("run", "--rm", "--network", "none", "--label", "meshnet.network=demo", "lab", "ping", "-c", "1", "-W", "5", "far")).Output;
+
+        _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
+        _ = (await _lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
+        await Eventually.Prints("and again after a restart of the daemon", () => snap.In("near", "ping", "-c", "1", "-W", "1", "far"), _ => true);
+
+        await snap.RunIdle("boxed", "--network", "demo", "--runtime", "sandboxed");
+        await Eventually.Becomes("status names the runtime", () => snap.MeshNet("status"),
+            status => status.Stdout.Contains("container boxed uses the runtime sandboxed", StringComparison.Ordinal));
+        _ = (await snap.Docker("rm", "-f", "boxed")).Output;
+        await Eventually.Prints("and nothing else", () => snap.MeshNet("status"), text => !text.Contains("problem:", StringComparison.Ordinal));
+    }
+}
