@@ -4,6 +4,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
+using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Protocol.Ingress;
@@ -64,7 +65,8 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
     {
         KernelResult result = new();
         ImmutableArray<IngressRoute> open = BindPorts(routes, result);
-        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open), host.Namespace);
+        IEnumerable<string> uplinks = open.IsEmpty ? [] : DockerBridges.LookAlikes(host.Netlink.Links.List().Select(link => link.Name));
+        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, uplinks), host.Namespace);
         if (open.IsEmpty)
         {
             result.TryEdit(KernelObject.Rules, IngressRules.Table, table.Delete);

@@ -22,7 +22,8 @@ internal static class IngressRules
     /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1 and IPv6. That traffic reaches the port
     /// itself, where <see cref="ProxyListener"/> handles it.
     /// </summary>
-    public static string Body(IReadOnlyCollection<IngressRoute> routes) => $$"""
+    /// <param name="uplinks">Links that are named like Docker's bridges, such as br-ex.</param>
+    public static string Body(IReadOnlyCollection<IngressRoute> routes, params IEnumerable<string> uplinks) => $$"""
         {{string.Concat(routes.SelectMany(Targets))}}
         chain ports {
         {{string.Concat(routes.Select(Port))}}
@@ -32,7 +33,7 @@ internal static class IngressRules
             iifname "docker0" accept
             iifname "docker_gwbridge" accept
             iifname "mn_gwbridge" accept
-            iifname "br-*" accept
+            iifname "br-*" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
             fib daddr type local jump ports
         }
         chain output {
