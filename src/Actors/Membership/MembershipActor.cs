@@ -18,6 +18,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
 
     private readonly IActorRef _transport;
     private readonly PeerRows _peers = new();
+    private readonly MtuProbes _mtuProbes = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly Swim _swim;
@@ -36,7 +37,16 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
             random);
 
         Receive<Received>(received =>
-            Execute(_swim.Receive(Now, received.From, received.StartNonce, received.Source, received.Message)));
+        {
+            _mtuProbes.Receive(received.From, received.Message);
+            Execute(_swim.Receive(Now, received.From, received.StartNonce, received.Source, received.Message));
+        });
+        Receive<ProbePathMtu>(wanted =>
+        {
+            Probe probe = _swim.NewProbe(wanted.Target.Id);
+            _mtuProbes.Sent(probe.Sequence, wanted);
+            _transport.Tell(new SendPadded(wanted.Target.Address, probe, wanted.PacketBytes));
+        });
         Receive<WakeUp>(_ =>
         {
             _armedFor = null;

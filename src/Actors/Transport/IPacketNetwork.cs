@@ -17,6 +17,9 @@ public interface IPacketNetwork
     /// <summary>Sends one UDP datagram; the buffer may be reused once the call returns.</summary>
     void SendDatagram(IPEndPoint to, ReadOnlyMemory<byte> packet);
 
+    /// <summary>Like <see cref="SendDatagram"/>, but the datagram is dropped if it exceeds the path MTU. Must not run concurrently with it.</summary>
+    void SendUnfragmented(IPEndPoint to, ReadOnlyMemory<byte> packet);
+
     /// <summary>Queues one message for the TCP connection to the peer; the memory belongs to the network from now on.</summary>
     void SendStream(IPEndPoint to, ReadOnlyMemory<byte> packet);
 }

@@ -27,6 +27,7 @@ public sealed class TransportActor : ReceiveActor
         Receive<InboundPacket>(Open);
         Receive<SendTo>(Send);
         Receive<SendToAddress>(send => Send(send.To, send.Message, _session.Keys.Sealer));
+        Receive<SendPadded>(Send);
         Receive<UseKeys>(Use);
         Receive<Register>(session.Register);
         Receive<MembershipView>(session.Addresses.Update);
@@ -54,6 +55,19 @@ public sealed class TransportActor : ReceiveActor
         {
             _counters.WithoutAddress++;
         }
+    }
+
+    private void Send(SendPadded send)
+    {
+        const int Ipv4AndUdp = 28;
+        const int Ipv6AndUdp = 48;
+        bool isSynthetic = _session.Nonces.IsSynthetic(Context.System.Scheduler.MonotonicClock);
+        int headers = send.To.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? Ipv6AndUdp : Ipv4AndUdp;
+        byte[] plain = new byte[send.PacketBytes - headers - PacketSealer.SealedLength(0, isSynthetic)];
+        MessageCodec.Encode(send.Message).CopyTo(plain, 0);
+        byte[] packet = _session.Keys.Sealer.Seal(PacketKind.Datagram, plain, isSynthetic);
+        _counters.Sent(send.Message.Type, PacketKind.Datagram, packet.Length);
+        _network.SendUnfragmented(send.To, packet);
     }
 
     private void Use(UseKeys keys)

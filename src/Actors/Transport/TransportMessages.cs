@@ -16,6 +16,10 @@ public sealed record UseKeys(Keyring Keys, KeyNews? News);
 /// <summary>To the transport: encrypt this and send it to an address, member or not.</summary>
 public sealed record SendToAddress(IPEndPoint To, IWireMessage Message);
 
+/// <summary>To the transport: pad this with zeros, encrypt it and send it as one datagram that may not be fragmented.</summary>
+/// <param name="PacketBytes">The packet size, including the IP header.</param>
+public sealed record SendPadded(IPEndPoint To, IWireMessage Message, int PacketBytes);
+
 /// <summary>To the transport: deliver messages of these types to this <see cref="TransportReceiver"/> from now on.</summary>
 public sealed record Register(WireType First, WireType Last, IActorRef Receiver);
 

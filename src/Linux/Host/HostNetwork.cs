@@ -8,22 +8,46 @@ namespace MeshNet.Linux.Host;
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 public sealed class HostNetwork(RoutingNetlink netlink)
 {
-    /// <summary>The addresses other hosts could send to: interface up, not loopback, not link-local; in the kernel's order.</summary>
+    private const int EthernetMtu = 1500;
+
+    /// <summary>
+    /// The addresses other hosts could send to: interface up, not a loopback or link-local address; in the kernel's order, but those on lo last. Routed fabrics put a
+    /// host's address there.
+    /// </summary>
     public IReadOnlyList<HostAddress> ListAddresses()
     {
-        Dictionary<int, Link> links = netlink.Links.List().Where(link => link.IsUp && !link.IsLoopback).ToDictionary(link => link.Index);
+        Dictionary<int, Link> links = netlink.Links.List().Where(link => link.IsUp).ToDictionary(link => link.Index);
         return
         [
-            .. netlink.Addresses.List()
-                .Where(address => links.ContainsKey(address.LinkIndex) && !IsLinkLocal(address.Address))
-                .Select(address => (Link: links[address.LinkIndex], Address: address))
-                .Select(pair => new HostAddress(pair.Address.Address, pair.Address.PrefixLength, pair.Link.Name, pair.Link.Mtu)
-                {
-                    Mac = pair.Link.Mac,
-                    IsDynamic = pair.Address.IsDynamic,
-                }),
+            .. from address in netlink.Addresses.List()
+               where links.ContainsKey(address.LinkIndex) && !IsLinkLocal(address.Address) && !IPAddress.IsLoopback(address.Address)
+               let link = links[address.LinkIndex]
+               orderby link.IsLoopback
+               select new HostAddress(address.Address, address.PrefixLength, link.Name, link.IsLoopback ? UplinkMtu(address.Address.AddressFamily, links) : link.Mtu)
+               {
+                   Mac = link.IsLoopback ? null : link.Mac,
+                   IsDynamic = address.IsDynamic,
+                   IsBridge = link.Kind == "bridge",
+               },
         ];
     }
+
+    /// <summary>The MTU for an address on lo, whose own says nothing about the wire: that of the default route's link. Path MTU discovery corrects it downwards.</summary>
+    private int UplinkMtu(AddressFamily family, Dictionary<int, Link> links)
+    {
+        try
+        {
+            return links.GetValueOrDefault(netlink.Routes.Lookup(Anywhere(family)).LinkIndex) is { IsLoopback: false } uplink ? uplink.Mtu : EthernetMtu;
+        }
+        catch (NetlinkException)
+        {
+            // There is no default route.
+            return EthernetMtu;
+        }
+    }
+
+    /// <summary>A default route matches any destination, so any address of the family will do; these are reserved for documentation.</summary>
+    private static IPAddress Anywhere(AddressFamily family) => IPAddress.Parse(family == AddressFamily.InterNetwork ? "192.0.2.1" : "2001:db8::1");
 
     /// <summary>The interface that has an address; null when none has.</summary>
     public HostAddress? Find(IPAddress address) => ListAddresses().FirstOrDefault(candidate => candidate.Address.Equals(address));
@@ -59,15 +83,13 @@ public sealed class HostNetwork(RoutingNetlink netlink)
                 continue;
             }
 
-            // A default route matches any destination, so any address of the family will do; these are reserved for documentation.
-            IPAddress anywhere = IPAddress.Parse(family == AddressFamily.InterNetwork ? "192.0.2.1" : "2001:db8::1");
-            HostAddress source = FindSource(anywhere);
+            HostAddress source = FindSource(Anywhere(family));
             if (addresses.Any(address => address.Address.Equals(source.Address)))
             {
                 return source;
             }
         }
-        return addresses.Count == 1 ? addresses[0] : null;
+        return addresses.Where(address => address.LinkName != "lo").ToArray() is [var only] ? only : null;
     }
 
     private static bool IsLinkLocal(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6
@@ -87,4 +109,7 @@ public sealed record HostAddress(IPAddress Address, int PrefixLength, string Lin
 
     /// <summary>The address has a lifetime, like those from DHCP and router advertisements.</summary>
     public bool IsDynamic { get; init; }
+
+    /// <summary>The interface is a bridge, which often leads only to local containers or virtual machines.</summary>
+    public bool IsBridge { get; init; }
 }

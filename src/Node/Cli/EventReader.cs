@@ -14,8 +14,8 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>By host, the number of the last event.</summary>
-    private readonly SortedDictionary<string, ulong> _seen = new(StringComparer.Ordinal);
+    /// <summary>By host name, the last event. Its time counts too, because two hosts with one name number their events separately.</summary>
+    private readonly SortedDictionary<string, EventRow> _seen = new(StringComparer.Ordinal);
 
     private long? _connected;
     private string _lastId = "";
@@ -87,10 +87,10 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
     {
         // Notices about a journal have no number, and numbers may restart after a gap.
         bool isOld = all && row.Number > 0 && row.Kind != EventJson.NameOf(EventKind.EventsMissing)
-            && _seen.TryGetValue(row.Host, out ulong last) && row.Number <= last;
+            && _seen.TryGetValue(row.Host, out EventRow? last) && row.Number <= last.Number && row.Time <= last.Time;
         if (!isOld && row.Number > 0)
         {
-            _seen[row.Host] = row.Number;
+            _seen[row.Host] = row;
         }
 
         return !isOld;

@@ -23,7 +23,10 @@ public static class MeshCommands
             using DaemonClient daemon = context.Connect(parsed);
             InitRequest request = new(parsed.GetValue(advertise)!);
             Answer answer = await daemon.PostAsync("/meshnet/init", request, RequestJson.Default.InitRequest, cancellation).ConfigureAwait(false);
-            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            // Scripts take all of standard output for the join command.
+            string[] lines = answer.Message.Split('\n');
+            parsed.InvocationConfiguration.Output.WriteLine(lines[0]);
+            Array.ForEach(lines[1..], parsed.InvocationConfiguration.Error.WriteLine);
         }));
         return command;
     }

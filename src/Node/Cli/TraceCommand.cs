@@ -41,7 +41,9 @@ public static class TraceCommand
     private static async Task<TraceAnswer> AskAsync(DaemonClient daemon, TraceEnd own, TraceEnd peer, CancellationToken cancellation)
     {
         string half = TraceRun.PathOfHalf(own, peer);
-        string path = own.IsHere ? $"/meshnet/{half}" : $"/meshnet/hosts/{Uri.EscapeDataString(own.Node)}/{half}?patience={TraceRun.Timeout.TotalSeconds:0}s";
+        // A daemon that has not been restarted since the upgrade sends no id.
+        string host = own.NodeId.Length > 0 ? own.NodeId : own.Node;
+        string path = own.IsHere ? $"/meshnet/{half}" : $"/meshnet/hosts/{Uri.EscapeDataString(host)}/{half}?patience={TraceRun.Timeout.TotalSeconds:0}s";
         try
         {
             return new(own.Node, await daemon.GetAsync(path, ModelJson.Default.TraceHalf, cancellation).ConfigureAwait(false));

@@ -30,13 +30,13 @@ internal static class AdapterSections
         };
     }
 
-    /// <summary>Null for automatic; else at least IPv6's minimum MTU plus the overhead of VXLAN over IPv6.</summary>
+    /// <summary>Null for automatic; else enough for containers to get IPv4's minimum of 576 on an encrypted network over IPv6.</summary>
     public static int? ReadUnderlayMtu(SettingsReader section) =>
         section.Number("underlay-mtu", 0, ushort.MaxValue) switch
         {
             0 => null,
-            >= 1350 and var mtu => mtu,
-            _ => throw section.Refuse("underlay-mtu", $"0 or 1350 to {ushort.MaxValue}"),
+            >= 750 and var mtu => mtu,
+            _ => throw section.Refuse("underlay-mtu", $"0 or 750 to {ushort.MaxValue}"),
         };
 
     public static TunnelSettings ReadTunnel(SettingsReader section, int gossipPort, int vxlanPort)

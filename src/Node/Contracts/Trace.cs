@@ -11,7 +11,8 @@ public sealed record TraceEnds(string Network, TraceEnd From, TraceEnd To);
 /// <param name="Name">The container's name, or the first digits of the endpoint's id while it is not known.</param>
 /// <param name="Node">The host that it runs on.</param>
 /// <param name="IsHere">Whether that is the responding host.</param>
-public sealed record TraceEnd(string Endpoint, string Name, string Node, bool IsHere);
+/// <param name="NodeId">That host's id, because several hosts may have its name.</param>
+public sealed record TraceEnd(string Endpoint, string Name, string Node, bool IsHere, string NodeId = "");
 
 /// <summary>One host's observations of the path from a local container to another; <c>TraceCheck</c> evaluates them.</summary>
 /// <param name="Own">The local container, from this host's replica.</param>

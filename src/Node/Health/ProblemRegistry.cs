@@ -5,6 +5,7 @@ using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
+using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
@@ -24,6 +25,11 @@ public static class ProblemRegistry
             MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
             EpochProblems.AssertedOff,
         ]),
+        new("Underlay",
+        [
+            UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing, UnderlayProblems.Unreadable, UnderlayProblems.NotStored, UnderlayProblems.Unwatched,
+            UnderlayProblems.PathMtuUnknown, UnderlayProblems.SameHostName,
+        ]),
         new("Keys",
         [
             KeyProblems.LeftOut, KeyProblems.UnknownMaker, KeyProblems.Forged, KeyProblems.Stranger, KeyProblems.RotationStuck, KeyProblems.HostLockedOut, KeyProblems.Rotating,
@@ -41,7 +47,7 @@ public static class ProblemRegistry
             DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
             DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference,
             DockerProblems.Reconnected, DockerProblems.Revived, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
-            DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused,
+            DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),
         new("Network options", [OptionProblems.Unchecked]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),

@@ -95,8 +95,8 @@ public static class StatusReporter
     };
 
     /// <summary>The messages that have no declaration.</summary>
-    public static IEnumerable<Problem> Uncoded(RunningMesh mesh, ActorAnswers answers) =>
-        mesh.UnderlayProblems.Concat(Resolvers(answers.Names)).Concat(Engine(answers.Docker)).Select(text => Notice.Uncoded.Raise(text, text));
+    public static IEnumerable<Problem> Uncoded(ActorAnswers answers) =>
+        Resolvers(answers.Names).Concat(Engine(answers.Docker)).Select(text => Notice.Uncoded.Raise(text, text));
 
     private static IEnumerable<string> Resolvers(DnsStatus? names) => names is null
         ? []

@@ -23,11 +23,13 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
     private DaemonTimes Times => context.Times;
 
-    public async Task FoundAsync(string advertise, CancellationToken interrupted)
+    /// <returns>The <see cref="UnderlayLink.ChoiceNote"/>.</returns>
+    public async Task<string> FoundAsync(string advertise, CancellationToken interrupted)
     {
         RefuseInside();
         UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact: null);
         await BecomeAsync(NewToken(), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
+        return underlay.ChoiceNote;
     }
 
     /// <returns>This host's former id, if the mesh had removed it; otherwise empty.</returns>

@@ -74,7 +74,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         }
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
-        ImmutableArray<Problem> shown = _health.Run(answers, _presence.Inside is { } inside && answers is not null ? StatusReporter.Uncoded(inside, answers) : []);
+        ImmutableArray<Problem> shown = _health.Run(answers, answers is null ? [] : StatusReporter.Uncoded(answers));
         return new(answers, admin, report.With(shown) with { Admin = admin?.ToString() })
         {
             Problems = [.. shown.Where(problem => problem.Type.Severity != Severity.Notice)],
@@ -86,8 +86,9 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
 
     public Task<string> InitAsync(string advertise, CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
-        await _entry.FoundAsync(advertise, interrupted).ConfigureAwait(false);
-        return await JoinLineAsync(CancellationToken.None).ConfigureAwait(false);
+        string note = await _entry.FoundAsync(advertise, interrupted).ConfigureAwait(false);
+        string line = await JoinLineAsync(CancellationToken.None).ConfigureAwait(false);
+        return note.Length == 0 ? line : $"{line}\n# {note}";
     }, cancellation);
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => ChangeAsync(async interrupted =>
@@ -106,7 +107,8 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
             MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
             // Record the join here: hosts that have just joined themselves record no event for it.
             _context.Events.Add([MemberEvents.Joined(members.Members[members.Self])]);
-            return $"joined: {members.Members.Values.Count(member => member.Status == MemberStatus.Alive)} hosts are in the mesh";
+            string twins = string.Concat(HostNamesActor.Duplicates(members).Where(same => same.Subject == members.Members[members.Self].Name).Select(same => $"; {same}"));
+            return $"joined: {members.Members.Values.Count(member => member.Status == MemberStatus.Alive)} hosts are in the mesh{twins}";
         }
         catch (ControlException late)
         {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using MeshNet.Actors;
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
@@ -92,9 +93,6 @@ public sealed class RunningMesh : IAsyncDisposable
 
     public UnderlayLink Underlay => _watch.Current;
 
-    /// <summary>Problems that make, or will make, this host unreachable.</summary>
-    public ImmutableArray<string> UnderlayProblems => _watch.Problems;
-
     public MeshNodeParts Parts { get; }
 
     /// <summary>Tests the paths to the other hosts.</summary>
@@ -155,7 +153,8 @@ public sealed class RunningMesh : IAsyncDisposable
         long life = Interlocked.Increment(ref s_lives);
         IActorRef guardian = Start(context, context.Node(setup), $"mesh-{life}", opened);
         MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
-        UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.System.Log));
+        UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.System));
+        Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
         IPortProbe probe = context.Adapters.Probe(() => watch.Current.Own);
         IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe), $"paths-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);

@@ -8,6 +8,9 @@ internal sealed class DatagramSocket : IDisposable
 {
     private const int DatagramBytesMax = 65_535;
 
+    /// <summary>IP_PMTUDISC_DO, and IPV6_PMTUDISC_DO.</summary>
+    private const int NeverFragment = 2;
+
     private readonly Socket _socket;
     private readonly NetworkCounters _counters;
 
@@ -36,6 +39,34 @@ internal sealed class DatagramSocket : IDisposable
         {
             // Never blocks: if the send buffer is full, the datagram is dropped, as it might be in the network.
             _socket.SendTo(packet, SocketFlags.None, to);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            _counters.DatagramRefused();
+        }
+    }
+
+    /// <summary>Linux has no per-packet flag for this over IPv4, so the socket's mode is switched for one send.</summary>
+    public void SendUnfragmented(IPEndPoint to, ReadOnlySpan<byte> packet)
+    {
+        (int level, int option) = to.AddressFamily == AddressFamily.InterNetworkV6 ? (LibC.SOL_IPV6, LibC.IPV6_MTU_DISCOVER) : (LibC.SOL_IP, LibC.IP_MTU_DISCOVER);
+        Span<byte> mode = stackalloc byte[sizeof(int)];
+        try
+        {
+            _socket.GetRawSocketOption(level, option, mode);
+            _socket.SetRawSocketOption(level, option, BitConverter.GetBytes(NeverFragment));
+            try
+            {
+                _socket.SendTo(packet, SocketFlags.None, to);
+            }
+            finally
+            {
+                _socket.SetRawSocketOption(level, option, mode);
+            }
+        }
+        catch (SocketException error) when (error.SocketErrorCode == SocketError.MessageSize)
+        {
+            // The kernel knows a smaller path MTU, which the missing reply tells the caller.
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {

@@ -57,6 +57,8 @@ public sealed class SocketPacketNetwork : IPacketNetwork, IAsyncDisposable
 
     public void SendDatagram(IPEndPoint to, ReadOnlyMemory<byte> packet) => _datagrams.Send(to, packet.Span);
 
+    public void SendUnfragmented(IPEndPoint to, ReadOnlyMemory<byte> packet) => _datagrams.SendUnfragmented(to, packet.Span);
+
     public void SendStream(IPEndPoint to, ReadOnlyMemory<byte> packet) => _senders.Send(to, packet);
 
     public async ValueTask DisposeAsync()

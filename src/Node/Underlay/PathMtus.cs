@@ -4,9 +4,9 @@ namespace MeshNet.Node.Underlay;
 
 /// <summary>
 /// Path MTU discovery to each other host. A path may have a lower MTU than its end links, and without ICMP errors larger packets vanish. Hosts are probed round-robin
-/// with a full-size ping, which their kernel answers.
+/// with a full-size packet. A reply proves that a size fits; silence may also be loss or a rate limit, so it counts only beside replies to packets one byte smaller.
 /// </summary>
-/// <param name="passes">Whether a ping of this size to a host is answered.</param>
+/// <param name="passes">Whether a packet of this size to a host is answered.</param>
 /// <param name="before">The smallest path MTU before this start; null for the link MTU.</param>
 internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool>> passes, int? before)
 {
@@ -21,6 +21,15 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
 
     /// <summary>Sizes probed in parallel: three rounds find any MTU below 9,000 to within a byte or two.</summary>
     private const int SizesPerRound = 24;
+
+    /// <summary>Bounds a search on a lossy path, which is repeated at that host's next turn.</summary>
+    private const int RoundsMax = 8;
+
+    /// <summary>Packets of the suspected path MTU in one round of confirmation.</summary>
+    private const int ControlsPerRound = 12;
+
+    /// <summary>How many of them must be answered while twice as many larger ones are not. Loss alone does that in fewer than 1 of 3^10 attempts.</summary>
+    private const int ControlsMin = 10;
 
     private readonly ConcurrentDictionary<IPAddress, int> _sizes = new();
     private volatile int _untried = before ?? AsLink;
@@ -64,7 +73,7 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
         return Smallest(peers.Select(peer => peer.Address.Address), link) != announced;
     }
 
-    /// <returns>Null if the host answers no ping at all, which leaves its path MTU unknown.</returns>
+    /// <returns>Null if the host answers nothing, or too little to tell its path MTU.</returns>
     public async Task<int?> MeasureAsync(IPAddress address, int link, int known, CancellationToken cancellation)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
@@ -81,28 +90,47 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
             return known;
         }
 
-        if (!await passes(address, BytesMin, cancellation).ConfigureAwait(false))
-        {
-            return null;
-        }
-
-        // A host that has just come back missed the first probes.
-        return await passes(address, link, cancellation).ConfigureAwait(false)
-            ? link
-            : await SearchAsync(address, BytesMin, link, cancellation).ConfigureAwait(false);
+        return await passes(address, BytesMin, cancellation).ConfigureAwait(false) ? await SearchAsync(address, link, cancellation).ConfigureAwait(false) : null;
     }
 
-    private async Task<int> SearchAsync(IPAddress address, int fits, int fails, CancellationToken cancellation)
+    private async Task<int?> SearchAsync(IPAddress address, int link, CancellationToken cancellation)
     {
-        while (fails - fits > 1)
+        (int fits, int fails, int controls) = (BytesMin, link, 0);
+        for (int round = 0; round < RoundsMax && fits < link; round++)
         {
-            int step = Math.Max(1, (fails - fits) / (SizesPerRound + 1));
-            int[] sizes = [.. Enumerable.Range(1, SizesPerRound).Select(number => fits + (number * step)).Where(size => size < fails)];
+            bool confirms = fails == fits + 1;
+            int[] sizes = confirms ? Confirmation(fits) : Spread(fits, fails);
             bool[] passed = await Task.WhenAll(sizes.Select(size => passes(address, size, cancellation))).ConfigureAwait(false);
-            int largest = Array.LastIndexOf(passed, true);
-            (fits, fails) = (largest < 0 ? fits : sizes[largest], largest == sizes.Length - 1 ? fails : sizes[largest + 1]);
+            int[] answered = [.. sizes.Where((_, index) => passed[index])];
+            if (answered.Length == 0)
+            {
+                continue;
+            }
+
+            fits = answered.Max();
+            if (fits >= fails)
+            {
+                // What looked too large was only lost.
+                (fails, controls) = (link, 0);
+            }
+            else if (!confirms)
+            {
+                fails = sizes.Where(size => size > fits).Min();
+            }
+            else if ((controls += answered.Length) >= ControlsMin)
+            {
+                return fits;
+            }
         }
 
-        return fits;
+        return fits < link ? null : link;
     }
+
+    /// <summary>Both bounds and sizes between them, the largest first: a rate limit then lets the most telling one through.</summary>
+    private static int[] Spread(int fits, int fails) =>
+        [.. Enumerable.Range(0, SizesPerRound + 1).Select(step => fails - ((fails - fits) * step / SizesPerRound)).Distinct()];
+
+    /// <summary>Each control follows one to three larger packets, so that neither a token bucket nor the loss of every nth packet favours the controls.</summary>
+    private static int[] Confirmation(int fits) =>
+        [.. Enumerable.Range(0, ControlsPerRound).SelectMany(control => Enumerable.Repeat(fits + 1, 1 + (control % 3)).Append(fits))];
 }

@@ -1,6 +1,6 @@
-using System.Buffers;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Host;
+using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.Underlay;
 
@@ -9,13 +9,42 @@ namespace MeshNet.Node.Underlay;
 /// <param name="suggest">The default route's address, or the only address, if any.</param>
 internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<HostAddress?> suggest)
 {
-    /// <summary>Docker names its bridges br- plus this many digits of the network id.</summary>
-    private const int BridgeDigits = 12;
-
     /// <summary>Limit on the secondary addresses remembered for an interface.</summary>
     private const int SecondariesMax = 1024;
 
-    private static readonly SearchValues<char> s_digits = SearchValues.Create("0123456789abcdef");
+    /// <summary>Limit on the other addresses that a note lists.</summary>
+    private const int ListedMax = 5;
+
+    /// <summary>VirtualBox and QEMU give every guest this address behind their NAT, so it leads to no particular host.</summary>
+    private static readonly IPAddress s_guestNat = new([10, 0, 2, 15]);
+
+    /// <summary>Chooses the address of a new mesh: the default route's, unless that is a hypervisor's NAT and there is another card.</summary>
+    /// <returns>The address, with a note for the operator if the choice may be wrong; null if there is none.</returns>
+    public (HostAddress Address, string Note)? First()
+    {
+        if (Reachable(suggest()) is not { } routed)
+        {
+            return null;
+        }
+
+        HostAddress[] others =
+        [
+            .. addresses.Where(other => other.LinkName != routed.LinkName && other.Address.AddressFamily == routed.Address.AddressFamily && Reachable(other) is not null)
+                .DistinctBy(other => other.LinkName),
+        ];
+        HostAddress chosen = (routed.Address.Equals(s_guestNat) ? others.FirstOrDefault(other => other is { IsBridge: false, Mac: not null }) : null) ?? routed;
+        string[] rest = [.. others.Prepend(routed).Where(other => other != chosen).Take(ListedMax).Select(Describe)];
+        if (rest.Length == 0 && !chosen.Address.Equals(s_guestNat))
+        {
+            return (chosen, "");
+        }
+
+        string also = rest.Length == 0 ? "" : $", and also has {string.Join(", ", rest)}";
+        return (chosen, $"this host advertises {Describe(chosen)}{also}. If the other hosts cannot reach it there, run 'meshnet leave', then 'meshnet init --advertise ADDRESS'");
+    }
+
+    private static string Describe(HostAddress address) =>
+        $"{address.Address} on {address.LinkName}{(address.Address.Equals(s_guestNat) ? " (usually behind a hypervisor's NAT)" : "")}";
 
     public HostAddress? Find(IPAddress address) => addresses.FirstOrDefault(candidate => candidate.Address.Equals(address));
 
@@ -48,9 +77,7 @@ internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<
         address is null
         || address.LinkName is GatewayLinks.Bridge or "lo"
         || address.LinkName.StartsWith("docker", StringComparison.Ordinal)
-        || (address.LinkName.Length == "br-".Length + BridgeDigits
-            && address.LinkName.StartsWith("br-", StringComparison.Ordinal)
-            && !address.LinkName.AsSpan("br-".Length).ContainsAnyExcept(s_digits))
+        || DockerBridges.IsOne(address.LinkName)
             ? null
             : address;
 }

@@ -25,7 +25,10 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     public bool IsMtuGiven { get; init; }
 
     /// <summary>A configuration error; null for none.</summary>
-    public string? Problem { get; init; }
+    public Problem? Problem { get; init; }
+
+    /// <summary>Tells the operator of an init that there were other addresses to choose from; empty if there were none.</summary>
+    public string ChoiceNote { get; init; } = "";
 
     /// <inheritdoc cref="LastUnderlay.Joined"/>
     public IPAddress? Joined { get; init; }
@@ -57,9 +60,14 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         ushort port = PortOf(given, settings);
         if ((given?.Address ?? settings.Advertise) is not { } wanted)
         {
-            HostAddress chosen = (contact is null ? null : host.SourceTo(contact)) ?? UnderlayChoice.Reachable(host.Network.SuggestAdvertised())
+            if (contact is not null && host.SourceTo(contact) is { } source)
+            {
+                return Of(source, port, settings);
+            }
+
+            (HostAddress chosen, string note) = new UnderlayChoice(host.Network.ListAddresses(), host.Network.SuggestAdvertised).First()
                 ?? throw ControlException.BadRequest("this host has no default route, so no address can be chosen: give one with --advertise");
-            return Of(chosen, port, settings);
+            return Of(chosen, port, settings) with { ChoiceNote = note };
         }
 
         string text = given is null ? $"meshnet.advertise, {wanted}," : $"--advertise {wanted}";
@@ -106,10 +114,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         {
             Joined = chosen.Address.Equals(joined) || chosen.Address.AddressFamily != joined?.AddressFamily ? null : joined,
             Secondaries = choice.Secondaries(chosen),
-            Problem = isWrong
-                ? $"meshnet.advertise is {settings.Advertise}, which is not an address of this host, so the others reach it at "
-                    + $"{chosen.Address}: set it to one that 'ip address' shows, or leave it empty, and reload the daemon"
-                : null,
+            Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", $"{settings.Advertise}", $"{chosen.Address}") : null,
         };
     }
 

@@ -1,42 +1,63 @@
-using System.Collections.Concurrent;
-using Akka.Event;
-
 namespace MeshNet.Node.Underlay;
 
-/// <summary>The current underlay problems, at most one per concern.</summary>
-internal sealed class UnderlayProblems(ILoggingAdapter log)
+public static class UnderlayProblems
 {
-    private readonly ConcurrentDictionary<UnderlayConcern, string> _open = new();
-
-    public ImmutableArray<string> All => [.. _open.OrderBy(problem => problem.Key).Select(problem => problem.Value)];
-
-    /// <param name="problem">Null clears the problem.</param>
-    public void Set(UnderlayConcern concern, string? problem)
+    public static readonly ProblemType AddressLost = new(
+        "underlay-address-lost",
+        Severity.Critical,
+        "this host no longer has the address {address} that the others reach it at, and no new one has replaced it on {interface}. It resumes when the address is "
+        + "back; to move to another, set meshnet.advertise and reload the daemon",
+        "ip address")
     {
-        if (problem is null)
-        {
-            _open.TryRemove(concern, out _);
-        }
-        else if (_open.GetValueOrDefault(concern) != problem)
-        {
-            _open[concern] = problem;
-            log.Warning("{0}", problem);
-        }
-    }
-}
+        Help = "The interface is down or has lost its DHCP lease. MeshNet never moves to another interface or to a floating IP by itself.",
+    };
 
-/// <summary>The parts that can fail independently.</summary>
-internal enum UnderlayConcern
-{
-    /// <summary>The advertised address.</summary>
-    Address,
+    public static readonly ProblemType AdvertiseMissing = new(
+        "advertise-missing",
+        Severity.Warning,
+        "meshnet.advertise is {configured}, which is not an address of this host, so the others reach it at {address}. Set it to one that this host has, or leave it "
+        + "empty, and reload the daemon",
+        "ip address")
+    {
+        Help = "The settings were copied from another host, or the address has changed. Behind 1:1 NAT, the public address belongs in `advertise-external`.",
+    };
 
-    /// <summary>Persisting the address.</summary>
-    Row,
+    public static readonly ProblemType Unreadable = new(
+        "underlay-unreadable", Severity.Warning, "this host's addresses could not be read ({error})", "systemctl restart meshnet")
+    {
+        Help = "A change of address goes unnoticed meanwhile. The usual cause is too many open files.",
+    };
 
-    /// <summary>Netlink change notifications.</summary>
-    Events,
+    public static readonly ProblemType NotStored = new(
+        "underlay-not-stored",
+        Severity.Warning,
+        "this host's address {address} on {interface} was announced, but will not survive a restart, because it could not be written: {error}",
+        "df -h")
+    {
+        Help = "The state database is not writable. Free space or remount; the daemon retries by itself.",
+    };
 
-    /// <summary>Path MTU discovery.</summary>
-    Paths,
+    public static readonly ProblemType Unwatched = new(
+        "underlay-unwatched",
+        Severity.Warning,
+        "a change of this host's addresses takes up to {seconds} s to be noticed, because the kernel does not report it: {error}",
+        "systemctl restart meshnet")
+    {
+        Help = "The netlink subscription failed, usually because of too many open files. The daemon polls, and subscribes again by itself.",
+    };
+
+    public static readonly ProblemType PathMtuUnknown = new(
+        "path-mtu-unknown",
+        Severity.Warning,
+        "the path MTU to the other hosts could not be measured, so large packets may get lost ({error})",
+        "systemctl restart meshnet")
+    {
+        Help = "If it persists, set `driver.underlay-mtu` to the path MTU, which turns probing off.",
+    };
+
+    public static readonly ProblemType SameHostName = new(
+        "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", "meshnet node ls")
+    {
+        Help = "The hosts come from one template. A host keeps the name that it joined with: change its hostname, then let it leave and join again.",
+    };
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Membership;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Linux.Host;
 using MeshNet.Node.ActorRuntime;
@@ -22,6 +23,9 @@ public sealed class UnderlayWatch : IAsyncDisposable
     /// <summary>The interval between path MTU probes.</summary>
     private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a path MTU probe waits for its ack.</summary>
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(400);
+
     /// <summary>Debounces netlink events: an address change arrives as a removal and an addition, in either order.</summary>
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromMilliseconds(250);
 
@@ -32,7 +36,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private readonly NodeRecord _record;
     private readonly ILoggingAdapter _log;
     private readonly PathMtus _paths;
-    private readonly UnderlayProblems _problems;
+    private readonly UnderlayReport _problems;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _resyncRequested = new(0, 1);
     private readonly CancellationTokenSource _stop = new();
@@ -44,7 +48,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private ImmutableArray<IPAddress> _secondariesSeen;
 
     /// <param name="record">This host's record at startup.</param>
-    public UnderlayWatch(IMeshAdapters adapters, NodeRows rows, MeshNodeParts parts, NodeRecord record, UnderlayLink current, ILoggingAdapter log)
+    public UnderlayWatch(IMeshAdapters adapters, NodeRows rows, MeshNodeParts parts, NodeRecord record, UnderlayLink current, ActorSystem system)
     {
         _adapters = adapters;
         _rows = rows;
@@ -52,11 +56,11 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _parts = parts;
         _record = record;
         _current = current;
-        _log = log;
+        _log = system.Log;
         _remembered = rows.Underlay;
         _secondariesSeen = current.Secondaries;
-        _paths = new PathMtus(UnfragmentedPing.PassesAsync, current.Last.PathMtu);
-        _problems = new UnderlayProblems(log);
+        _paths = new PathMtus(PassesAsync, current.Last.PathMtu);
+        _problems = new UnderlayReport(system);
         _problems.Set(UnderlayConcern.Address, current.Problem);
         _resyncing = Task.Run(RunAsync);
         _resyncing.ObserveLoop("the underlay address watcher");
@@ -65,9 +69,6 @@ public sealed class UnderlayWatch : IAsyncDisposable
     }
 
     public UnderlayLink Current => _current;
-
-    /// <summary>Problems that make, or will make, this host unreachable.</summary>
-    public ImmutableArray<string> Problems => _problems.All;
 
     public async ValueTask DisposeAsync()
     {
@@ -78,6 +79,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
         finally
         {
+            _problems.Clear();
             lock (_gate)
             {
                 _stop.Dispose();
@@ -123,10 +125,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            _problems.Set(
-                UnderlayConcern.Events,
-                $"a change of this host's addresses takes up to {Interval.TotalSeconds:0} s to be noticed, because the kernel does not report "
-                + $"it: {failure.Message}");
+            _problems.Set(UnderlayConcern.Events, UnderlayProblems.Unwatched.Raise("", $"{Interval.TotalSeconds:0}", failure.Message));
             return null;
         }
     }
@@ -163,11 +162,18 @@ public sealed class UnderlayWatch : IAsyncDisposable
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
             // The next round tries again.
-            _problems.Set(
-                UnderlayConcern.Paths,
-                $"the path MTU to the other hosts could not be measured, so large packets may get lost ({failure.Message}): if this "
-                + "persists, set driver.underlay-mtu to the path MTU, and reload the daemon");
+            _problems.Set(UnderlayConcern.Paths, UnderlayProblems.PathMtuUnknown.Raise("", failure.Message));
         }
+    }
+
+    /// <summary>Probes over the gossip port, which is open where ICMP may be filtered or rate-limited.</summary>
+    private async Task<bool> PassesAsync(IPAddress address, int packetBytes, CancellationToken cancellation)
+    {
+        TaskCompletionSource answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _parts.Membership.Tell(new ProbePathMtu(_peers.First(peer => peer.Address.Address.Equals(address)), packetBytes, answered.SetResult));
+        await answered.Task.WaitAsync(ProbeTimeout, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellation.ThrowIfCancellationRequested();
+        return answered.Task.IsCompleted;
     }
 
     /// <summary>Whether this host has any overlay, as otherwise the path MTU does not matter. Also refreshes the peers to probe.</summary>
@@ -213,11 +219,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
             UnderlayLink? now = _adapters.ResumeUnderlay(_advertise, _current.Last);
             if (now is null)
             {
-                _problems.Set(
-                    UnderlayConcern.Address,
-                    $"this host no longer has the address {_current.Own} that the others reach it at, and no new one has replaced it on "
-                    + $"{_current.LinkName}. It resumes when the address is back; to move to another ('ip address' shows what it has), set meshnet.advertise "
-                    + "and reload the daemon");
+                _problems.Set(UnderlayConcern.Address, UnderlayProblems.AddressLost.Raise("", $"{_current.Own}", _current.LinkName));
                 return;
             }
 
@@ -230,7 +232,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         catch (Exception failure)
         {
             // The next resync retries.
-            _problems.Set(UnderlayConcern.Address, $"this host's addresses could not be read: {failure.Message}");
+            _problems.Set(UnderlayConcern.Address, UnderlayProblems.Unreadable.Raise("", failure.Message));
             return;
         }
 
@@ -270,10 +272,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
         catch (StoreException refused)
         {
-            _problems.Set(
-                UnderlayConcern.Row,
-                $"this host's address {_current.Address.Address} on {_current.LinkName} was announced, but will not survive a restart, because it "
-                + $"could not be written: {refused.Message}");
+            _problems.Set(UnderlayConcern.Row, UnderlayProblems.NotStored.Raise("", $"{_current.Address.Address}", _current.LinkName, refused.Message));
         }
     }
 }

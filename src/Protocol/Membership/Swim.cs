@@ -114,6 +114,9 @@ public sealed class Swim
     /// <inheritdoc cref="DismissJoiner"/>
     public IReadOnlyList<SwimEffect> Dismiss(TimeSpan now, NodeId id) => Run(now, () => _rules.DeclareLeft(id));
 
+    /// <summary>A probe for the caller to send, outside of failure detection: no ack is expected here.</summary>
+    public Probe NewProbe(NodeId target) => new(_context.NextSequence(), target, _context.Table.Hash, Introduces: false, []);
+
     /// <summary>This node's own underlay address has changed.</summary>
     public IReadOnlyList<SwimEffect> Readdress(TimeSpan now, IPEndPoint address) => Run(now, () =>
     {

@@ -51,6 +51,27 @@ public sealed class MembershipActorTests : ActorTestKit
     }
 
     [Fact]
+    public void A_path_mtu_probe_is_answered_once_by_the_ack_of_its_target()
+    {
+        Join();
+        int answers = 0;
+        _membership.Tell(new ProbePathMtu(Peer, 1400, () => answers++));
+        SendPadded sent = _transport.FishForMessage<SendPadded>(_ => true);
+        Probe probe = Assert.IsType<Probe>(sent.Message);
+        Assert.Equal((Peer.Address, 1400, Peer.Id), (sent.To, sent.PacketBytes, probe.Target));
+
+        Acknowledge(new NodeId(3), probe.Sequence);
+        Acknowledge(Peer.Id, probe.Sequence + 1000);
+        Assert.Equal(0, answers);
+        Acknowledge(Peer.Id, probe.Sequence);
+        Acknowledge(Peer.Id, probe.Sequence);
+        Assert.Equal(1, answers);
+
+        void Acknowledge(NodeId from, uint sequence) =>
+            Do(() => _membership.Tell(new Received(from, Peer.Address, new ProbeAck(sequence, [])) { StartNonce = PeerNonce }));
+    }
+
+    [Fact]
     public void A_join_that_nobody_answers_fails_with_a_sentence()
     {
         _membership.Tell(new JoinCluster(Peer.Address), TestActor);

@@ -31,6 +31,8 @@ internal sealed class FakePacketNetwork : IPacketNetwork
         }
     }
 
+    public void SendUnfragmented(IPEndPoint to, ReadOnlyMemory<byte> packet) => SendDatagram(to, packet);
+
     public void SendStream(IPEndPoint to, ReadOnlyMemory<byte> packet) => SendDatagram(to, packet);
 
     public void Arrive(PacketKind kind, IPEndPoint source, byte[] packet) => _handler!.Receive(kind, source, packet);

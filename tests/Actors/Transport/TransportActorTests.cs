@@ -42,6 +42,17 @@ public sealed class TransportActorTests : TestKit
         Assert.Equal(1, Status().Traffic[WireType.ProbeNack].MessagesReceived);
     }
 
+    [Theory]
+    [InlineData("192.0.2.2:7946", 28)]
+    [InlineData("[2001:db8::2]:7946", 48)]
+    public void A_padded_message_fills_its_packet_exactly(string to, int headers)
+    {
+        _transport.Tell(new SendPadded(IPEndPoint.Parse(to), new ProbeNack(5), 9000));
+        Status();
+
+        Assert.Equal(9000 - headers, Assert.Single(_network.Sent).Length);
+    }
+
     [Fact]
     public void No_nonce_is_used_twice_although_the_actor_fails_in_between()
     {

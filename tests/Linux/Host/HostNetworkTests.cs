@@ -53,6 +53,24 @@ public sealed class HostNetworkTests
         Assert.Equal(IPAddress.Parse("198.51.100.10"), network.SuggestAdvertised()?.Address);
     }
 
+    [PrivilegedFact]
+    public void An_address_on_the_loopback_is_found_with_the_mtu_of_the_uplink()
+    {
+        using TestNamespace host = new("facts");
+        HostNetwork network = new(host.Netlink);
+        IPAddress own = IPAddress.Parse("10.255.0.1");
+        AddLink(host, "wan", 9000, "198.51.100.10/24");
+        host.Netlink.Addresses.Add(new InterfaceAddress(host.Netlink.Links.Get("lo").Index, own, 32));
+        Assert.Equal(new HostAddress(own, 32, "lo", 1500), network.Find(own));
+        Assert.Null(network.Find(IPAddress.Loopback));
+        Assert.Equal("wan", network.SuggestAdvertised()?.LinkName);
+
+        host.Netlink.Routes.Add(new Route(IPNetwork.Parse("0.0.0.0/0")) { Gateway = IPAddress.Parse("198.51.100.1"), PreferredSource = own });
+
+        Assert.Equal(9000, network.Find(own)?.Mtu);
+        Assert.Equal(own, network.SuggestAdvertised()?.Address);
+    }
+
     [Fact]
     public void Neighbour_limits_are_raised_and_never_lowered()
     {

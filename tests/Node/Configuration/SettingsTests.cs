@@ -75,7 +75,7 @@ public sealed class SettingsTests : IDisposable
     [InlineData("address-space.automatic-pool = \"\"", 32, "address-space.automatic-pool is ''; it must be an IPv4 subnet")]
     [InlineData("address-space.automatic-pool = 10.0.0.1/8", 32, "address-space.automatic-pool is '10.0.0.1/8'; it must be an IPv4 subnet from /8 to /25")]
     [InlineData("address-space.automatic-prefix = 30", 34, "address-space.automatic-prefix is '30'; it must be 12 to 29")]
-    [InlineData("driver.underlay-mtu = 576", 23, "driver.underlay-mtu is '576'; it must be 0 or 1350 to 65535")]
+    [InlineData("driver.underlay-mtu = 576", 23, "driver.underlay-mtu is '576'; it must be 0 or 750 to 65535")]
     [InlineData("driver.retry-delay-max = 50ms", 26, "driver.retry-delay-max is '50ms'; it must be at least retry-delay-min, which is 100ms")]
     [InlineData("dns.fail-open = 1s", 17, "dns.fail-open is '1s'; it must be at least twice alive-interval, which is 1s")]
     [InlineData("dns.upstreams = [10.0.0.1, x]", 17, "dns.upstreams is [\"10.0.0.1\",\"x\"]; it must be a list of addresses, with or without port, which 'x' is not")]

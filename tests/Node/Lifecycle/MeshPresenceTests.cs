@@ -41,7 +41,7 @@ public sealed class MeshPresenceTests : DaemonTest
         string problem = await ProblemAsync(daemon, problem => problem.Length > 0);
 
         Assert.StartsWith("this host's address 192.0.2.77 on eth0 was announced, but will not survive a restart", problem, StringComparison.Ordinal);
-        Assert.EndsWith("the disk is full", problem, StringComparison.Ordinal);
+        Assert.EndsWith("the disk is full: run 'df -h'", problem, StringComparison.Ordinal);
         Assert.Equal(moved, _world.Node.Asked.OfType<ChangeAddress>().Last().Address);
         Assert.Equal(moved.Address, _world.Node.Asked.OfType<DescribeHost>().Last().Record.Vtep);
 
@@ -78,7 +78,7 @@ public sealed class MeshPresenceTests : DaemonTest
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
 
-        Assert.EndsWith("too many open files", await ProblemAsync(daemon, problem => problem.Length > 0), StringComparison.Ordinal);
+        Assert.Contains("does not report it: too many open files", await ProblemAsync(daemon, problem => problem.Length > 0), StringComparison.Ordinal);
         await _world.Node.HeardAsync<DescribeHost>();
 
         _world.Adapters.RefusesWatch = false;

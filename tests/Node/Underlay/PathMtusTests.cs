@@ -82,6 +82,69 @@ public sealed class PathMtusTests
         Assert.Equal(ushort.MaxValue, sizes.Smallest(_peers.Select(peer => peer.Address.Address), ushort.MaxValue));
     }
 
+    [Theory]
+    [InlineData(1500, 0.3)]
+    [InlineData(1500, 0.6)]
+    [InlineData(1500, 0.9)]
+    [InlineData(1400, 0.1)]
+    [InlineData(1281, 0.3)]
+    public async Task Loss_is_never_taken_for_a_narrow_path_and_does_not_hide_one(int width, double loss)
+    {
+        Random random = new(1);
+        PathMtus sizes = new((_, bytes, _) => Task.FromResult(random.NextDouble() >= loss && bytes <= width), before: null);
+
+        Assert.Equal([width], await Verdicts(sizes));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(9)]
+    [InlineData(25)]
+    public async Task A_path_that_passes_every_nth_packet_is_not_narrow(int nth)
+    {
+        int sent = 0;
+        PathMtus sizes = new((_, _, _) => Task.FromResult(++sent % nth == 0), before: null);
+
+        Assert.Equal([1500], await Verdicts(sizes));
+    }
+
+    /// <summary>A token bucket of bytes lets small packets through long before it has room for a large one.</summary>
+    [Theory]
+    [InlineData(50)]
+    [InlineData(150)]
+    [InlineData(400)]
+    public async Task A_limit_on_bytes_is_not_a_narrow_path(int bytesPerPacket)
+    {
+        int tokens = 0;
+        PathMtus sizes = new(
+            (_, bytes, _) =>
+            {
+                tokens += bytesPerPacket;
+                bool passes = tokens >= bytes;
+                tokens -= passes ? bytes : 0;
+                return Task.FromResult(passes);
+            },
+            before: null);
+
+        Assert.DoesNotContain(await Verdicts(sizes), found => found < 1500);
+    }
+
+    private async Task<SortedSet<int>> Verdicts(PathMtus sizes)
+    {
+        SortedSet<int> verdicts = [];
+        for (int turn = 0; turn < 2000; turn++)
+        {
+            if (await sizes.MeasureAsync(_peers[0].Address.Address, 1500, 1500, default) is { } found)
+            {
+                verdicts.Add(found);
+            }
+        }
+
+        return verdicts;
+    }
+
     private PathMtus Sizes(int? before, params int[] widths)
     {
         for (int index = 0; index < widths.Length; index++)

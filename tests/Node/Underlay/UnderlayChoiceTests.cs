@@ -32,11 +32,33 @@ public sealed class UnderlayChoiceTests
 
     [Theory]
     [InlineData("br-lan", true)]
+    [InlineData("br-ex", true)]
     [InlineData("br-enterprise00", true)]
     [InlineData("br-0123456789ab", false)]
     [InlineData("docker0", false)]
     public void A_bridge_may_be_the_way_out_unless_it_is_one_of_Dockers(string link, bool isReachable) =>
         Assert.Equal(isReachable, UnderlayChoice.Reachable(new HostAddress(s_last.Address, 24, link, 1500)) is not null);
+
+    [Theory]
+    [InlineData("eth0=192.0.2.10 docker0=172.17.0.1 lo=192.0.2.99", "192.0.2.10", "")]
+    [InlineData("eth0=192.0.2.10 eth1=198.51.100.7", "192.0.2.10", "advertises 192.0.2.10 on eth0, and also has 198.51.100.7 on eth1. If")]
+    [InlineData("eth0=10.0.2.15 docker0=172.17.0.1 virbr0=192.168.122.1 eth1=192.168.56.10", "192.168.56.10", "also has 10.0.2.15 on eth0 (usually behind a hypervisor's NAT)")]
+    [InlineData("eth0=10.0.2.15 virbr0=192.168.122.1", "10.0.2.15", "advertises 10.0.2.15 on eth0 (usually behind a hypervisor's NAT), and also has 192.168.122.1")]
+    [InlineData("eth0=10.0.2.15", "10.0.2.15", "NAT). If the other hosts cannot reach it there")]
+    public void An_init_avoids_a_hypervisors_nat_and_says_when_it_had_a_choice(string has, string expected, string note)
+    {
+        HostAddress[] addresses =
+        [
+            .. has.Split(' ').Select(pair => pair.Split('=')).Select(pair =>
+                new HostAddress(IPAddress.Parse(pair[1]), 24, pair[0], 1500) { Mac = new MacAddress([2, 0, 0, 0, 0, 1]), IsBridge = pair[0] == "virbr0" }),
+        ];
+
+        (HostAddress address, string said) = new UnderlayChoice(addresses, () => addresses[0]).First()!.Value;
+
+        Assert.Equal(expected, address.Address.ToString());
+        Assert.Equal(note.Length == 0, said.Length == 0);
+        Assert.Contains(note, said, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_floating_address_is_not_taken_but_a_new_lease_is()
@@ -64,7 +86,7 @@ public sealed class UnderlayChoiceTests
     {
         Assert.Contains(
             "meshnet.advertise is 192.0.2.30, which is not an address of this host, so the others reach it at 192.0.2.10",
-            Resume("", "192.0.2.30", "eth0=192.0.2.10")!.Problem, StringComparison.Ordinal);
+            Resume("", "192.0.2.30", "eth0=192.0.2.10")!.Problem!.Message, StringComparison.Ordinal);
         Assert.Null(Resume("", "192.0.2.10", "eth0=192.0.2.10")!.Problem);
         Assert.Null(Resume("", "", "eth0=192.0.2.10")!.Problem);
         // DHCP gave another, and that is followed.

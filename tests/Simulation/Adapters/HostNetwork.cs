@@ -27,6 +27,8 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
 
     public void SendDatagram(IPEndPoint to, ReadOnlyMemory<byte> packet) => Send(to, PacketKind.Datagram, packet);
 
+    public void SendUnfragmented(IPEndPoint to, ReadOnlyMemory<byte> packet) => SendDatagram(to, packet);
+
     public void SendStream(IPEndPoint to, ReadOnlyMemory<byte> packet) => Send(to, PacketKind.Stream, packet);
 
     public TimeSpan StreamsDue(int receiver) => _streamsDue.GetValueOrDefault(receiver);
