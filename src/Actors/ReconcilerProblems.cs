@@ -18,8 +18,9 @@ public static class ReconcilerProblems
     };
 
     public static readonly ProblemType Repaired = new(
-        "drift-repaired", Severity.Notice, "{part}: {count} kernel objects were changed externally and repaired; the last repair: {repair}", "meshnet events")
+        "drift-repaired", Severity.Notice, "{part}: {count} kernel objects were changed externally and repaired; the last repair: {repair}", "")
     {
+        HasOwnEvent = true,
         Help = "Another program or a person changed what the daemon had set up. If it recurs, look for a firewall script or a network manager.",
     };
 }

@@ -29,6 +29,7 @@ public static class BridgeProblems
 {
     public static readonly ProblemType NoRoute = new("route-unavailable", Severity.Critical, "{reason}", "ip route")
     {
+        MessageHasAdvice = true,
         Help = "Exported bridges and routed networks need hosts on one L2 segment, and subnets that overlap no other route.",
     };
 

@@ -47,6 +47,7 @@ public static class DriverProblems
         "docker network inspect {network}")
     {
         Delay = TimeSpan.FromSeconds(5),
+        MessageHasAdvice = true,
         Help = "The host's state was lost or rolled back while the container ran. Other hosts cannot reach it.",
     };
 }

@@ -11,10 +11,10 @@ public interface IOverlayKernel : IBlockingAdapter
     ImmutableSortedSet<NetworkId> List();
 
     /// <summary>Applies the plan with few edits. Ports are reattached to the bridge, but neither created nor removed.</summary>
-    KernelResult Reconcile(NetworkPlan plan);
+    KernelResult Reconcile(OverlayPlan plan);
 
     /// <summary>Applies an incremental change in one batch: neighbours, then FDB entries, then removals.</summary>
-    KernelResult Change(NetworkPlan plan, NetworkChange change);
+    KernelResult Change(OverlayPlan plan, OverlayChange change);
 
     /// <summary>Looks up the routes to other hosts. Read-only.</summary>
     Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts);
@@ -24,15 +24,15 @@ public interface IOverlayKernel : IBlockingAdapter
     OverlayState Inspect(NetworkId network);
 
     /// <summary>Creates a veth whose free end stays in the host namespace, down and under a MeshNet name.</summary>
-    KernelResult PrepareLink(NetworkPlan plan, OverlayLink link);
+    KernelResult PrepareLink(OverlayPlan plan, OverlayLink link);
 
     /// <summary>Makes a veth whose other end is the first free eth0, eth1, … of a process's namespace, with its address, and up.</summary>
-    KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId);
+    KernelResult AttachLink(OverlayPlan plan, OverlayLink link, int processId);
 
     /// <summary>Sets the MTU of a link's container end, found by its process, to the overlay's.</summary>
-    KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId);
+    KernelResult FitLink(OverlayPlan plan, OverlayLink link, int processId);
 
-    /// <param name="name">A port's name, <see cref="OverlayLinks.NameOf"/>.</param>
+    /// <param name="name">A port's name, <see cref="OverlayLink.Name"/>.</param>
     KernelResult RemoveLink(NetworkId network, string name);
 
     /// <summary>Removes all of an overlay from this host: it tries everything and reports all that failed.</summary>
@@ -61,12 +61,6 @@ public sealed record OverlayState(ImmutableArray<OverlayPort> Ports)
     /// <summary>Why the eBPF fast path is off; empty if it is on.</summary>
     public string FastPathError { get; init; } = "";
 }
-
-/// <summary>A veth of ours whose one end is a port of an overlay's bridge.</summary>
-/// <param name="Name">The port's name inside the overlay's namespace, <see cref="OverlayLinks.NameOf"/> of its endpoint.</param>
-/// <param name="IsWaiting">The other end is in the host's namespace, so no container uses it; if false, some sandbox holds it.</param>
-/// <param name="Mtu">The container's MTU; 0 if it was not read.</param>
-public sealed record OverlayPort(string Name, bool IsWaiting, int Mtu = 0);
 
 /// <summary>Finds a running container's namespace when its veth has been deleted behind our back.</summary>
 public interface ISandboxLocator

@@ -18,11 +18,7 @@ internal sealed class LocalPorts
     private NameIndex _names = NameIndex.Empty;
 
     /// <summary>The local endpoints whose address and MAC are known.</summary>
-    public ImmutableSortedDictionary<EndpointId, OverlayLink> Links { get; private set; } = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
-
-    /// <summary>The allow rules of the local endpoints that have a policy.</summary>
-    public ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>> AllowEntries { get; private set; } =
-        ImmutableSortedDictionary<EndpointId, ImmutableArray<AllowEntry>>.Empty;
+    public ImmutableArray<OverlayLink> Links { get; private set; } = [];
 
     /// <param name="locals">The endpoints whose veths belong on this host.</param>
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
@@ -46,14 +42,14 @@ internal sealed class LocalPorts
         ];
         _names = _named.IsEmpty ? NameIndex.Empty : _names.Next(network.Endpoints);
         NetworkPolicy policy = new(network, _names);
-        Links = locals.Select(local => network.Endpoints.GetValueOrDefault(local) is { } endpoint
-                ? new OverlayLink(local, endpoint.Address, endpoint.Mac)
-                : claimed.GetValueOrDefault(local))
-            .OfType<OverlayLink>()
-            .ToImmutableSortedDictionary(link => link.Endpoint, link => link);
-        AllowEntries = locals.Select(local => (Id: local, AllowEntries: policy.Of(network.Endpoints.GetValueOrDefault(local))))
-            .Where(local => local.AllowEntries is not null)
-            .ToImmutableSortedDictionary(local => local.Id, local => local.AllowEntries!.Value);
+        Links =
+        [
+            .. from local in locals
+               let endpoint = network.Endpoints.GetValueOrDefault(local)
+               let link = endpoint is null ? claimed.GetValueOrDefault(local) : new OverlayLink(local, endpoint.Address, endpoint.Mac)
+               where link is not null
+               select link with { AllowEntries = policy.Of(endpoint) },
+        ];
     }
 
     private bool Concerns(ItemChange<EndpointId, EndpointView> change) =>

@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>Reconciles one overlay on this host with the replica, and makes its containers' veths. Level-triggered: every plan comes from the newest view.</summary>
-internal sealed class NetworkActor : Reconciler<NetworkPlan>
+internal sealed class NetworkActor : Reconciler<OverlayPlan>
 {
     private const string MissingTimer = "missing";
 
@@ -13,7 +13,7 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
     private readonly NetworkPlanner _planner = new();
     private NetworkView? _replicated;
     private ImmutableSortedSet<EndpointId> _own = [];
-    private NetworkPlan? _plan;
+    private OverlayPlan? _plan;
     private OverlayState _state = new([]);
     private long _requests;
 
@@ -35,8 +35,8 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
         : base(settings.Reconciler(RepairCounters.Networks), mesh: null)
     {
         (_network, _kernel, _sandboxes, _settings) = (network, kernel, sandboxes, settings);
-        Receive<PrepareLink>(request => MakeLink(request.Link, plan => kernel.PrepareLink(plan, request.Link)));
-        Receive<AttachLink>(request => MakeLink(request.Link, plan => kernel.AttachLink(plan, request.Link, request.ProcessId)));
+        Receive<PrepareLink>(request => MakeLink(request.Link, kernel.PrepareLink));
+        Receive<AttachLink>(request => MakeLink(request.Link, (plan, link) => kernel.AttachLink(plan, link, request.ProcessId)));
         Receive<RemoveLink>(request => OnRemoveLink(request.Endpoint));
         Receive<ConfirmMissing>(_ => Locate());
         Receive<SandboxFound>(Reattach);
@@ -54,32 +54,33 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
 
     private string NoPlan => _replicated is null ? "the network is no longer in the mesh" : "this host has no VXLAN address in the mesh yet";
 
-    protected override NetworkPlan? Desire() => _plan;
+    protected override OverlayPlan? Desire() => _plan;
 
-    protected override bool IsSame(NetworkPlan applied, NetworkPlan desired) =>
-        NetworkChange.Between(applied, desired).IsEmpty && !NetworkChange.IsStructural(applied, desired) && _programmed.SequenceEqual(desired.EndpointPorts.Keys);
+    protected override bool IsSame(OverlayPlan applied, OverlayPlan desired) =>
+        OverlayChange.Between(applied, desired).IsEmpty && !OverlayChange.IsStructural(applied, desired)
+            && _programmed.SequenceEqual(desired.Locals.Select(link => link.Endpoint));
 
-    protected override KernelResult Apply(NetworkPlan desired)
+    protected override KernelResult Apply(OverlayPlan desired)
     {
         KernelResult result = _kernel.Reconcile(desired);
-        (_programmed, _isReviewDue) = ([.. desired.EndpointPorts.Keys], true);
+        (_programmed, _isReviewDue) = ([.. desired.Locals.Select(link => link.Endpoint)], true);
         if (Applied is null)
         {
             Log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", _network.ToShortString(), desired.Remotes.Count);
         }
 
-        LogChange(desired, NetworkChange.Between(Applied ?? desired, desired));
+        LogChange(desired, OverlayChange.Between(Applied ?? desired, desired));
         return result;
     }
 
-    protected override KernelResult? Change(NetworkPlan applied, NetworkPlan desired)
+    protected override KernelResult? Change(OverlayPlan applied, OverlayPlan desired)
     {
-        if (Faults.Any(fault => fault.Object == KernelObject.Overlay) || NetworkChange.IsStructural(applied, desired))
+        if (Faults.Any(fault => fault.Object == KernelObject.Overlay) || OverlayChange.IsStructural(applied, desired))
         {
             return null;
         }
 
-        NetworkChange change = NetworkChange.Between(applied, desired);
+        OverlayChange change = OverlayChange.Between(applied, desired);
         KernelResult result = change.IsEmpty ? new() : _kernel.Change(desired, change);
         LogChange(desired, change);
         return result;
@@ -195,7 +196,7 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
     }
 
     /// <summary>Applies the plan, then creates a veth. On failure, compares the whole overlay and tries once more.</summary>
-    private void MakeLink(OverlayLink link, Func<NetworkPlan, KernelResult> make)
+    private void MakeLink(OverlayLink link, Func<OverlayPlan, OverlayLink, KernelResult> make)
     {
         _requests++;
         EndpointId endpoint = link.Endpoint;
@@ -203,23 +204,24 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
         bool isNew = !_locals.Current.Contains(endpoint);
         _locals.Claim(link);
         Follow(Pass.Change);
-        KernelResult? result = _plan is null ? null : make(_plan);
+        link = link with { AllowEntries = LinkOf(endpoint)?.AllowEntries };
+        KernelResult? result = _plan is null ? null : make(_plan, link);
         if (result is { Succeeded: false } && !_isReviewDue)
         {
             Follow(Pass.Resync);
-            result = make(_plan!);
+            result = make(_plan!, link);
         }
 
         if (result is { Succeeded: true })
         {
-            Sender.Tell(new LinkReady(endpoint, OverlayLinks.NameOf(endpoint))
+            Sender.Tell(new LinkReady(endpoint, link.Name)
             {
                 HasMulticast = _plan!.Snoops,
                 OtherSubnets = _plan.SubnetsBeside(link.Address),
                 Ipv6Gateway = _plan.Ipv6Gateway,
             });
             (_programmed, _missing) = (_programmed.Add(endpoint), _missing.Remove(endpoint));
-            Log.Info("endpoint {0}: its link {1} is on the overlay", endpoint.ToShortString(), OverlayLinks.NameOf(endpoint));
+            Log.Info("endpoint {0}: its link {1} is on the overlay", endpoint.ToShortString(), link.Name);
             if (_isReviewDue)
             {
                 Review(periodic: false);
@@ -300,7 +302,7 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
         }
 
         KernelResult result = Record(_kernel.AttachLink(plan, link, process));
-        if (result.Succeeded && Inspect() && _state.Ports.Any(port => port.Name == OverlayLinks.NameOf(found.Endpoint)))
+        if (result.Succeeded && Inspect() && _state.Ports.Any(port => port.Name == link.Name))
         {
             (_programmed, _missing) = (_programmed.Add(found.Endpoint), _missing.Remove(found.Endpoint));
             if (result.Count > 0)
@@ -339,16 +341,16 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
     }
 
     /// <summary>Logs the same endpoint id as the endpoint's own host, so that the logs can be correlated.</summary>
-    private void LogChange(NetworkPlan plan, NetworkChange change)
+    private void LogChange(OverlayPlan plan, OverlayChange change)
     {
-        foreach ((uint address, RemoteEndpoint added) in change.Came)
+        foreach (RemoteEndpoint added in change.Added)
         {
-            Log.Info("endpoint {0}: {1} is reachable through {2}", added.Endpoint.ToShortString(), plan.AddressOf(address), added.Vtep);
+            Log.Info("endpoint {0}: {1} is reachable through {2}", added.Endpoint.ToShortString(), plan.AddressOf(added.Address), added.Vtep);
         }
 
-        foreach ((uint address, RemoteEndpoint removed) in change.Went.Where(removed => !change.Came.ContainsKey(removed.Key)))
+        foreach (RemoteEndpoint removed in change.Removed.Where(removed => !plan.Remotes.ContainsKey(removed.Address)))
         {
-            Log.Info("endpoint {0}: {1} is no longer reachable", removed.Endpoint.ToShortString(), plan.AddressOf(address));
+            Log.Info("endpoint {0}: {1} is no longer reachable", removed.Endpoint.ToShortString(), plan.AddressOf(removed.Address));
         }
 
         foreach (DirectPeer peer in (plan.Direct?.Peers ?? []).Except(Applied?.Direct?.Peers ?? []))
@@ -360,7 +362,7 @@ internal sealed class NetworkActor : Reconciler<NetworkPlan>
 
     private EndpointRecord? RecordOf(EndpointId endpoint) => _replicated?.Endpoints.GetValueOrDefault(endpoint)?.Record;
 
-    private OverlayLink? LinkOf(EndpointId endpoint) => _locals.Current.Contains(endpoint) && RecordOf(endpoint) is { } record ? new(endpoint, record.Address, record.Mac) : null;
+    private OverlayLink? LinkOf(EndpointId endpoint) => _plan?.Locals.FirstOrDefault(link => link.Endpoint == endpoint);
 
     private sealed record ConfirmMissing;
 

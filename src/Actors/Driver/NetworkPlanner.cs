@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Driver;
@@ -9,15 +8,6 @@ namespace MeshNet.Actors.Driver;
 /// </summary>
 public sealed class NetworkPlanner
 {
-    /// <summary>RFC 7348: outer IPv4 header 20, UDP 8, VXLAN 8, inner Ethernet header 14.</summary>
-    private const int OverheadIPv4 = 50;
-
-    /// <summary>The same with an outer IPv6 header of 40 bytes.</summary>
-    private const int OverheadIPv6 = 70;
-
-    /// <summary>Outer IPv6 header 40, UDP 8, WireGuard's header 16 and tag 16. Over IPv4 it is 20 less; the kernel's own devices leave room for this.</summary>
-    public const int TunnelOverhead = 80;
-
     private readonly RemoteEndpoints _remotes = new();
     private readonly LocalPorts _localPorts = new();
 
@@ -25,7 +15,7 @@ public sealed class NetworkPlanner
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
     /// <param name="survey">Looks up routes to other hosts for direct mode; null if the result is not needed.</param>
     /// <returns>Null until this host has announced its VTEP.</returns>
-    public NetworkPlan? Plan(
+    public OverlayPlan? Plan(
         MeshView view,
         NetworkView network,
         ImmutableSortedSet<EndpointId> locals,
@@ -41,25 +31,19 @@ public sealed class NetworkPlanner
         _remotes.Follow(view, network);
         _localPorts.Follow(network, locals, claimed ?? ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty);
         ImmutableArray<NodeRecord> hosts = _remotes.Hosts;
-        return new NetworkPlan(
-            network.Id,
-            network.Record.Name,
-            network.Record.Subnet,
-            network.Record.Vni,
-            self.Vtep,
-            Mtu(view, network, options),
-            locals,
-            _remotes.Reached,
-            // Floating IPs need ARP flooded to every host.
-            options.Multicast || options.AllowsSpoofing ? [.. hosts.Select(host => host.Vtep).Distinct().Order(AddressOrder.Instance)] : [],
-            _remotes.Withheld)
+        return new(network.Id, network.Record.Name, network.Record.Ipv4Subnets, network.Record.Vni, self.Vtep, Mtu(view, network, options))
         {
-            Further = network.Record.Further,
+            Locals = _localPorts.Links,
+            Remotes = _remotes.Reached,
+            Withheld = _remotes.Withheld,
+
+            // Floating IPs need ARP flooded to every host.
+            FloodVteps = options.Multicast || options.AllowsSpoofing ? [.. hosts.Select(host => host.Vtep).Distinct().Order(AddressOrder.Instance)] : [],
             Ipv6 = network.Record.Ipv6,
             HasIpv4 = network.Record.HasIpv4,
             Gateways = options.AllowsSpoofing ? [] : [.. network.Record.Parts.Select(part => part.Gateway)],
             GatewayMac = DerivedMac.Of(network.Id, network.Record.Gateway),
-            KeepsUnknownRemotes = !view.IsSynced,
+            KeepsUnknown = !view.IsSynced,
             AllowsSpoofing = options.AllowsSpoofing,
             IsDirect = options.IsDirect,
             IsRouted = options.IsRouted,
@@ -67,33 +51,23 @@ public sealed class NetworkPlanner
             Direct = options.IsDirect && survey is not null ? DirectMode.Of(self, hosts, survey) : null,
             Snoops = options.Multicast,
             Groups = options.Multicast ? Groups(view, network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
-            EndpointPorts = _localPorts.Links,
-            AllowEntries = _localPorts.AllowEntries,
         };
     }
 
     /// <summary>In direct mode, the kernel answers oversized packets that fall back to VXLAN with "packet too big".</summary>
     private static int Mtu(MeshView view, NetworkView network, DriverOptions options)
     {
-        int most = options.IsDirect ? UnderlayMtu(view) : network.IsEncrypted ? MtuOver(view) - TunnelOverhead : MtuOver(view);
+        int most = options.IsDirect ? UnderlayMtu(view) : network.IsEncrypted ? MtuOver(view) - OverlayPlan.TunnelOverhead : MtuOver(view);
         return network.Record.Mtu > 0 ? Math.Min(network.Record.Mtu, most) : most;
     }
 
     /// <summary>The MTU of the WireGuard tunnels of encrypted networks.</summary>
-    public static int TunnelMtuOver(MeshView view) => UnderlayMtu(view) - TunnelOverhead;
+    public static int TunnelMtuOver(MeshView view) => UnderlayMtu(view) - OverlayPlan.TunnelOverhead;
 
     private static int UnderlayMtu(MeshView view) => view.Nodes.Values.Min(node => node.UnderlayMtu);
 
     /// <summary>The smallest underlay MTU applies to all hosts: VXLAN is not fragmented in transit (RFC 7348, 4.3), so a larger MTU would lose packets.</summary>
-    public static int MtuOver(MeshView view) =>
-        UnderlayMtu(view) - Overhead(view.Nodes[view.Self].Vtep);
-
-    /// <summary>What VXLAN adds to each packet, in bytes.</summary>
-    public static int Overhead(IPAddress vtep)
-    {
-        ArgumentNullException.ThrowIfNull(vtep);
-        return vtep.AddressFamily == AddressFamily.InterNetworkV6 ? OverheadIPv6 : OverheadIPv4;
-    }
+    public static int MtuOver(MeshView view) => UnderlayMtu(view) - OverlayPlan.Overhead(view.Nodes[view.Self].Vtep);
 
     /// <summary>The VTEPs with listeners, by multicast group.</summary>
     private static ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> Groups(
@@ -116,5 +90,111 @@ internal sealed class AddressOrder : IComparer<IPAddress>
         byte[] left = x?.GetAddressBytes() ?? [];
         byte[] right = y?.GetAddressBytes() ?? [];
         return left.Length != right.Length ? left.Length.CompareTo(right.Length) : left.AsSpan().SequenceCompareTo(right);
+    }
+}
+
+/// <summary>
+/// Decides which remote endpoints are programmed into the kernel, and why the others are not. Each is evaluated independently, so a view costs only its changes.
+/// </summary>
+internal sealed class RemoteEndpoints
+{
+    private readonly SortedDictionary<NodeId, int> _reachedOn = [];
+    private NodeId _self;
+    private ImmutableSortedDictionary<NodeId, NodeRecord>? _nodes;
+    private NetworkView? _network;
+
+    /// <summary>By address, with no MAC twice.</summary>
+    public SharedDictionary<uint, RemoteEndpoint> Reached { get; private set; } = RemoteEndpoint.None;
+
+    /// <summary>Endpoints that are not programmed, with the reason.</summary>
+    public ImmutableSortedDictionary<EndpointId, string> Withheld { get; private set; } = ImmutableSortedDictionary<EndpointId, string>.Empty;
+
+    /// <summary>The hosts of the programmed endpoints, sorted by id.</summary>
+    public ImmutableArray<NodeRecord> Hosts => [.. _reachedOn.Keys.Select(host => _nodes![host])];
+
+    public void Follow(MeshView view, NetworkView network)
+    {
+        if (_self != view.Self || !ReferenceEquals(_nodes, view.Nodes) || !ReferenceEquals(_network?.Record, network.Record))
+        {
+            // An input shared by all endpoints has changed, so start over.
+            _reachedOn.Clear();
+            Reached = RemoteEndpoint.None;
+            Withheld = Withheld.Clear();
+            _network = null;
+        }
+
+        IReadOnlyList<ItemChange<EndpointId, EndpointView>> changes = NetworkView.EndpointChanges(_network, network);
+        (_self, _nodes, _network) = (view.Self, view.Nodes, network);
+        // Removals first: an address may have been reused.
+        foreach (EndpointView former in changes.Select(change => change.Old).OfType<EndpointView>())
+        {
+            Forget(former);
+        }
+
+        foreach (EndpointView endpoint in changes.Select(change => change.New).OfType<EndpointView>())
+        {
+            Add(view, network, endpoint);
+        }
+    }
+
+    private void Forget(EndpointView former)
+    {
+        Withheld = Withheld.Remove(former.Id);
+        if (Reached.GetValueOrDefault(former.Address) is { } remote && remote.Endpoint == former.Id)
+        {
+            Reached = Reached.Remove(former.Address);
+            if (--_reachedOn[former.Owner] == 0)
+            {
+                _reachedOn.Remove(former.Owner);
+            }
+        }
+    }
+
+    private void Add(MeshView view, NetworkView network, EndpointView endpoint)
+    {
+        NodeRecord? owner = view.Nodes.GetValueOrDefault(endpoint.Owner);
+        bool isOwn = endpoint.Owner == view.Self;
+        if ((Conflict(network, endpoint) ?? (isOwn ? null : Error(view.Nodes[view.Self], network, endpoint, owner))) is { } error)
+        {
+            Withheld = Withheld.SetItem(endpoint.Id, error);
+        }
+        else if (!isOwn)
+        {
+            Reached = Reached.Put(new(endpoint.Address, endpoint.Id, endpoint.Mac, owner!.Vtep));
+            _reachedOn[endpoint.Owner] = _reachedOn.GetValueOrDefault(endpoint.Owner) + 1;
+        }
+    }
+
+    private static string? Conflict(NetworkView network, EndpointView endpoint)
+    {
+        if (endpoint.Rival is not { } rival)
+        {
+            return null;
+        }
+
+        string what = rival.HasAddress ? $"address {network.Record.TextOf(endpoint.Address)}" : $"MAC {endpoint.Mac}";
+        return $"its {what} belongs to endpoint {rival.Title}: restart this container to give it another";
+    }
+
+    private static string? Error(NodeRecord self, NetworkView network, EndpointView endpoint, NodeRecord? owner)
+    {
+        if (owner is null)
+        {
+            return $"its host {endpoint.Owner.ToShortString()} has not announced its address yet";
+        }
+
+        if (owner.Vtep.AddressFamily != self.Vtep.AddressFamily)
+        {
+            return $"its host {owner.Name} has the VXLAN address {owner.Vtep}, and this one has {self.Vtep}: all hosts need IPv4, or all IPv6";
+        }
+
+        if (owner.Vtep.Equals(self.Vtep))
+        {
+            return $"its host {owner.Name} has the same VXLAN address as this one, {self.Vtep}: set 'advertise' to a different address on each";
+        }
+
+        return network.Record.Ipv4Subnets.Holding(endpoint.Address) is not null
+            ? null
+            : $"its address {network.Record.TextOf(endpoint.Address)} is outside {network.Record.Subnets}, the subnet of the network";
     }
 }

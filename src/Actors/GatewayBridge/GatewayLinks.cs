@@ -1,5 +1,3 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>What our gateway bridge and its veths are called.</summary>
@@ -12,14 +10,9 @@ public static class GatewayLinks
     public const string FullName = "meshnet_gwbridge";
 
     private const string Prefix = "mng";
-    private const int Digits = 9;
-
     /// <summary>The host's end of a container's veth: "mng" and the first nine digits of the endpoint's id.</summary>
-    public static string NameOf(EndpointId endpoint) => Prefix + endpoint.ToString()[..Digits];
+    public static string NameOf(EndpointId endpoint) => OverlayLinks.NameOf(endpoint, Prefix);
 
     /// <summary>True for a name that <see cref="NameOf"/> makes.</summary>
-    public static bool IsName(string name) =>
-        name.Length == Prefix.Length + Digits
-        && name.StartsWith(Prefix, StringComparison.Ordinal)
-        && !name.AsSpan(Prefix.Length).ContainsAnyExcept(OverlayLinks.HexDigits);
+    public static bool IsName(string name) => OverlayLinks.IsName(name, Prefix);
 }

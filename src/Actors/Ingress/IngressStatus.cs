@@ -33,6 +33,7 @@ public static class IngressProblems
             + "they are one service, give both the same meshnet.service",
         "docker inspect {container}")
     {
+        MessageHasAdvice = true,
         Help = "Two services ask for the same ingress port, and only one of them gets it.",
     };
 }

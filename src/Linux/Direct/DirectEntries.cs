@@ -1,5 +1,4 @@
 using MeshNet.Linux.FastPath;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Direct;
 
@@ -10,9 +9,9 @@ internal static class DirectEntries
     public static Dictionary<MappedAddress, FrameMac> Own(OverlayPlan plan)
     {
         Dictionary<MappedAddress, FrameMac> entries = [];
-        foreach (EndpointVeth endpoint in plan.EndpointPorts)
+        foreach (OverlayLink endpoint in plan.Locals)
         {
-            foreach (SubnetAddress own in endpoint.Addresses)
+            foreach (SubnetAddress own in plan.AddressesOf(endpoint.Address))
             {
                 entries[MappedAddress.Of(own.Address)] = FrameMac.Of(endpoint.Mac);
             }
@@ -24,13 +23,13 @@ internal static class DirectEntries
     /// <summary>The containers of remote hosts whose MAC is known.</summary>
     public static Dictionary<MappedAddress, DirectMacs> Peers(OverlayPlan plan)
     {
-        Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.Hosts.ToDictionary(host => host.Vtep, host => host.Mac);
+        Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.PeerMacs();
         Dictionary<MappedAddress, DirectMacs> entries = [];
-        foreach (RemotePort remote in plan.Remotes.Where(remote => hosts.ContainsKey(remote.Vtep)))
+        foreach (RemoteEndpoint remote in plan.Remotes.Values.Where(remote => hosts.ContainsKey(remote.Vtep)))
         {
-            foreach (IPAddress address in remote.Addresses)
+            foreach (SubnetAddress own in plan.AddressesOf(remote.Address))
             {
-                entries[MappedAddress.Of(address)] = new(FrameMac.Of(hosts[remote.Vtep]), FrameMac.Of(plan.Direct.Mac), FrameMac.Of(remote.Mac));
+                entries[MappedAddress.Of(own.Address)] = new(FrameMac.Of(hosts[remote.Vtep]), FrameMac.Of(plan.Direct.Mac), FrameMac.Of(remote.Mac));
             }
         }
 

@@ -18,26 +18,26 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
     /// <summary>Attaches the program where the plan wants it, and detaches it elsewhere.</summary>
     /// <param name="isOn">The overlay has a fast path.</param>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public OverlayOutcome Ensure(OverlayPlan plan, bool isOn) => host.Namespace.Run(() =>
+    public void Ensure(OverlayPlan plan, bool isOn, KernelResult result) => host.Namespace.Run(() =>
     {
         IReadOnlyList<Link> links = host.Netlink.Links.List();
+
         // Older kernels have only clsact, which briefly stalls an interface when the first program is attached.
         if (!TcxHook.IsUsable(links[0].Index))
         {
-            return OverlayOutcome.Nothing;
+            return;
         }
 
         Link? overlay = links.FirstOrDefault(link => link.Name == name);
         Link? segment = links.FirstOrDefault(link => link.Name == plan.Direct!.LinkName);
-        if (!isOn || overlay is null || segment is null || IsFiltered(segment))
+        Link[] wanted = !isOn || overlay is null || segment is null || IsFiltered(segment) ? [] : [overlay, segment];
+        if (wanted.Length > 0)
         {
-            return Clear(links);
+            using DirectTables tables = Fill(plan, overlay!.Index, segment!.Index, result);
+            result.Edits.AddRange(wanted.Where(link => _hook.Put(link.Index, tables.Program, IsOurs)).Select(link => $"put {link.Name} on the fast path"));
         }
 
-        using DirectTables tables = Fill(plan, overlay.Index, segment.Index, out OverlayOutcome outcome);
-        Link[] put = [.. new[] { overlay, segment }.Where(link => _hook.Put(link.Index, tables.Program, IsOurs))];
-        return outcome.Then(new OverlayOutcome { Repairs = [.. put.Select(link => $"put {link.Name} on the fast path")] })
-            .Then(Clear(links.Where(link => link != overlay && link != segment)));
+        result.Edits.AddRange(Clear(links.Except(wanted)));
     });
 
     /// <summary>Detaches the program from all links, including those that outlive the overlay.</summary>
@@ -57,13 +57,13 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
     private bool IsFiltered(Link segment) =>
         host.Netlink.Clsact.HasFilters(segment.Index) || BaseChain.List(host.Namespace).Any(chain => !chain.IsOwn && chain.Hook == "ingress");
 
-    private DirectTables Fill(OverlayPlan plan, int overlay, int segment, out OverlayOutcome outcome)
+    private DirectTables Fill(OverlayPlan plan, int overlay, int segment, KernelResult result)
     {
         Dictionary<MappedAddress, FrameMac> own = DirectEntries.Own(plan);
         Dictionary<MappedAddress, DirectMacs> peers = DirectEntries.Peers(plan);
         DirectTables? tables = DirectTables.Adopt(_hook, name, overlay, segment);
-        int? changed = tables?.Own.Fill(own, (address, _) => plan.KeepUnknownEntries && !own.ContainsKey(address))
-            + tables?.Peers.Fill(peers, (address, _) => plan.KeepUnknownEntries && !peers.ContainsKey(address));
+        int? changed = tables?.Own.Fill(own, (address, _) => plan.KeepsUnknown && !own.ContainsKey(address))
+            + tables?.Peers.Fill(peers, (address, _) => plan.KeepsUnknown && !peers.ContainsKey(address));
         if (changed is null)
         {
             tables?.Dispose();
@@ -71,14 +71,11 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
             changed = tables.Own.Fill(own, (_, _) => false) + tables.Peers.Fill(peers, (_, _) => false);
         }
 
-        outcome = new OverlayOutcome { Programmed = changed ?? 0 };
+        result.Programmed += changed ?? 0;
         return tables!;
     }
 
-    private OverlayOutcome Clear(IEnumerable<Link> links) => new()
-    {
-        Repairs = [.. links.Where(link => _hook.Clear(link.Index, IsOurs)).Select(link => $"took {link.Name} off the fast path")],
-    };
+    private string[] Clear(IEnumerable<Link> links) => [.. links.Where(link => _hook.Clear(link.Index, IsOurs)).Select(link => $"took {link.Name} off the fast path")];
 
     private bool IsOurs(BpfProgram program) => program.Name == name;
 }

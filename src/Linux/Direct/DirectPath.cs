@@ -20,22 +20,17 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
 
     /// <summary>Reconciles the direct path with the plan. What cannot be sent directly goes through VXLAN.</summary>
     /// <exception cref="NetlinkException">The kernel's state cannot be read.</exception>
-    public OverlayOutcome Ensure(OverlayPlan plan)
+    public void Ensure(OverlayPlan plan, KernelResult result)
     {
         int vxlan = hidden.Netlink.Links.Get(OverlayNames.Vxlan).Index;
-        ImmutableArray<string>.Builder repairs = ImmutableArray.CreateBuilder<string>();
         try
         {
-            int direct = plan.Direct!.LinkName is { } segment ? EnsurePath(plan, segment, repairs) : vxlan;
-            return new OverlayOutcome { Repairs = repairs.ToImmutable() }.Then(Steer(plan, direct, vxlan));
+            Steer(plan, plan.Direct!.LinkName is { } segment ? EnsurePath(plan, segment, result) : vxlan, vxlan, result);
         }
         catch (IOException refusal)
         {
-            return Steer(plan, vxlan, vxlan).Then(new OverlayOutcome
-            {
-                Repairs = repairs.ToImmutable(),
-                Errors = [$"the direct path cannot be set up, so all traffic uses VXLAN: {refusal.Message}"],
-            });
+            Steer(plan, vxlan, vxlan, result);
+            result.Failed(KernelObject.Link, _hostLink, $"the direct path cannot be set up, so all traffic uses VXLAN: {refusal.Message}");
         }
     }
 
@@ -50,50 +45,38 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
         }
     }
 
-    private int EnsurePath(OverlayPlan plan, string segment, ImmutableArray<string>.Builder repairs)
+    private int EnsurePath(OverlayPlan plan, string segment, KernelResult result)
     {
-        int port = EnsureLink(plan, repairs);
+        (Link port, _) = new HostLink(host, hidden.Netlink.Links, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, result);
+
+        // The host itself must not send on this link.
+        host.Namespace.Run(() => InterfaceIpv6.Disable(_hostLink));
         Ensure(new(DirectRules.HiddenTable, [], DirectRules.HiddenBody, hidden.Namespace), []);
         Ensure(new(_guard, [], DirectRules.GuardBody, host.Namespace), DirectRules.GuardElements(plan));
         Ensure(
             new(_table, [], DirectRules.Body(_hostLink, segment, plan.Direct!.Mac), host.Namespace, _hostLink, segment), DirectRules.Elements(plan));
-        return port;
+        return port.Index;
 
         void Ensure(NftablesTable table, Dictionary<string, ImmutableSortedSet<string>> wanted)
         {
             HashSet<(string, string)> keys = [.. wanted.SelectMany(set => set.Value, (set, element) => (set.Key, DirectRules.KeyOf(element)))];
-            if (table.Ensure(wanted, (set, element) => plan.KeepUnknownEntries && !keys.Contains((set, DirectRules.KeyOf(element)))) is { } edit)
-            {
-                repairs.Add(edit);
-            }
+            result.Edited(table.Ensure(wanted, (set, element) => plan.KeepsUnknown && !keys.Contains((set, DirectRules.KeyOf(element)))));
         }
     }
 
-    private int EnsureLink(OverlayPlan plan, ImmutableArray<string>.Builder repairs)
-    {
-        (Link port, _) = new HostLink(host, hidden.Netlink.Links, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, repairs);
-        // The host itself must not send on this link.
-        host.Namespace.Run(() => InterfaceIpv6.Disable(_hostLink));
-        return port.Index;
-    }
-
     /// <summary>Pins each remote container's MAC to the bridge port, direct or VXLAN, that reaches its host.</summary>
-    private OverlayOutcome Steer(OverlayPlan plan, int direct, int vxlan)
+    private void Steer(OverlayPlan plan, int direct, int vxlan, KernelResult result)
     {
         FdbOperations fdb = hidden.Netlink.Fdb;
-        HashSet<IPAddress> reached = [.. plan.Direct!.Hosts.Where(other => other.IsReached).Select(other => other.Vtep)];
-        Dictionary<MacAddress, int> wanted = plan.Remotes.DistinctBy(remote => remote.Mac)
+        HashSet<IPAddress> reached = [.. plan.Direct!.Peers.Where(other => other.IsReached).Select(other => other.Vtep)];
+        Dictionary<MacAddress, int> wanted = plan.Remotes.Values.DistinctBy(remote => remote.Mac)
             .ToDictionary(remote => remote.Mac, remote => reached.Contains(remote.Vtep) ? direct : vxlan);
         // Only the two uplinks are listed: a container that has just moved to this host is pinned to its own port.
         HashSet<PortMac> present = [.. new[] { direct, vxlan }.Distinct().SelectMany(fdb.ListPinned)];
         PortMac[] missing = [.. wanted.Select(pair => new PortMac(pair.Value, pair.Key)).Where(pinned => !present.Contains(pinned))];
-        PortMac[] unknown = plan.KeepUnknownEntries ? [] : [.. present.Where(pinned => !wanted.ContainsKey(pinned.Mac))];
-        IReadOnlyList<BatchFailure<PortMac>> failures = [.. fdb.Pin(missing), .. fdb.Unpin(unknown)];
-        return new OverlayOutcome
-        {
-            Programmed = missing.Length,
-            Removed = unknown.Length,
-            Errors = [.. failures.Select(failure => failure.Error.Message)],
-        };
+        PortMac[] unknown = plan.KeepsUnknown ? [] : [.. present.Where(pinned => !wanted.ContainsKey(pinned.Mac))];
+        result.Faults.AddRange(fdb.Pin(missing).Concat(fdb.Unpin(unknown)).Select(failure => failure.ToFault()));
+        result.Programmed += missing.Length;
+        result.Removed += unknown.Length;
     }
 }

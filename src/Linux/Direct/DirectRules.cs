@@ -1,3 +1,4 @@
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Direct;
@@ -67,7 +68,7 @@ internal static class DirectRules
             ether daddr set ip daddr map @{{Hosts}}4 ether saddr set {{mac}} fwd to "{{segment}}"
             ether daddr set ip6 daddr map @{{Hosts}}6 ether saddr set {{mac}} fwd to "{{segment}}"
         }
-        # A container's address is believed only of the host that has the container.
+        # A container's source address is accepted only from the host that runs it.
         chain arrive {
             type filter hook ingress device "{{segment}}" priority filter; policy accept;
             meta pkttype != host accept
@@ -107,12 +108,12 @@ internal static class DirectRules
     /// <summary>The elements of the guard's sets: the addresses of this host's containers, and their subnets.</summary>
     public static Dictionary<string, ImmutableSortedSet<string>> GuardElements(OverlayPlan plan)
     {
-        ILookup<int, SubnetAddress> own = plan.EndpointPorts.SelectMany(endpoint => endpoint.Addresses).ToLookup(own => Family(own.Address));
+        ILookup<int, SubnetAddress> own = plan.Locals.SelectMany(endpoint => plan.AddressesOf(endpoint.Address)).ToLookup(own => Family(own.Address));
         return s_families
             .SelectMany(family => new[]
             {
-                (Set: $"{Own}{family}", Elements: Texts(own[family].Select(one => $"{one.Address}"))),
-                (Set: $"{Subnets}{family}", Elements: Texts(own[family].Select(one => $"{one.Subnet}"))),
+                (Set: $"{Own}{family}", Elements: NftablesTable.Elements(own[family].Select(one => $"{one.Address}"))),
+                (Set: $"{Subnets}{family}", Elements: NftablesTable.Elements(own[family].Select(one => $"{one.Subnet}"))),
             })
             .ToDictionary(set => set.Set, set => set.Elements);
     }
@@ -120,21 +121,21 @@ internal static class DirectRules
     /// <summary>The elements, by set and map, that a plan calls for.</summary>
     public static Dictionary<string, ImmutableSortedSet<string>> Elements(OverlayPlan plan)
     {
-        Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.Hosts.ToDictionary(host => host.Vtep, host => host.Mac);
-        ILookup<int, (IPAddress Address, MacAddress Mac, MacAddress Host)> peers = plan.Remotes
+        Dictionary<IPAddress, MacAddress> hosts = plan.Direct!.PeerMacs();
+        ILookup<int, (IPAddress Address, MacAddress Mac, MacAddress Host)> peers = plan.Remotes.Values
             .Where(remote => hosts.ContainsKey(remote.Vtep))
-            .SelectMany(remote => remote.Addresses, (remote, address) => (address, remote.Mac, hosts[remote.Vtep]))
-            .ToLookup(peer => Family(peer.address));
-        ILookup<int, (IPAddress Address, MacAddress Mac)> own = plan.EndpointPorts
-            .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (address.Address, endpoint.Mac))
+            .SelectMany(remote => plan.AddressesOf(remote.Address), (remote, own) => (own.Address, remote.Mac, hosts[remote.Vtep]))
+            .ToLookup(peer => Family(peer.Address));
+        ILookup<int, (IPAddress Address, MacAddress Mac)> own = plan.Locals
+            .SelectMany(endpoint => plan.AddressesOf(endpoint.Address), (endpoint, address) => (address.Address, endpoint.Mac))
             .ToLookup(one => Family(one.Address));
         Dictionary<string, ImmutableSortedSet<string>> elements = [];
         foreach (int family in s_families)
         {
-            elements[$"{Hosts}{family}"] = Texts(peers[family].Select(peer => $"{peer.Address} : {peer.Host}"));
-            elements[$"{Peers}{family}"] = Texts(peers[family].Select(peer => $"{peer.Address} : {peer.Mac}"));
-            elements[$"{Senders}{family}"] = Texts(peers[family].Select(peer => $"{peer.Host} . {peer.Address}"));
-            elements[$"{Own}{family}"] = Texts(own[family].Select(one => $"{one.Address} : {one.Mac}"));
+            elements[$"{Hosts}{family}"] = NftablesTable.Elements(peers[family].Select(peer => $"{peer.Address} : {peer.Host}"));
+            elements[$"{Peers}{family}"] = NftablesTable.Elements(peers[family].Select(peer => $"{peer.Address} : {peer.Mac}"));
+            elements[$"{Senders}{family}"] = NftablesTable.Elements(peers[family].Select(peer => $"{peer.Host} . {peer.Address}"));
+            elements[$"{Own}{family}"] = NftablesTable.Elements(own[family].Select(one => $"{one.Address} : {one.Mac}"));
         }
 
         return elements;
@@ -144,6 +145,4 @@ internal static class DirectRules
     public static string KeyOf(string element) => element.Split(" : ", 2)[0];
 
     private static int Family(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? 6 : 4;
-
-    private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
 }

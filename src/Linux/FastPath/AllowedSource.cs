@@ -1,5 +1,3 @@
-using MeshNet.Linux.Overlay;
-
 namespace MeshNet.Linux.FastPath;
 
 /// <summary>A source MAC and IP address that a port may use: the key of <see cref="FastPathProgram"/>'s anti-spoofing map.</summary>
@@ -14,12 +12,11 @@ internal readonly record struct AllowedSource(int LinkIndex, ulong MacAndType, u
 
     public FrameMac Mac => MemoryMarshal.Read<FrameMac>(BitConverter.GetBytes(MacAndType));
 
-    public static IEnumerable<AllowedSource> Of(EndpointVeth endpoint, int linkIndex) => endpoint.Addresses.Select(own =>
+    public static IEnumerable<AllowedSource> Of(OverlayPlan plan, OverlayLink endpoint, int linkIndex) => plan.AddressesOf(endpoint.Address).Select(own =>
     {
-        bool isIPv6 = own.Address.AddressFamily == AddressFamily.InterNetworkV6;
         byte[] address = own.Address.GetAddressBytes();
         ReadOnlySpan<byte> whole = [.. address, .. new byte[AddressBytes - address.Length]];
-        ReadOnlySpan<byte> head = [.. endpoint.Mac.ToArray(), .. isIPv6 ? [0x86, 0xdd] : new byte[] { 0x08, 0x00 }];
+        ReadOnlySpan<byte> head = [.. endpoint.Mac.ToArray(), .. own.IsIpv6 ? [0x86, 0xdd] : new byte[] { 0x08, 0x00 }];
         return new AllowedSource(linkIndex, MemoryMarshal.Read<ulong>(head), MemoryMarshal.Read<ulong>(whole), MemoryMarshal.Read<ulong>(whole[sizeof(ulong)..]));
     });
 }

@@ -29,7 +29,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
     private int Vni => FlowCacheKey.VniOf(link.Vni);
 
     /// <summary>Accepts from the flow cache's veth only packets marked by <see cref="DecapsulationProgram"/>: a normal send clears the mark.</summary>
-    public void Admit()
+    public void AcceptDecapsulated()
     {
         Expect(code, Bits32, R1, LinkIndex, link.Port, "admitted");
         code.Load(Bits32, R0, R1, PacketMark);

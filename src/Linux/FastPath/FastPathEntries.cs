@@ -1,5 +1,4 @@
 using MeshNet.Linux.Links;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -19,20 +18,20 @@ internal sealed class FastPathEntries
     public FastPathEntries(OverlayPlan plan, IReadOnlyCollection<Link> ports, FastPathUplinks uplinks, IReadOnlySet<MacAddress> direct)
     {
         _uplinks = uplinks;
-        _keepsUnknown = plan.KeepUnknownEntries;
+        _keepsUnknown = plan.KeepsUnknown;
         Dictionary<string, int> present = ports.ToDictionary(port => port.Name, port => port.Index);
         _links = [uplinks.Vxlan, uplinks.Direct, .. present.Values];
         _unknownPorts = [.. present.Values];
-        foreach (EndpointVeth endpoint in plan.EndpointPorts)
+        foreach (OverlayLink endpoint in plan.Locals)
         {
-            if (present.TryGetValue(endpoint.LinkName, out int port))
+            if (present.TryGetValue(endpoint.Name, out int port))
             {
                 _unknownPorts.Remove(port);
-                Add(endpoint, port);
+                Add(plan, endpoint, port);
             }
         }
 
-        foreach (MacAddress mac in OverlayTarget.Of(plan.Remotes, plan.Veths, plan.LocalVtep).Fdb.Keys)
+        foreach (MacAddress mac in plan.Remotes.Values.Select(remote => remote.Mac))
         {
             FrameMac key = FrameMac.Of(mac);
             if (!_local.Contains(key))
@@ -46,7 +45,7 @@ internal sealed class FastPathEntries
     public Dictionary<FrameMac, FastTarget> Targets { get; } = [];
 
     /// <summary>The allowed sources, and whether each has a network policy.</summary>
-    public Dictionary<AllowedSource, bool> EndpointPorts { get; } = [];
+    public Dictionary<AllowedSource, bool> Sources { get; } = [];
 
     /// <summary>Whether an existing entry stays although the plan differs or lacks it. A new container has its link before it is in the plan.</summary>
     public bool Keeps(FrameMac mac, int port) =>
@@ -57,16 +56,16 @@ internal sealed class FastPathEntries
     /// <summary>False for a link that was deleted with its container. Its entries are leftovers, not drift.</summary>
     public bool HasLink(int port) => _links.Contains(port);
 
-    private void Add(EndpointVeth endpoint, int port)
+    private void Add(OverlayPlan plan, OverlayLink endpoint, int port)
     {
         FrameMac mac = FrameMac.Of(endpoint.Mac);
         bool isClosed = endpoint.AllowEntries is not null;
         if (_local.Add(mac))
         {
             Targets[mac] = new(port, isClosed);
-            foreach (AllowedSource one in AllowedSource.Of(endpoint, port))
+            foreach (AllowedSource one in AllowedSource.Of(plan, endpoint, port))
             {
-                EndpointPorts[one] = isClosed;
+                Sources[one] = isClosed;
             }
         }
     }

@@ -48,7 +48,7 @@ internal static class FastPathProgram
     {
         BpfAssembler code = new();
         Encapsulation? flowCache = uplinks.FlowCache is { } link ? new(code, link, cache) : null;
-        flowCache?.Admit();
+        flowCache?.AcceptDecapsulated();
         LoadHeaders(code, "bridge");
         LookUp(code, targets, Frame, "bridge");
         code.Load(Bits32, R7, R0, 0);

@@ -8,7 +8,7 @@ internal sealed class FastPathTables : IDisposable
     private const int CapacityMin = 256;
 
     private FastPathTables(FastPathUplinks uplinks, BpfProgram program, BpfMap<FrameMac, FastTarget> targets, BpfMap<AllowedSource, bool> sources) =>
-        (Uplinks, Program, Targets, EndpointPorts) = (uplinks, program, targets, sources);
+        (Uplinks, Program, Targets, Sources) = (uplinks, program, targets, sources);
 
     public FastPathUplinks Uplinks { get; }
 
@@ -17,7 +17,7 @@ internal sealed class FastPathTables : IDisposable
     public BpfMap<FrameMac, FastTarget> Targets { get; }
 
     /// <summary>The allowed sources, and whether each has a network policy.</summary>
-    public BpfMap<AllowedSource, bool> EndpointPorts { get; }
+    public BpfMap<AllowedSource, bool> Sources { get; }
 
     /// <summary>True for a program of ours, of this version or another.</summary>
     public static bool IsOurs(BpfProgram program) => program.Name.StartsWith("mn_", StringComparison.Ordinal);
@@ -38,7 +38,7 @@ internal sealed class FastPathTables : IDisposable
         int capacity = Math.Max(CapacityMin, entries * 2);
         BpfMap<FrameMac, FastTarget> targets = BpfMap<FrameMac, FastTarget>.Create("mn_targets", capacity);
         BpfMap<AllowedSource, bool> sources = BpfMap<AllowedSource, bool>.Create("mn_stations", capacity);
-        ulong[] code = FastPathProgram.Write(uplinks, targets.DescriptorNumber, sources.DescriptorNumber, flowCache?.Leases.DescriptorNumber ?? 0);
+        ulong[] code = FastPathProgram.Write(uplinks, targets.DescriptorNumber, sources.DescriptorNumber, flowCache?.Entries.DescriptorNumber ?? 0);
         return new(uplinks, BpfProgram.Load(FastPathProgram.NameOf(uplinks), code), targets, sources);
     }
 
@@ -48,13 +48,33 @@ internal sealed class FastPathTables : IDisposable
     /// <summary>Reconciles the maps. Correct entries are not touched.</summary>
     /// <returns>The number of changed entries, not counting those of deleted links; null when a map is too small.</returns>
     public int? Fill(FastPathEntries wanted) =>
-        EndpointPorts.Fill(wanted.EndpointPorts, (source, _) => wanted.Keeps(source), (source, _) => wanted.HasLink(source.LinkIndex))
+        Sources.Fill(wanted.Sources, (source, _) => wanted.Keeps(source), (source, _) => wanted.HasLink(source.LinkIndex))
             + Targets.Fill(wanted.Targets, (mac, target) => wanted.Keeps(mac, target.LinkIndex), (_, target) => wanted.HasLink(target.LinkIndex));
 
     public void Dispose()
     {
         Program.Dispose();
         Targets.Dispose();
-        EndpointPorts.Dispose();
+        Sources.Dispose();
     }
 }
+
+/// <summary>Where <see cref="FastPathProgram"/> sends frames for a MAC.</summary>
+/// <param name="IsClosed">The target is a local container with a network policy.</param>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal readonly record struct FastTarget(int LinkIndex, bool IsClosed = false);
+
+/// <summary>An overlay's links to other hosts. Packets that arrive on them are already checked, and are for local containers only.</summary>
+/// <param name="Vxlan">The index of the VXLAN device.</param>
+/// <param name="Direct">The index of the direct port; 0, which no link has, if there is none.</param>
+/// <param name="FlowCache">Null if the VXLAN device does all encapsulation and decapsulation.</param>
+internal readonly record struct FastPathUplinks(int Vxlan, int Direct, FlowCacheLink? FlowCache = null)
+{
+    public bool Has(int linkIndex) => linkIndex == Vxlan || linkIndex == Direct || linkIndex == FlowCache?.Port;
+}
+
+/// <summary>The veth of a <see cref="FlowCache"/>.</summary>
+/// <param name="Port">The index of its end in the overlay's namespace.</param>
+/// <param name="HostEnd">The index of its end in the host's namespace.</param>
+/// <param name="Vni">The overlay's VNI.</param>
+internal readonly record struct FlowCacheLink(int Port, int HostEnd, uint Vni);

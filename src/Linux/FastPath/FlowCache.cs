@@ -14,10 +14,6 @@ internal sealed class FlowCache(OverlayHost host, string network)
     private static readonly Lock s_gate = new();
 
     private readonly string _hostLink = OverlayNames.FlowCacheLinkPrefix + OverlayNames.DigitsOf(network);
-    private readonly ImmutableArray<string>.Builder _repairs = ImmutableArray.CreateBuilder<string>();
-    private ImmutableArray<string> _errors = [];
-
-    public OverlayOutcome Report => new() { Repairs = _repairs.ToImmutable(), Errors = _errors };
 
     /// <summary>Detaches the programs from the host's links, unless an overlay still has a flow cache.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
@@ -36,10 +32,10 @@ internal sealed class FlowCache(OverlayHost host, string network)
     /// <summary>Creates the veth and attaches the host's programs. No traffic uses them until the overlay's own program has the map.</summary>
     /// <param name="inside">The links of the overlay's namespace.</param>
     /// <returns>Null if a flow cache is not possible.</returns>
-    public FlowCacheTables? Open(OverlayPlan plan, LinkOperations inside)
+    public FlowCacheTables? Open(OverlayPlan plan, LinkOperations inside, KernelResult result)
     {
         // Over IPv6 the UDP checksum is mandatory.
-        if (plan is not { IsEncrypted: false, Direct: null, LocalVtep.AddressFamily: AddressFamily.InterNetwork })
+        if (plan is not { IsEncrypted: false, Direct: null, Source.AddressFamily: AddressFamily.InterNetwork })
         {
             return null;
         }
@@ -52,7 +48,7 @@ internal sealed class FlowCache(OverlayHost host, string network)
                 if (Underlay(plan) is { } underlay)
                 {
                     tables = host.Namespace.Run(() => FlowCacheTables.Adopt(plan.UdpPort, underlay.Index)) ?? FlowCacheTables.Make(plan.UdpPort, underlay.Index);
-                    host.Namespace.Run(() => Attach(plan, inside, underlay, tables));
+                    host.Namespace.Run(() => Attach(plan, inside, underlay, tables, result));
                 }
 
                 return tables;
@@ -61,14 +57,17 @@ internal sealed class FlowCache(OverlayHost host, string network)
         catch (IOException refusal)
         {
             tables?.Dispose();
-            _errors = [$"the flow cache cannot be set up, so all traffic uses the VXLAN device (meshnet.driver.fast-path = off stops the retries): {refusal.Message}"];
+            result.Failed(
+                KernelObject.Link,
+                _hostLink,
+                $"the flow cache cannot be set up, so all traffic uses the VXLAN device (meshnet.driver.fast-path = off stops the retries): {refusal.Message}");
             return null;
         }
     }
 
     /// <summary>Call this once no program of the overlay uses the flow cache.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public void Close(OverlayPlan plan)
+    public void Close(OverlayPlan plan, KernelResult result)
     {
         if (host.Netlink.Links.Find(_hostLink) is not { } end)
         {
@@ -80,13 +79,13 @@ internal sealed class FlowCache(OverlayHost host, string network)
         // Detaching returns once the packets in flight are delivered.
         host.Namespace.Run(() => TcxHook.Ingress.Clear(end.Index, IsOurs));
         host.Netlink.Links.Delete(end.Index);
-        _repairs.Add($"removed {_hostLink}: the settings, or the host's interface and its filters, no longer allow a flow cache");
+        result.Edited($"removed {_hostLink}: the settings, or the host's interface and its filters, no longer allow a flow cache");
         Release(host);
     }
 
     /// <summary>False if there is no flow cache, or the last probe packets to the MAC did not leave the host as plain VXLAN.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public bool Leads(uint vni, MacAddress to)
+    public bool IsUsedFor(uint vni, MacAddress to)
     {
         using BpfMap<FlowCacheKey, FlowCacheEntry>? cache = host.Netlink.Links.Find(_hostLink) is { HasCarrier: true } end ? OpenCache(end) : null;
         return cache is not null && !(cache.TryGet(new(FlowCacheKey.VniOf(vni), FrameMac.Of(to)), out FlowCacheEntry entry) && entry.IsRefused);
@@ -110,26 +109,26 @@ internal sealed class FlowCache(OverlayHost host, string network)
     /// kernel has only clsact, which would briefly stall it.
     /// </summary>
     private Link? Underlay(OverlayPlan plan) =>
-        host.Netlink.Addresses.List().FirstOrDefault(own => own.Address.Equals(plan.LocalVtep)) is { } address
+        host.Netlink.Addresses.List().FirstOrDefault(own => own.Address.Equals(plan.Source)) is { } address
         && host.Netlink.Links.Find(address.LinkIndex) is { Mac: not null, IsLoopback: false, Kind: not "dummy" } link
         && host.Namespace.Run(() => TcxHook.IsUsable(link.Index)) && !host.Netlink.Clsact.HasFilters(link.Index)
             ? link
             : null;
 
-    private void Attach(OverlayPlan plan, LinkOperations inside, Link underlay, FlowCacheTables tables)
+    private void Attach(OverlayPlan plan, LinkOperations inside, Link underlay, FlowCacheTables tables, KernelResult result)
     {
         // Create the link first: if a later step fails, it shows that there is something to clean up.
-        (_, Link end) = new HostLink(host, inside, OverlayNames.FlowCachePort, _hostLink, isOnBridge: false).Ensure(plan, mac: null, _repairs);
+        (_, Link end) = new HostLink(host, inside, OverlayNames.FlowCachePort, _hostLink, isOnBridge: false).Ensure(plan, mac: null, result);
         InterfaceIpv6.Disable(_hostLink);
         if (TcxHook.Ingress.Put(end.Index, tables.Decapsulation, IsOurs))
         {
-            _repairs.Add($"put {_hostLink} on the fast path");
+            result.Edited($"put {_hostLink} on the fast path");
         }
 
         if (TcxHook.Ingress.Put(underlay.Index, tables.Decapsulation, IsOfThisMesh))
         {
             TcxHook.Egress.Put(underlay.Index, tables.Learning, IsOfThisMesh);
-            _repairs.Add($"put {underlay.Name} on the fast path");
+            result.Edited($"put {underlay.Name} on the fast path");
             // The address may have moved here from another interface.
             Clear(host.Netlink.Links.List().Where(link => link.Index != underlay.Index && !IsHostEnd(link)), IsOfThisMesh);
         }

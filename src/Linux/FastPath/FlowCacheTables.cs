@@ -10,13 +10,13 @@ internal sealed class FlowCacheTables : IDisposable
     private const int EntriesMax = 4096;
 
     private FlowCacheTables(BpfProgram decapsulation, BpfProgram learning, BpfMap<FlowCacheKey, FlowCacheEntry> cache) =>
-        (Decapsulation, Learning, Leases) = (decapsulation, learning, cache);
+        (Decapsulation, Learning, Entries) = (decapsulation, learning, cache);
 
     public BpfProgram Decapsulation { get; }
 
     public BpfProgram Learning { get; }
 
-    public BpfMap<FlowCacheKey, FlowCacheEntry> Leases { get; }
+    public BpfMap<FlowCacheKey, FlowCacheEntry> Entries { get; }
 
     /// <summary>The name of both programs. Two meshes on one host use different ports.</summary>
     public static string NameOf(ushort port) => string.Create(CultureInfo.InvariantCulture, $"{OverlayNames.FlowCacheLinkPrefix}{port}");
@@ -55,7 +55,7 @@ internal sealed class FlowCacheTables : IDisposable
     {
         Decapsulation.Dispose();
         Learning.Dispose();
-        Leases.Dispose();
+        Entries.Dispose();
     }
 
     private static string MapName(ushort port, int underlay) =>

@@ -22,25 +22,24 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     /// <summary>Reconciles programs and maps with the plan.</summary>
     /// <param name="direct">The part in the host's namespace; null if all packets between hosts use VXLAN.</param>
     /// <param name="flowCache">Null: VXLAN traffic always uses the VXLAN device.</param>
-    public OverlayOutcome Ensure(OverlayPlan plan, DirectFastPath? direct = null, FlowCache? flowCache = null)
+    public KernelResult Ensure(OverlayPlan plan, DirectFastPath? direct = null, FlowCache? flowCache = null)
     {
         Error = null;
-        OverlayOutcome outcome = OverlayOutcome.Nothing;
+        KernelResult result = new();
         Try(() =>
         {
             Error = plan.HasFastPath && BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn) is { } other
                 ? $"the table {other.Table} in the overlay's namespace may filter packets there"
                 : null;
             bool isOn = plan.HasFastPath && Error is null;
-            using FlowCacheTables? shared = isOn ? flowCache?.Open(plan, netlink.Links) : null;
-            outcome = hidden.Run(() => isOn ? Use(plan, shared) : Leave());
+            using FlowCacheTables? shared = isOn ? flowCache?.Open(plan, netlink.Links, result) : null;
+            result.Add(hidden.Run(() => isOn ? Use(plan, shared) : Leave()));
             if (shared is null)
             {
-                flowCache?.Close(plan);
+                flowCache?.Close(plan, result);
             }
 
-            outcome = outcome.Then(flowCache?.Report ?? OverlayOutcome.Nothing);
-            outcome = direct is null ? outcome : outcome.Then(direct.Ensure(plan, isOn));
+            direct?.Ensure(plan, isOn, result);
         });
         if (!plan.HasFastPath)
         {
@@ -48,15 +47,15 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             Error = null;
         }
 
-        return outcome;
+        return result;
     }
 
     /// <summary>Adds a local container whose link exists. Until then its packets take the bridge.</summary>
-    public void Add(EndpointVeth endpoint) => Edit(tables =>
+    public void Add(OverlayPlan plan, OverlayLink endpoint) => Edit(tables =>
     {
-        Link port = netlink.Links.Get(endpoint.LinkName);
+        Link port = netlink.Links.Get(endpoint.Name);
         bool isClosed = endpoint.AllowEntries is not null;
-        if (AllowedSource.Of(endpoint, port.Index).All(one => tables.EndpointPorts.TrySet(one, isClosed)))
+        if (AllowedSource.Of(plan, endpoint, port.Index).All(one => tables.Sources.TrySet(one, isClosed)))
         {
             tables.Targets.TrySet(FrameMac.Of(endpoint.Mac), new(port.Index, isClosed));
         }
@@ -64,13 +63,12 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         hidden.Run(() => Hook(port).Put(port.Index, tables.Program, FastPathTables.IsOurs));
     });
 
-    /// <summary>Called before the links are deleted, so that packets for them take the bridge.</summary>
-    public void Remove(IReadOnlyCollection<Link> ports) => Edit(tables =>
+    /// <summary>Called before the link is deleted, so that packets for it take the bridge.</summary>
+    public void Remove(Link port) => Edit(tables =>
     {
-        HashSet<int> gone = [.. ports.Select(port => port.Index)];
-        foreach (AllowedSource source in tables.EndpointPorts.Read().Keys.Where(source => gone.Contains(source.LinkIndex)))
+        foreach (AllowedSource source in tables.Sources.Read().Keys.Where(source => source.LinkIndex == port.Index))
         {
-            tables.EndpointPorts.Remove(source);
+            tables.Sources.Remove(source);
             if (tables.Targets.TryGet(source.Mac, out FastTarget target) && target.LinkIndex == source.LinkIndex)
             {
                 tables.Targets.Remove(source.Mac);
@@ -100,10 +98,10 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     });
 
     /// <summary>Which of a local container's packets to a MAC take the fast path, whichever process attached it.</summary>
-    public FastPackets Takes(EndpointVeth endpoint, MacAddress to)
+    public FastPackets Takes(OverlayPlan plan, OverlayLink endpoint, MacAddress to)
     {
         Link[] ends = Ends(hasFlowCache: true);
-        if (ends.FirstOrDefault(link => link.Name == endpoint.LinkName) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
+        if (ends.FirstOrDefault(link => link.Name == endpoint.Name) is not { } port || ends.All(link => link.Name != OverlayNames.Vxlan))
         {
             return FastPackets.None;
         }
@@ -114,7 +112,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(Hook(port), Uplinks(ends)));
             bool isClosed = false;
             if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
-                && AllowedSource.Of(endpoint, port.Index).All(one => tables.EndpointPorts.TryGet(one, out isClosed)))
+                && AllowedSource.Of(plan, endpoint, port.Index).All(one => tables.Sources.TryGet(one, out isClosed)))
             {
                 taken = isClosed || target.IsClosed ? FastPackets.EstablishedTcp : FastPackets.All;
             }
@@ -144,7 +142,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         }
     }
 
-    private OverlayOutcome Use(OverlayPlan plan, FlowCacheTables? flowCache)
+    private KernelResult Use(OverlayPlan plan, FlowCacheTables? flowCache)
     {
         Link[] ends = Ends(hasFlowCache: flowCache is not null);
         FastPathUplinks uplinks = Uplinks(ends);
@@ -160,26 +158,24 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         int? changed = _tables?.GoesWith(flowCache) == true ? _tables.Fill(wanted) : null;
         if (changed is null)
         {
-            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.EndpointPorts.Count), flowCache);
+            FastPathTables made = FastPathTables.Make(uplinks, Math.Max(wanted.Targets.Count, wanted.Sources.Count), flowCache);
             made.Fill(wanted);
             _tables?.Dispose();
             _tables = made;
         }
 
         int attached = ends.Count(link => Hook(link).Put(link.Index, _tables!.Program, FastPathTables.IsOurs));
-        ImmutableArray<string> repairs = attached == 0 ? [] : [$"put {(attached == 1 ? "1 link" : $"{attached} links")} on the fast path"];
-        return new OverlayOutcome
-        {
-            Repairs = changed is null or 0 ? repairs : repairs.Add($"changed {(changed == 1 ? "1 entry" : $"{changed} entries")} of the fast path"),
-        };
+        return new KernelResult()
+            .Edited(attached == 0 ? null : $"put {(attached == 1 ? "1 link" : $"{attached} links")} on the fast path")
+            .Edited(changed is null or 0 ? null : $"changed {(changed == 1 ? "1 entry" : $"{changed} entries")} of the fast path");
     }
 
-    private OverlayOutcome Leave()
+    private KernelResult Leave()
     {
         _tables?.Dispose();
         _tables = null;
         int left = Ends(hasFlowCache: false).Count(link => Hook(link).Clear(link.Index, FastPathTables.IsOurs));
-        return left == 0 ? OverlayOutcome.Nothing : new OverlayOutcome { Repairs = [$"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path"] };
+        return new KernelResult().Edited(left == 0 ? null : $"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path");
     }
 
     /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the overlay's namespace.</summary>
@@ -208,4 +204,15 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             })
             .OrderBy(link => link.Name != OverlayNames.FlowCachePort),
     ];
+}
+
+/// <summary>Which packets from one container to another take the eBPF fast path.</summary>
+public enum FastPackets
+{
+    None,
+
+    /// <summary>One of the two has a network policy, whose rules must see all other packets.</summary>
+    EstablishedTcp,
+
+    All,
 }

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
@@ -32,7 +33,7 @@ internal static class PolicyRules
         set {{Listeners}} {
             typeof oifname . meta l4proto . th dport
         }
-        # What a container has asked whom: the answer comes from there, to the port that asked.
+        # Outgoing UDP and SCTP flows, so that their replies are accepted.
         set asked {
             typeof iifname . ether daddr . meta l4proto . th dport . th sport
             size 65535
@@ -66,7 +67,7 @@ internal static class PolicyRules
             meta l4proto tcp tcp flags & (syn | ack) != syn accept
             icmp type != echo-request accept
             icmpv6 type != echo-request accept
-            # Without its first fragment nobody can make anything of the others.
+            # Later fragments have no ports, and are useless without the first, which is checked.
             ip frag-off & 0x1fff != 0 accept
             frag frag-off != 0 accept
             oifname . ether saddr @{{Peers}} accept
@@ -85,22 +86,20 @@ internal static class PolicyRules
         """;
 
     /// <summary>The elements, by set, that enforce the policies of these endpoints.</summary>
-    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> endpoints)
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<OverlayLink> endpoints)
     {
         ImmutableArray<(string Port, AllowEntry AllowEntry)> admitted =
-            [.. endpoints.SelectMany(endpoint => endpoint.AllowEntries ?? [], (endpoint, allowEntry) => (endpoint.LinkName, allowEntry))];
+            [.. endpoints.SelectMany(endpoint => endpoint.AllowEntries ?? [], (endpoint, allowEntry) => (endpoint.Name, allowEntry))];
         return new()
         {
-            [Closed] = Texts(endpoints.Where(endpoint => endpoint.AllowEntries is not null).Select(endpoint => endpoint.LinkName)),
-            [Peers] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length == 0).Select(one => $"{one.Port} . {one.AllowEntry.From}")),
-            [Callers] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From != MacAddress.Zero)
+            [Closed] = NftablesTable.Elements(endpoints.Where(endpoint => endpoint.AllowEntries is not null).Select(endpoint => endpoint.Name)),
+            [Peers] = NftablesTable.Elements(admitted.Where(one => one.AllowEntry.Protocol.Length == 0).Select(one => $"{one.Port} . {one.AllowEntry.From}")),
+            [Callers] = NftablesTable.Elements(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From != MacAddress.Zero)
                 .Select(one => $"{one.Port} . {one.AllowEntry.From} . {Service(one.AllowEntry)}")),
-            [Listeners] = Texts(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From == MacAddress.Zero)
+            [Listeners] = NftablesTable.Elements(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From == MacAddress.Zero)
                 .Select(one => $"{one.Port} . {Service(one.AllowEntry)}")),
         };
     }
 
     private static string Service(AllowEntry allowEntry) => string.Create(CultureInfo.InvariantCulture, $"{allowEntry.Protocol} . {allowEntry.Port}");
-
-    private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
 }

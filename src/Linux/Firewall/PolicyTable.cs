@@ -1,7 +1,6 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
 
@@ -22,40 +21,54 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
     public string? Ensure(OverlayPlan plan)
     {
-        NftablesTable table = plan.CountsOnly ? _counting : _enforcing;
+        NftablesTable table = plan.IsPolicyDryRun ? _counting : _enforcing;
         TableContents? present = table.Read();
-        Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.EndpointPorts);
-        _inherited = plan.KeepUnknownEntries
+        Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.Locals);
+        _inherited = plan.KeepsUnknown
             ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
             : null;
-        ForgottenPorts forgotten = new(plan, links);
+        UnplannedPorts unknown = new(plan, links);
         return present is null && wanted[PolicyRules.Closed].IsEmpty
             ? null
-            : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || forgotten.Keep(set, element));
+            : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element));
     }
 
     /// <summary>The plan, with endpoints that <see cref="Ensure"/> has not opened yet marked as closed, so that the fast path cannot bypass their rules.</summary>
     public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
     {
-        EndpointPorts = [.. plan.EndpointPorts.Select(endpoint => IsInherited(PolicyRules.Closed, endpoint.LinkName) ? endpoint with { AllowEntries = [] } : endpoint)],
+        Locals = [.. plan.Locals.Select(endpoint => IsInherited(PolicyRules.Closed, endpoint.Name) ? endpoint with { AllowEntries = [] } : endpoint)],
     };
 
     /// <summary>Called before the endpoint's link is created, so that its policy applies from the first packet.</summary>
     /// <exception cref="NftablesException">nftables rejected the change.</exception>
-    public void Add(OverlayPlan plan, EndpointVeth endpoint)
+    public void Add(OverlayPlan plan, OverlayLink endpoint)
     {
         if (endpoint.AllowEntries is not null)
         {
-            (plan.CountsOnly ? _counting : _enforcing).Ensure(PolicyRules.Elements([endpoint]), (_, _) => true);
+            (plan.IsPolicyDryRun ? _counting : _enforcing).Ensure(PolicyRules.Elements([endpoint]), (_, _) => true);
         }
     }
 
-    /// <summary>Called after their links are gone.</summary>
-    public void Remove(IReadOnlyCollection<string> linkNames) =>
-        _enforcing.RemoveWhere(element => linkNames.Contains(ForgottenPorts.PortOf(element)));
+    /// <summary>Called after the link is gone.</summary>
+    public void Remove(string linkName) => _enforcing.RemoveWhere(element => UnplannedPorts.PortOf(element) == linkName);
 
     /// <summary>The packets denied within the last hour, or that would have been in a dry run.</summary>
     public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];
 
     private bool IsInherited(string set, string element) => _inherited?[set].Contains(element) == true;
+}
+
+/// <summary>Packets that a container's network policy denied.</summary>
+/// <param name="LinkName">The container's port.</param>
+/// <param name="From">The MAC of the sending container.</param>
+/// <param name="Protocol">Empty for pings.</param>
+public sealed record Refusal(string LinkName, MacAddress From, string Protocol, ushort Port, long Packets)
+{
+    internal static Refusal Read((string Set, string Element, long Packets) counted) => counted.Element.Split(" . ") switch
+    {
+        [var port, var from, var protocol, var number] =>
+            new(port, MacAddress.Parse(from), protocol, ushort.Parse(number, CultureInfo.InvariantCulture), counted.Packets),
+        [var port, var from] => new(port, MacAddress.Parse(from), "", 0, counted.Packets),
+        _ => throw new FormatException($"'{counted.Element}' is not an element of {counted.Set}"),
+    };
 }

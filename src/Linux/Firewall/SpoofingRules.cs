@@ -1,3 +1,4 @@
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
@@ -33,9 +34,9 @@ internal static class SpoofingRules
         chain refuse {
             counter name {{Spoofed}} drop
         }
-        # The target of a neighbour advertisement must be the sender's own. nftables before 1.0.9 has no name for that field, and before 1.0.3
-        # takes no raw payload in a concatenation. So the target is copied to the source address, where Linux has it anyway, and checked there.
-        # From 1.1 on only raw payload can be set from raw payload, which leaves the checksum: receivers drop one whose source was another.
+        # The target of a neighbour advertisement must be the sender's own address. nftables before 1.0.9 has no name for that field, and before
+        # 1.0.3 accepts no raw payload in a concatenation. So the target is copied to the source address, which Linux sets to it anyway, and checked there.
+        # From 1.1 on only raw payload can be set from raw payload. That leaves the checksum, so receivers drop a packet whose source differed.
         chain advertisement {
             iifname . ip6 saddr != @{{IPv6}} goto refuse
             @nh,64,128 set @th,64,128
@@ -70,19 +71,18 @@ internal static class SpoofingRules
         """;
 
     /// <summary>The elements, by set, that allow these endpoints' source addresses.</summary>
-    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<EndpointVeth> endpoints)
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(OverlayPlan plan, ImmutableArray<OverlayLink> all)
     {
-        ImmutableArray<EndpointVeth> all = [.. endpoints];
-        ILookup<bool, (EndpointVeth Endpoint, IPAddress Address)> byFamily = all
-            .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (endpoint, address.Address))
+        ILookup<bool, (OverlayLink Endpoint, IPAddress Address)> byFamily = all
+            .SelectMany(endpoint => plan.AddressesOf(endpoint.Address), (endpoint, address) => (endpoint, address.Address))
             .ToLookup(pair => pair.Address.AddressFamily == AddressFamily.InterNetworkV6);
         return new()
         {
-            [Ports] = Texts(all.Select(endpoint => endpoint.LinkName)),
-            [Macs] = Texts(all.Select(endpoint => $"{endpoint.LinkName} . {endpoint.Mac}")),
-            [IPv4] = Texts(byFamily[false].Select(pair => $"{pair.Endpoint.LinkName} . {pair.Endpoint.Mac} . {pair.Address}")),
-            [IPv6] = Texts(byFamily[true].Concat(all.Select(endpoint => (Endpoint: endpoint, Address: LinkLocal(endpoint.Mac))))
-                .Select(pair => $"{pair.Endpoint.LinkName} . {pair.Address}")),
+            [Ports] = NftablesTable.Elements(all.Select(endpoint => endpoint.Name)),
+            [Macs] = NftablesTable.Elements(all.Select(endpoint => $"{endpoint.Name} . {endpoint.Mac}")),
+            [IPv4] = NftablesTable.Elements(byFamily[false].Select(pair => $"{pair.Endpoint.Name} . {pair.Endpoint.Mac} . {pair.Address}")),
+            [IPv6] = NftablesTable.Elements(byFamily[true].Concat(all.Select(endpoint => (Endpoint: endpoint, Address: LinkLocal(endpoint.Mac))))
+                .Select(pair => $"{pair.Endpoint.Name} . {pair.Address}")),
         };
     }
 
@@ -92,6 +92,4 @@ internal static class SpoofingRules
         byte[] from = mac.ToArray();
         return new([0xfe, 0x80, 0, 0, 0, 0, 0, 0, (byte)(from[0] ^ 2), from[1], from[2], 0xff, 0xfe, from[3], from[4], from[5]]);
     }
-
-    private static ImmutableSortedSet<string> Texts(IEnumerable<string> elements) => elements.ToImmutableSortedSet(StringComparer.Ordinal);
 }

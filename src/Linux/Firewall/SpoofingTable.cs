@@ -1,7 +1,6 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Firewall;
 
@@ -20,16 +19,16 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
 
     /// <summary>Called before the endpoint's link is created, so that no packet is lost and none passes unchecked.</summary>
     /// <exception cref="NftablesException">nftables rejected the change.</exception>
-    public void Add(EndpointVeth endpoint) => Explained<string?>(() =>
+    public void Add(OverlayPlan plan, OverlayLink endpoint) => Explained<string?>(() =>
     {
-        _table.Add(SpoofingRules.Elements([endpoint]));
+        _table.Add(SpoofingRules.Elements(plan, [endpoint]));
         return null;
     });
 
     /// <summary>Whether an endpoint may send from its own addresses. Without the table every source is allowed.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public bool LetsSpeak(EndpointVeth endpoint) =>
-        _table.Read() is not { } rules || SpoofingRules.Elements([endpoint]).All(set => set.Value.IsSubsetOf(rules.ElementsOf(set.Key)));
+    public bool Passes(OverlayPlan plan, OverlayLink endpoint) =>
+        _table.Read() is not { } rules || SpoofingRules.Elements(plan, [endpoint]).All(set => set.Value.IsSubsetOf(rules.ElementsOf(set.Key)));
 
     private string? Write(OverlayPlan plan)
     {
@@ -37,15 +36,14 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
         Spoofed = contents?.PacketsOf(SpoofingRules.Spoofed) ?? 0;
         if (plan.AllowsSpoofing)
         {
-            return contents is null ? null : _table.Delete();
+            return _table.Delete();
         }
 
-        return _table.Ensure(contents, SpoofingRules.Elements(plan.EndpointPorts), new ForgottenPorts(plan, links).Keep);
+        return _table.Ensure(contents, SpoofingRules.Elements(plan, plan.Locals), new UnplannedPorts(plan, links).Keep);
     }
 
-    /// <summary>Called after their links are gone.</summary>
-    public void Remove(IReadOnlyCollection<string> linkNames) =>
-        _table.RemoveWhere(element => linkNames.Contains(ForgottenPorts.PortOf(element)));
+    /// <summary>Called after the link is gone.</summary>
+    public void Remove(string linkName) => _table.RemoveWhere(element => UnplannedPorts.PortOf(element) == linkName);
 
     /// <summary>Adds context to an nftables error, which is shown in the status and when a container fails to start.</summary>
     private static T Explained<T>(Func<T> edit)
@@ -59,4 +57,16 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
             throw new NftablesException($"anti-spoofing rules for this host's containers cannot be applied: {refusal.Message}", refusal);
         }
     }
+}
+
+/// <summary>Bridge ports whose container is not in the plan: they keep their nftables elements. Every element of our sets begins with a port's name.</summary>
+internal sealed class UnplannedPorts(OverlayPlan plan, LinkOperations links)
+{
+    private readonly HashSet<string> _known = [.. plan.Locals.Select(endpoint => endpoint.Name)];
+    private readonly Lazy<HashSet<string>> _present = new(() => [.. links.List().Select(link => link.Name)]);
+
+    /// <summary>The port that an element is about.</summary>
+    public static string PortOf(string element) => element.Split(' ', 2)[0];
+
+    public bool Keep(string set, string element) => PortOf(element) is string port && !_known.Contains(port) && _present.Value.Contains(port);
 }

@@ -34,8 +34,8 @@ internal static class UnderlayRules
         chain refuse_container {
             counter name {{Containers}} drop
         }
-        # A container may write a member's address on its packets, but they come from where that member is not. Interfaces without a kind are
-        # network cards: a member with several of them may answer by another.
+        # A container can spoof a member's address, but then fails the reverse path check. Interfaces without a kind are network cards, and
+        # are exempt: a multihomed member may reply through another.
         chain path {
             udp dport {{port}} meta iifkind "bridge" fib saddr . iif oif missing goto refuse_container
             udp dport {{port}} meta iifkind "veth" fib saddr . iif oif missing goto refuse_container
@@ -59,15 +59,15 @@ internal static class UnderlayRules
             udp dport {{port}} ip daddr @{{MembersIPv4}} ip saddr != @{{MembersIPv4}} goto refuse_container
             udp dport {{port}} ip6 daddr @{{MembersIPv6}} ip6 saddr != @{{MembersIPv6}} goto refuse_container
         }
-        # What leaves under this host's address is taken for this host's. A rule of the operator's that masquerades everything has our own
-        # packets in it as well.
+        # Peers trust this host's source address, so masqueraded packets are dropped. Our own pass, because an operator's rule may
+        # masquerade everything.
         chain postrouting {
             type filter hook postrouting priority 300; policy accept;
             udp dport {{port}} ct status snat ct original ip saddr != @{{OwnIPv4}} goto refuse_container
             udp dport {{port}} ct status snat ct original ip6 saddr != @{{OwnIPv6}} goto refuse_container
         }
-        # Containers with the host's network have sockets, and the kernel's VXLAN has none. Without VXLAN's flag nothing is unpacked: such are
-        # the packets of `meshnet doctor`.
+        # Packets of containers in the host's network have a socket owner, and those of the kernel's VXLAN do not. A packet without
+        # the VXLAN flag, such as a probe of `meshnet doctor`, is never decapsulated.
         chain sockets {
             @th,64,8 & 0x8 == 0x0 accept
             counter name {{Containers}} drop

@@ -32,10 +32,10 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
         ILookup<bool, IPAddress> byFamily = members.ToLookup(IsIPv6);
         Dictionary<string, ImmutableSortedSet<string>> wanted = new()
         {
-            [UnderlayRules.MembersIPv4] = Texts(byFamily[false]),
-            [UnderlayRules.MembersIPv6] = Texts(byFamily[true]),
-            [UnderlayRules.OwnIPv4] = Texts(IsIPv6(own) ? [] : [own]),
-            [UnderlayRules.OwnIPv6] = Texts(IsIPv6(own) ? [own] : []),
+            [UnderlayRules.MembersIPv4] = NftablesTable.Elements(byFamily[false]),
+            [UnderlayRules.MembersIPv6] = NftablesTable.Elements(byFamily[true]),
+            [UnderlayRules.OwnIPv4] = NftablesTable.Elements<IPAddress>(IsIPv6(own) ? [] : [own]),
+            [UnderlayRules.OwnIPv6] = NftablesTable.Elements<IPAddress>(IsIPv6(own) ? [own] : []),
         };
         return _table.Ensure(
             wanted, (set, element) => keepsUnknown && set is UnderlayRules.MembersIPv4 or UnderlayRules.MembersIPv6 && element != own.ToString());
@@ -43,7 +43,7 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
 
     /// <summary>Whether VXLAN packets from an address are accepted. Without the table all are.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public bool LetsIn(IPAddress sender)
+    public bool Accepts(IPAddress sender)
     {
         ArgumentNullException.ThrowIfNull(sender);
         return _table.Read() is not { } rules
@@ -54,21 +54,20 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
     /// <exception cref="IOException">nftables cannot be queried.</exception>
     public (long Strangers, long Containers) CountRefused()
     {
-        TableContents? contents = _table.ReadCounters();
+        TableContents? contents = _table.Read();
         return (contents?.PacketsOf(UnderlayRules.Strangers) ?? 0, contents?.PacketsOf(UnderlayRules.Containers) ?? 0);
     }
 
     /// <summary>Calls back when part of the table is removed, perhaps by <see cref="Ensure"/> itself. One watch at a time.</summary>
-    /// <param name="removed">Should trigger <see cref="Ensure"/>, which also restarts a broken monitor.</param>
-    public IDisposable Watch(Action removed)
+    /// <param name="removed">Should trigger <see cref="Ensure"/>, which also restarts a broken monitor. Null ends the watch.</param>
+    public void Watch(Action? removed)
     {
         lock (_gate)
         {
-            _removed = removed;
+            _monitor?.Dispose();
+            (_monitor, _removed) = (null, removed);
             Listen();
         }
-
-        return new Watching(this);
     }
 
     private void Listen()
@@ -82,16 +81,6 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
 
             _monitor?.Dispose();
             _monitor = NftablesMonitor.Open(host.Namespace, table => _table.Name.EndsWith(table, StringComparison.Ordinal), _removed);
-        }
-    }
-
-    private void Unwatch()
-    {
-        lock (_gate)
-        {
-            _removed = null;
-            _monitor?.Dispose();
-            _monitor = null;
         }
     }
 
@@ -114,12 +103,4 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
     }
 
     private static bool IsIPv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
-
-    private static ImmutableSortedSet<string> Texts(IEnumerable<IPAddress> addresses) =>
-        addresses.Select(address => address.ToString()).ToImmutableSortedSet(StringComparer.Ordinal);
-
-    private sealed class Watching(UnderlayTable table) : IDisposable
-    {
-        public void Dispose() => table.Unwatch();
-    }
 }

@@ -23,4 +23,7 @@ public sealed class NetlinkException(
 }
 
 /// <summary>One edit of a batch that the kernel refused. The others of the batch were carried out.</summary>
-public sealed record BatchFailure<T>(T Edit, NetlinkException Error);
+public sealed record BatchFailure<T>(T Edit, NetlinkException Error)
+{
+    public KernelFault ToFault() => new(KernelObject.Entry, $"{Edit}", Error.Message);
+}

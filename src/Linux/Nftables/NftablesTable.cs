@@ -29,11 +29,7 @@ public sealed class NftablesTable(
 
     /// <summary>The table as it is; null when there is none.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public TableContents? Read() => List("table", networkNamespace);
-
-    /// <summary>Only the table's named counters, which is far less to read; null when there is no table.</summary>
-    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public TableContents? ReadCounters() => List("counters table", networkNamespace);
+    public TableContents? Read() => List(networkNamespace);
 
     /// <summary>Reconciles the rules and sets.</summary>
     /// <param name="wanted">Each set's elements, written as nft writes them.</param>
@@ -145,14 +141,15 @@ public sealed class NftablesTable(
         }
 
         NftablesRunner.Run(Render(null, NoElements), scratch);
-        return (Expected[name] = (body, List("table", scratch)!.Structure)).Structure;
+        return (Expected[name] = (body, List(scratch)!.Structure)).Structure;
     }
 
-    private TableContents? List(string what, NetworkNamespace where)
+    /// <summary>Only "list table" is limited to one table. For "list counters table", libnftables fetches every rule and set of the host.</summary>
+    private TableContents? List(NetworkNamespace where)
     {
         try
         {
-            return TableContents.Parse(NftablesRunner.ListJson($"list {what} {name}", where));
+            return TableContents.Parse(NftablesRunner.ListJson($"list table {name}", where));
         }
         catch (NftablesException refusal) when (refusal.Message.Contains("No such file or directory", StringComparison.Ordinal))
         {

@@ -11,7 +11,7 @@ internal sealed class HostLink(OverlayHost host, LinkOperations inside, string p
     /// <summary>Creates or repairs the veth.</summary>
     /// <param name="mac">The MAC of the host's end; null: any.</param>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    public (Link Port, Link End) Ensure(OverlayPlan plan, MacAddress? mac, ImmutableArray<string>.Builder repairs)
+    public (Link Port, Link End) Ensure(OverlayPlan plan, MacAddress? mac, KernelResult result)
     {
         LinkOperations outside = host.Netlink.Links;
         int? bridge = isOnBridge ? inside.Get(OverlayNames.Bridge).Index : null;
@@ -30,13 +30,13 @@ internal sealed class HostLink(OverlayHost host, LinkOperations inside, string p
                 Group = OverlayNames.LinkGroup,
                 Peer = new VethPeer { Name = endName, Mtu = plan.Mtu, Mac = mac, Group = OverlayNames.LinkGroup, Namespace = host.Namespace },
             });
-            repairs.Add($"created {endName}");
+            result.Edited($"created {endName}");
             (port, end) = (inside.Get(portName), outside.Get(endName));
         }
 
         // On a routed network the uplinks and the gateway port are isolated: they forward to and from containers, not to each other.
-        string?[] repaired = [LinkDrift.Repair(inside, port, plan.Mtu, bridge, isIsolated: plan.IsRouted), LinkDrift.Repair(outside, end, plan.Mtu, masterIndex: null, mac)];
-        repairs.AddRange(repaired.OfType<string>());
+        result.Edited(LinkDrift.Repair(inside, port, plan.Mtu, bridge, isIsolated: plan.IsRouted));
+        result.Edited(LinkDrift.Repair(outside, end, plan.Mtu, masterIndex: null, mac));
         return (port, end);
     }
 }

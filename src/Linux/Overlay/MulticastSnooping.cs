@@ -26,7 +26,7 @@ internal sealed class MulticastSnooping(NetworkNamespace hidden, RoutingNetlink 
         ImmutableSortedSet<string> groups = [.. plan.Groups.Keys.Select(group => group.ToString())];
         return !plan.Snoops ? null : _table.Ensure(
             new Dictionary<string, ImmutableSortedSet<string>> { [MulticastRules.Groups] = groups },
-            (_, _) => plan.KeepUnknownEntries);
+            (_, _) => plan.KeepsUnknown);
     }
 
     /// <summary>Enables snooping and the querier. Idempotent.</summary>

@@ -6,54 +6,47 @@ namespace MeshNet.Linux.Overlay;
 /// <summary>Removes every overlay from a host without any record of what was made: by names and marks alone.</summary>
 public static class OverlayCleanup
 {
-    /// <summary>Removes all namespaces in the host's directory and all links of ours in the host's namespace.</summary>
-    /// <param name="host">The host.</param>
+    /// <summary>Removes all namespaces in the host's directory and all links of ours in the host's namespace. Everything is tried.</summary>
     /// <param name="prefix">What the names of the links to remove begin with.</param>
-    /// <returns>What was removed, as <see cref="OverlayOutcome.Repairs"/>, and what could not be, as errors. Everything is tried.</returns>
-    public static OverlayOutcome RemoveAll(OverlayHost host, string prefix = OverlayNames.LinkPrefix)
+    public static KernelResult RemoveAll(OverlayHost host, string prefix = OverlayNames.LinkPrefix)
     {
-        ArgumentNullException.ThrowIfNull(host);
         ArgumentException.ThrowIfNullOrEmpty(prefix);
-        OverlayOutcome report = OverlayOutcome.Nothing;
+        KernelResult result = new();
         foreach (string name in host.ListNetworks())
         {
-            report = report.Then(Try($"removed overlay {name}", () =>
+            Remove($"overlay {name}", () =>
             {
                 using OverlayNetwork network = host.Open(name);
                 network.Delete();
-            }));
+            });
         }
 
-        bool hadTunnel = false;
-        OverlayOutcome tunnel = Try("removed the tunnel of encrypted overlays", () => hadTunnel = host.Tunnel.Delete());
-        report = hadTunnel || !tunnel.Errors.IsEmpty ? report.Then(tunnel) : report;
-
+        result.TryEdit(KernelObject.Link, "tunnel", () => host.Tunnel.Delete() ? "removed the tunnel of encrypted overlays" : null);
         foreach (Link link in host.Netlink.Links.List().Where(link => OverlayNames.IsOurs(link, prefix)))
         {
-            report = report.Then(Try($"removed link {link.Name}", () => host.Netlink.Links.Delete(link.Index)));
+            Remove($"link {link.Name}", () => host.Netlink.Links.Delete(link.Index));
         }
 
         // The flow cache's veths may have been deleted with their namespaces.
-        report = report.Then(Try("removed the eBPF programs on the host's interface", () => FlowCache.Release(host)) with { Repairs = [] });
-
+        result.Try(KernelObject.Link, "eBPF", () => FlowCache.Release(host));
         if (Directory.Exists(host.NamespaceDirectory) && !Directory.EnumerateFileSystemEntries(host.NamespaceDirectory).Any())
         {
-            report = report.Then(Try($"removed directory {host.NamespaceDirectory}", () => Directory.Delete(host.NamespaceDirectory)));
+            Remove($"directory {host.NamespaceDirectory}", () => Directory.Delete(host.NamespaceDirectory));
         }
 
-        return report;
-    }
+        return result;
 
-    private static OverlayOutcome Try(string what, Action removal)
-    {
-        try
+        void Remove(string what, Action removal)
         {
-            removal();
-            return new OverlayOutcome { Repairs = [what] };
-        }
-        catch (Exception exception)
-        {
-            return new OverlayOutcome { Errors = [$"not {what}: {exception.Message}"] };
+            try
+            {
+                removal();
+                result.Edited($"removed {what}");
+            }
+            catch (Exception exception)
+            {
+                result.Failed(KernelObject.Overlay, what, $"not removed {what}: {exception.Message}");
+            }
         }
     }
 }

@@ -5,88 +5,39 @@ using MeshNet.Linux.Neighbours;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>Makes and repairs the links of one overlay: its bridge, its VXLAN, and our ends of the containers' veths.</summary>
-internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
+internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden, KernelResult result)
 {
-    private readonly ImmutableArray<string>.Builder _repairs = ImmutableArray.CreateBuilder<string>();
-    private readonly ImmutableArray<string>.Builder _missing = ImmutableArray.CreateBuilder<string>();
-    private readonly ImmutableArray<string>.Builder _errors = ImmutableArray.CreateBuilder<string>();
-
-    public int VxlanIndex { get; private set; }
-
-    public int BridgeIndex { get; private set; }
-
-    public OverlayOutcome Report => new()
-    {
-        Repairs = _repairs.ToImmutable(),
-        MissingVeths = _missing.ToImmutable(),
-        Errors = _errors.ToImmutable(),
-    };
-
     private LinkOperations Links => hidden.Netlink.Links;
 
-    /// <summary>Afterwards bridge and VXLAN are as planned, or it throws; links are as planned, or their failure is reported.</summary>
-    public void Ensure(OverlayPlan plan)
+    /// <summary>Afterwards bridge and VXLAN are as planned, or it throws; ports are as planned, or their failure is reported.</summary>
+    /// <returns>The indexes of the two devices, and whether any container has a veth.</returns>
+    public (int Bridge, int Vxlan, bool HasPorts) Ensure(OverlayPlan plan)
     {
-        MacAddress? gatewayMac = plan.IsRouted ? null : plan.Gateway?.Mac;
+        bool isGateway = plan is { Gateways.IsEmpty: false, IsRouted: false };
         Dictionary<string, Link> links = Links.List().ToDictionary(link => link.Name);
-        int bridge = EnsureBridge(links.GetValueOrDefault(OverlayNames.Bridge), plan.Mtu, gatewayMac);
-        BridgeIndex = bridge;
-        VxlanIndex = EnsureVxlan(links.GetValueOrDefault(OverlayNames.Vxlan), plan, bridge);
-        if (plan is { Gateway: { } gateway, IsRouted: false })
+        int bridge = EnsureBridge(links.GetValueOrDefault(OverlayNames.Bridge), plan.Mtu, isGateway ? plan.GatewayMac : null);
+        int vxlan = EnsureVxlan(links.GetValueOrDefault(OverlayNames.Vxlan), plan, bridge);
+        if (isGateway)
         {
-            Try(() =>
-            {
-                hidden.Namespace.Run(OverlayGateway.StopForwarding);
-                _repairs.AddRange(gateway.Ensure(hidden.Netlink, hidden.Namespace, Links.Get(OverlayNames.Bridge)));
-            });
+            result.Try(KernelObject.Link, OverlayNames.Bridge, () => OverlayGateway.EnsureOnBridge(hidden, plan, result));
         }
 
         if (plan.Snoops)
         {
-            hidden.Multicast.Begin(BridgeIndex, VxlanIndex);
+            hidden.Multicast.Begin(bridge, vxlan);
         }
 
-        foreach (EndpointVeth endpoint in plan.Veths)
+        // Only our end is checked: the other is Docker's concern. Both ends have the same MTU and change it together.
+        Link[] ports = [.. links.Values.Where(OverlayNames.IsPort)];
+        foreach (Link port in ports)
         {
-            // Only our end is checked: the other is Docker's concern. Both ends have the same MTU and change it together.
-            if (links.TryGetValue(endpoint.LinkName, out Link? link))
-            {
-                Try(() => Repair(link, mtu: 0, bridge));
-            }
-            else
-            {
-                _missing.Add(endpoint.LinkName);
-            }
+            result.TryEdit(KernelObject.Link, port.Name, () => LinkDrift.Repair(Links, port, mtu: 0, bridge));
         }
 
-        // Last, because a bridge FDB entry needs its port to be on the bridge.
-        Pin(plan.EndpointPorts.Where(veth => links.ContainsKey(veth.LinkName))
-            .Select(veth => new PortMac(links[veth.LinkName].Index, veth.Mac)));
-    }
-
-    /// <summary>Rewrites the bridge's static FDB entries without comparing them first.</summary>
-    private void Pin(IEnumerable<PortMac> portMacs) =>
-        _errors.AddRange(hidden.Netlink.Fdb.Pin(portMacs).Select(failure => failure.Error.Message));
-
-    /// <summary>Removes the links of ours that belong to no endpoint of the plan.</summary>
-    public void RemoveUnknown(OverlayPlan plan)
-    {
-        HashSet<string> known = plan.Veths.Select(endpoint => endpoint.LinkName).ToHashSet();
-        List<Link> unknown = Links.List()
-            .Where(link => link.Kind == "veth" && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix) && !known.Contains(link.Name)
-                && link.Name is not (OverlayNames.DirectPort or OverlayNames.GatewayPort or OverlayNames.FlowCachePort))
-            .OrderBy(link => link.Name, StringComparer.Ordinal)
-            .ToList();
-        if (unknown.Count == 0)
-        {
-            return;
-        }
-
-        Try(() =>
-        {
-            Links.DeleteAll(unknown.Select(link => link.Index));
-            _repairs.AddRange(unknown.Select(link => $"removed {link.Name}: it belongs to no endpoint"));
-        });
+        // Last, because a bridge FDB entry needs its port to be on the bridge. They are rewritten without being compared.
+        IEnumerable<PortMac> pinned = plan.Locals.Where(local => links.ContainsKey(local.Name)).Select(local => new PortMac(links[local.Name].Index, local.Mac));
+        result.Faults.AddRange(hidden.Netlink.Fdb.Pin(pinned).Select(failure => failure.ToFault()));
+        return (bridge, vxlan, ports.Length > 0);
     }
 
     private int EnsureBridge(Link? link, int mtu, MacAddress? mac)
@@ -94,23 +45,23 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         if (link is { Kind: not "bridge" })
         {
             Links.Delete(link.Index);
-            _repairs.Add($"removed {link.Name}: it was a {link.Kind ?? "link without a kind"}, not a bridge");
+            result.Edited($"removed {link.Name}: it was a {link.Kind ?? "link without a kind"}, not a bridge");
             link = null;
         }
         if (link is not null)
         {
-            Repair(link, mtu, masterIndex: null, mac);
+            result.Edited(LinkDrift.Repair(Links, link, mtu, masterIndex: null, mac));
             return link.Index;
         }
         Links.CreateBridge(new NewLink { Name = OverlayNames.Bridge, Mtu = mtu, Mac = mac, Up = true, Group = OverlayNames.LinkGroup });
-        _repairs.Add($"created {OverlayNames.Bridge}");
+        result.Edited($"created {OverlayNames.Bridge}");
         return Links.Get(OverlayNames.Bridge).Index;
     }
 
     private int EnsureVxlan(Link? link, OverlayPlan plan, int bridge)
     {
         // The ARP proxy knows only the containers' own addresses, and drops requests for any other.
-        VxlanSettings wanted = VxlanSettings.Create(plan.Vni, plan.LocalVtep, plan.UdpPort) with { Proxy = !plan.AllowsSpoofing };
+        VxlanSettings wanted = VxlanSettings.Create(plan.Vni, plan.Source, plan.UdpPort) with { Proxy = !plan.AllowsSpoofing };
         // The device's UDP socket stays in the namespace that created it: the host's, or the WireGuard tunnel's.
         (NetworkNamespace outside, RoutingNetlink underlay) =
             plan.IsEncrypted && host.Tunnel.Open() is var tunnel ? (tunnel.Namespace, tunnel.Netlink) : (host.Namespace, host.Netlink);
@@ -119,15 +70,15 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
             : null;
         if (reason is null && link?.Vxlan is { } actual && VxlanComparison.DiffersInLocalOnly(actual, wanted))
         {
-            Links.MoveVxlan(link.Index, plan.Vni, plan.LocalVtep);
-            _repairs.Add($"moved {link.Name} from {actual.Local} to {plan.LocalVtep}");
+            Links.MoveVxlan(link.Index, plan.Vni, plan.Source);
+            result.Edited($"moved {link.Name} from {actual.Local} to {plan.Source}");
             link = link with { Vxlan = wanted };
         }
 
         reason ??= link is null ? null : VxlanComparison.Incompatibility(link, wanted);
         if (link is not null && reason is null)
         {
-            Repair(link, plan.VxlanMtu, bridge);
+            result.Edited(LinkDrift.Repair(Links, link, plan.VxlanMtu, bridge));
             return link.Index;
         }
         if (link is not null)
@@ -146,27 +97,71 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden)
         underlay.Links.CreateVxlan(vxlan, wanted);
         int index = Links.Get(OverlayNames.Vxlan).Index;
         Links.Set(index, new LinkChange { MasterIndex = bridge });
-        _repairs.Add(reason is null ? $"created {vxlan.Name}" : $"recreated {vxlan.Name}: {reason}");
+        result.Edited(reason is null ? $"created {vxlan.Name}" : $"recreated {vxlan.Name}: {reason}");
         return index;
     }
+}
 
-    private void Repair(Link link, int mtu, int? masterIndex, MacAddress? mac = null)
+/// <summary>Drift on an overlay's link that can be repaired without recreating it.</summary>
+internal static class LinkDrift
+{
+    /// <summary>
+    /// Repairs the link. The MTU is only ever raised: a bridge silently drops frames above its port's MTU, and containers may still send at the former size.
+    /// Packets too big for the underlay get an ICMP error from the kernel.
+    /// </summary>
+    /// <param name="masterIndex">The bridge that it is a port of; null for none.</param>
+    /// <param name="mac">Null: any.</param>
+    /// <param name="isIsolated">Isolate it from the bridge's other isolated ports; false: leave as is.</param>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public static string? Repair(LinkOperations links, Link link, int mtu, int? masterIndex, MacAddress? mac = null, bool isIsolated = false)
     {
-        if (LinkDrift.Repair(Links, link, mtu, masterIndex, mac) is { } edit)
+        LinkChange change = new()
         {
-            _repairs.Add(edit);
+            Up = link.IsUp ? null : true,
+            Mtu = link.Mtu >= mtu ? null : mtu,
+            MasterIndex = link.MasterIndex == masterIndex ? null : masterIndex ?? 0,
+            Mac = mac is null || link.Mac == mac ? null : mac,
+            Group = link.Group == OverlayNames.LinkGroup ? null : OverlayNames.LinkGroup,
+            Isolated = isIsolated && link.IsIsolated != true ? true : null,
+        };
+        if (change == new LinkChange())
+        {
+            return null;
         }
+
+        links.Set(link.Index, change);
+        return $"set {link.Name} {change}";
+    }
+}
+
+/// <summary>Whether an existing link can serve as an overlay's VXLAN.</summary>
+internal static class VxlanComparison
+{
+    /// <summary>True where the device can be kept and given its new address.</summary>
+    public static bool DiffersInLocalOnly(VxlanSettings actual, VxlanSettings wanted) =>
+        !actual.Local.Equals(wanted.Local)
+        && actual.Local.AddressFamily == wanted.Local.AddressFamily
+        && actual with { Local = wanted.Local, L2Miss = wanted.L2Miss, L3Miss = wanted.L3Miss } == wanted;
+
+    /// <summary>Null when it can; else the reason why not, as the rest of a sentence that begins with "because".</summary>
+    public static string? Incompatibility(Link link, VxlanSettings wanted)
+    {
+        if (link.Vxlan is not { } actual)
+        {
+            return $"it was a {link.Kind ?? "link without a kind"}, not a vxlan";
+        }
+
+        return Difference("its VNI", actual.Vni, wanted.Vni)
+            ?? Difference("its UDP port", actual.UdpPort, wanted.UdpPort)
+            ?? Difference("its local address", actual.Local, wanted.Local)
+            ?? Difference("learning", actual.Learning, wanted.Learning)
+            ?? Difference("its ARP proxy", actual.Proxy, wanted.Proxy)
+            ?? Difference("its UDP checksum", actual.UdpChecksum, wanted.UdpChecksum);
     }
 
-    private void Try(Action action)
-    {
-        try
-        {
-            action();
-        }
-        catch (IOException exception)
-        {
-            _errors.Add(exception.Message);
-        }
-    }
+    private static string? Difference<T>(string what, T actual, T wanted)
+        where T : notnull => actual.Equals(wanted) ? null : $"{what} was {Say(actual)}, not {Say(wanted)}";
+
+    private static string Say(object value) => value is bool isOn ? isOn ? "on" : "off" : value.ToString()!;
 }

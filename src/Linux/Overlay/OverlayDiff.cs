@@ -1,4 +1,5 @@
 using MeshNet.Linux.Neighbours;
+using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -8,40 +9,31 @@ public static class OverlayDiff
     /// <summary>The edits that turn whatever is there into the plan.</summary>
     public static OverlayEdits Full(OverlayTables actual, OverlayPlan plan)
     {
-        ArgumentNullException.ThrowIfNull(actual);
-        ArgumentNullException.ThrowIfNull(plan);
-        OverlayTarget target = OverlayTarget.Of(plan.Remotes, plan.Veths, plan.LocalVtep);
-        OverlayEdits edits = new() { Conflicts = target.Conflicts };
-        edits = CompareNeighbours(edits, actual.Neighbours, target.Neighbours);
-        edits = CompareFdb(edits, actual.Fdb, target.Fdb, plan.Groups.SetItem(MacAddress.Zero, plan.FloodVteps));
-        return plan.KeepUnknownEntries ? edits with { FdbRemovals = [], NeighbourRemovals = [] } : edits;
+        OverlayEdits edits = CompareNeighbours(new(), actual.Neighbours, Neighbours(plan, plan.Remotes.Values));
+        edits = CompareFdb(edits, actual.Fdb, Fdb(plan.Remotes.Values), plan.Groups.SetItem(MacAddress.Zero, plan.FloodVteps));
+        return plan.KeepsUnknown ? edits with { FdbRemovals = [], NeighbourRemovals = [] } : edits;
     }
 
     /// <summary>The edits for added and removed endpoints. An address or MAC that is in both is overwritten, never removed.</summary>
-    /// <param name="plan">The plan before the change, for its local endpoints.</param>
-    /// <param name="added">New or changed endpoints.</param>
-    /// <param name="removed">Removed endpoints.</param>
-    public static OverlayEdits Incremental(
-        OverlayPlan plan, IReadOnlyCollection<RemotePort> added, IReadOnlyCollection<RemotePort> removed)
+    public static OverlayEdits Incremental(OverlayPlan plan, OverlayChange change)
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        ArgumentNullException.ThrowIfNull(added);
-        ArgumentNullException.ThrowIfNull(removed);
-        OverlayTarget target = OverlayTarget.Of(added, plan.Veths, plan.LocalVtep);
-        IEnumerable<(IPAddress address, MacAddress Mac)> goneNeighbours = removed
-            .SelectMany(endpoint => endpoint.Addresses, (endpoint, address) => (address, endpoint.Mac))
-            .Where(pair => !target.Neighbours.ContainsKey(pair.address))
-            .DistinctBy(pair => pair.address);
-        IEnumerable<RemotePort> goneMacs = removed.Where(endpoint => !target.Fdb.ContainsKey(endpoint.Mac)).DistinctBy(endpoint => endpoint.Mac);
-        return new OverlayEdits
+        OrderedDictionary<IPAddress, MacAddress> neighbours = Neighbours(plan, change.Added);
+        OrderedDictionary<MacAddress, IPAddress> fdb = Fdb(change.Added);
+        return new()
         {
-            Neighbours = [.. target.Neighbours.Select(pair => new NeighbourEdit(EditKind.Replace, pair.Key, pair.Value))],
-            Fdb = [.. target.Fdb.Select(pair => new FdbEdit(EditKind.Replace, pair.Key, pair.Value))],
-            FdbRemovals = [.. goneMacs.Select(endpoint => new FdbEdit(EditKind.Delete, endpoint.Mac, endpoint.Vtep))],
-            NeighbourRemovals = [.. goneNeighbours.Select(pair => new NeighbourEdit(EditKind.Delete, pair.address, pair.Mac))],
-            Conflicts = target.Conflicts,
+            Neighbours = [.. neighbours.Select(pair => new NeighbourEdit(EditKind.Replace, pair.Key, pair.Value))],
+            Fdb = [.. fdb.Select(pair => new FdbEdit(EditKind.Replace, pair.Key, pair.Value))],
+            FdbRemovals = [.. Fdb(change.Removed).Where(pair => !fdb.ContainsKey(pair.Key)).Select(pair => new FdbEdit(EditKind.Delete, pair.Key, pair.Value))],
+            NeighbourRemovals =
+                [.. Neighbours(plan, change.Removed).Where(pair => !neighbours.ContainsKey(pair.Key)).Select(pair => new NeighbourEdit(EditKind.Delete, pair.Key, pair.Value))],
         };
     }
+
+    private static OrderedDictionary<IPAddress, MacAddress> Neighbours(OverlayPlan plan, IEnumerable<RemoteEndpoint> remotes) =>
+        new(remotes.SelectMany(remote => plan.AddressesOf(remote.Address), (remote, own) => KeyValuePair.Create(own.Address, remote.Mac)).DistinctBy(pair => pair.Key));
+
+    private static OrderedDictionary<MacAddress, IPAddress> Fdb(IEnumerable<RemoteEndpoint> remotes) =>
+        new(remotes.DistinctBy(remote => remote.Mac).Select(remote => KeyValuePair.Create(remote.Mac, remote.Vtep)));
 
     private static OverlayEdits CompareNeighbours(
         OverlayEdits edits, IReadOnlyList<NeighbourEntry> actual, OrderedDictionary<IPAddress, MacAddress> target)
@@ -107,3 +99,41 @@ public static class OverlayDiff
         };
     }
 }
+
+/// <summary>
+/// The edits that turn the kernel's tables into a plan, in the order of execution: neighbours come before the FDB, because the kernel answers for a neighbour as
+/// soon as it knows it; removals come last, so that what changes is never missing.
+/// </summary>
+public sealed record OverlayEdits
+{
+    /// <summary>FDB entries of a form that cannot be overwritten, to be removed before anything else.</summary>
+    public ImmutableArray<FdbEdit> Purges { get; init; } = [];
+
+    public ImmutableArray<NeighbourEdit> Neighbours { get; init; } = [];
+
+    public ImmutableArray<FdbEdit> Fdb { get; init; } = [];
+
+    public ImmutableArray<FdbEdit> FdbRemovals { get; init; } = [];
+
+    public ImmutableArray<NeighbourEdit> NeighbourRemovals { get; init; } = [];
+
+    /// <summary>Applies them to a VXLAN device, in batches. Every edit is tried, even after a failure.</summary>
+    internal void Apply(RoutingNetlink netlink, int vxlan, KernelResult result)
+    {
+        result.Removed += Purges.Length - Failures(netlink.Fdb.Apply(vxlan, Purges), areRemovals: true);
+        result.Programmed += Neighbours.Length - Failures(netlink.Neighbours.Apply(vxlan, Neighbours), areRemovals: false);
+        result.Programmed += Fdb.Length - Failures(netlink.Fdb.Apply(vxlan, Fdb), areRemovals: false);
+        result.Removed += FdbRemovals.Length - Failures(netlink.Fdb.Apply(vxlan, FdbRemovals), areRemovals: true);
+        result.Removed += NeighbourRemovals.Length - Failures(netlink.Neighbours.Apply(vxlan, NeighbourRemovals), areRemovals: true);
+
+        int Failures<T>(IReadOnlyList<BatchFailure<T>> failures, bool areRemovals)
+        {
+            // An entry that is gone already needs no removal.
+            result.Faults.AddRange(failures.Where(failure => !areRemovals || failure.Error.Errno != ENOENT).Select(failure => failure.ToFault()));
+            return failures.Count;
+        }
+    }
+}
+
+/// <summary>The kernel's state for an overlay's remote endpoints: the VXLAN device's neighbour table and FDB.</summary>
+public sealed record OverlayTables(IReadOnlyList<NeighbourEntry> Neighbours, IReadOnlyList<FdbEntry> Fdb);

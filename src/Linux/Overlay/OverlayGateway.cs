@@ -1,30 +1,60 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>A network's anycast gateway. Every host with containers on the network serves it to them with the same MAC, so any host will do.</summary>
-public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<SubnetAddress> Addresses)
+public static class OverlayGateway
 {
     /// <summary>The metric of a container's default route via the gateway: any other default route wins.</summary>
     public const uint LastMetric = 4096;
 
     private const string Settings = "/proc/sys/net";
 
-    /// <summary>Gives a link these addresses and no others.</summary>
-    /// <returns>Descriptions of the changes.</returns>
-    /// <exception cref="IOException">The kernel refused.</exception>
-    internal IEnumerable<string> Ensure(RoutingNetlink netlink, NetworkNamespace where, Link link)
+    internal static void EnsureOnBridge(OverlayNamespace hidden, OverlayPlan plan, KernelResult result)
     {
-        InterfaceAddress[] wanted = [.. Addresses.Select(address => new InterfaceAddress(link.Index, address.Address, address.PrefixLength))];
+        hidden.Namespace.Run(StopForwarding);
+        EnsureAddresses(plan, hidden.Netlink, hidden.Namespace, hidden.Netlink.Links.Get(OverlayNames.Bridge), result);
+    }
+
+    /// <summary>
+    /// Makes this host the gateway of a routed network: a veth end in its namespace has the addresses, so the host, and traffic that it forwards, can reach the
+    /// local containers. A failure does not affect traffic between containers.
+    /// </summary>
+    internal static void EnsureOnHost(OverlayHost host, OverlayNamespace hidden, string network, OverlayPlan plan, KernelResult result)
+    {
+        string name = OverlayNames.GatewayLinkPrefix + OverlayNames.DigitsOf(network);
+        try
+        {
+            // Every host uses the same gateway MAC, so its frames must not reach other hosts.
+            LinkOperations links = hidden.Netlink.Links;
+            if (links.Get(OverlayNames.Vxlan) is { IsIsolated: not true } vxlan)
+            {
+                links.Set(vxlan.Index, new LinkChange { Isolated = true });
+                result.Edited($"set {vxlan.Name} isolated");
+            }
+
+            (_, Link end) = new HostLink(host, links, OverlayNames.GatewayPort, name).Ensure(plan, plan.GatewayMac, result);
+            EnsureAddresses(plan, host.Netlink, host.Namespace, end, result);
+        }
+        catch (IOException refusal)
+        {
+            result.Failed(KernelObject.Link, name, $"this host cannot reach its containers: {refusal.Message}");
+        }
+    }
+
+    /// <summary>Gives a link the gateway's addresses and no others.</summary>
+    private static void EnsureAddresses(OverlayPlan plan, RoutingNetlink netlink, NetworkNamespace where, Link link, KernelResult result)
+    {
+        InterfaceAddress[] wanted = [.. plan.Gateways.SelectMany(plan.AddressesOf).Select(own => new InterfaceAddress(link.Index, own.Address, own.PrefixLength))];
+
         // Skip link-local addresses: the kernel's own and the MLD querier's.
         InterfaceAddress[] present = [.. netlink.Addresses.List().Where(address => address.LinkIndex == link.Index && !address.Address.IsIPv6LinkLocal)];
         foreach (InterfaceAddress unknown in present.Except(wanted))
         {
             netlink.Addresses.Delete(unknown);
-            yield return $"removed address {unknown} of {link.Name}";
+            result.Edited($"removed address {unknown} of {link.Name}");
         }
 
         foreach (InterfaceAddress missing in wanted.Except(present))
@@ -35,19 +65,7 @@ public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<Subnet
             }
 
             netlink.Addresses.Add(missing);
-            yield return $"gave {link.Name} the address {missing}";
-        }
-    }
-
-    /// <summary>Gives a container an IPv6 default route, as a fallback for when it has no other.</summary>
-    /// <exception cref="NetlinkException">The kernel refused.</exception>
-    internal void AddFallbackRoute(RouteOperations routes, int linkIndex)
-    {
-        IPNetwork outside = new(IPAddress.IPv6Any, 0);
-        if (Addresses.FirstOrDefault(address => address.Address.AddressFamily == AddressFamily.InterNetworkV6) is { } gateway
-            && !routes.List().Any(route => route.Destination.Equals(outside) && route.Metric == LastMetric))
-        {
-            routes.Add(new Route(outside) { Gateway = gateway.Address, LinkIndex = linkIndex, Metric = LastMetric });
+            result.Edited($"gave {link.Name} the address {missing}");
         }
     }
 
@@ -55,7 +73,7 @@ public sealed record OverlayGateway(MacAddress Mac, params ImmutableArray<Subnet
     /// Disables forwarding in the calling thread's namespace, which inherited the host's settings. Packets routed by an overlay's bridge would bypass the rules
     /// between containers.
     /// </summary>
-    internal static void StopForwarding()
+    private static void StopForwarding()
     {
         foreach (string family in new[] { "ipv4", "ipv6" })
         {

@@ -62,6 +62,9 @@ public static class OverlayNames
         return link.Group == LinkGroup && link.Name.StartsWith(prefix, StringComparison.Ordinal);
     }
 
+    /// <summary>True for the bridge port of a container.</summary>
+    public static bool IsPort(Link link) => link.Kind == "veth" && OverlayLinks.IsName(link.Name);
+
     /// <summary>True for a route that MeshNet made, or that the kernel made for a gateway of ours.</summary>
     /// <param name="links">The host's links, by index.</param>
     public static bool IsOurs(Route route, IReadOnlyDictionary<int, Link> links)

@@ -28,7 +28,7 @@ internal sealed class OverlayNamespace : IDisposable
 
     public Announcer Announcer => _announcer ??= Announcer.Open(_namespace);
 
-    public SpoofingTable EndpointPorts => _spoofing ??= new(_namespace, Netlink.Links);
+    public SpoofingTable Spoofing => _spoofing ??= new(_namespace, Netlink.Links);
 
     public PolicyTable Policy => _policy ??= new(_namespace, Netlink.Links);
 
@@ -40,16 +40,25 @@ internal sealed class OverlayNamespace : IDisposable
     public static OverlayNamespace? TryOpen(string path) =>
         NamespaceFile.IsNamespace(path) ? new OverlayNamespace(path, NetworkNamespace.Open(path)) : null;
 
-    public static OverlayNamespace Create(string path)
+    /// <summary>Adopts or creates the namespace at a path, and mounts it again if its file was removed.</summary>
+    /// <param name="held">The caller's handle, if it has one.</param>
+    public static OverlayNamespace Ensure(OverlayNamespace? held, string path, KernelResult result)
     {
+        result.Edited(held?.Restore() == true ? $"mounted namespace {path} again" : null);
+        if ((held ?? TryOpen(path)) is { } existing)
+        {
+            return existing;
+        }
+
         NetworkNamespace created = NamespaceFile.Create(path);
-        created.Run(QuietenIPv6);
-        return new OverlayNamespace(path, created);
+        created.Run(DisableLinkLocalAddresses);
+        result.Edited($"created namespace {path}");
+        return new(path, created);
     }
 
     /// <summary>Remounts the namespace if its file was removed. Our handle keeps it, and its containers' links, alive.</summary>
     /// <returns>True when that was needed.</returns>
-    public bool Restore()
+    private bool Restore()
     {
         if (NamespaceFile.IsNamespace(_path))
         {
@@ -74,7 +83,7 @@ internal sealed class OverlayNamespace : IDisposable
     }
 
     /// <summary>Bridge and VXLAN get no link-local addresses, whose traffic would reach every host of the overlay.</summary>
-    private static void QuietenIPv6()
+    private static void DisableLinkLocalAddresses()
     {
         const string mode = "/proc/sys/net/ipv6/conf/default/addr_gen_mode";
         // Absent where the kernel was booted without IPv6.

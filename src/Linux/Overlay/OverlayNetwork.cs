@@ -2,6 +2,7 @@ using MeshNet.Linux.Direct;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.Overlay;
@@ -17,8 +18,11 @@ public sealed class OverlayNetwork : IDisposable
     private readonly OverlayHost _host;
     private readonly string _path;
     private readonly Lock _lock = new();
+
+    /// <summary>The MACs of the plan's remote endpoints, to tell whether a removed FDB entry is still wanted.</summary>
+    private readonly HashSet<MacAddress> _remoteMacs = [];
     private OverlayNamespace? _hidden;
-    private OverlayPlan? _plan;
+    private OverlayWatch? _watch;
     private int _vxlanIndex;
     private int _bridgeIndex;
 
@@ -32,151 +36,134 @@ public sealed class OverlayNetwork : IDisposable
 
     public string Name { get; }
 
-    /// <summary>Containers can be attached: a plan has been carried out, at least as far as the devices.</summary>
-    public bool IsCreated => _hidden is not null && _plan is not null;
+    /// <summary>The last plan that was applied at least as far as the devices; null until containers can be attached.</summary>
+    public OverlayPlan? Plan { get; private set; }
+
+    public bool Exists => Read(_ => true, absent: false);
 
     /// <summary>The file on which the overlay's namespace is mounted.</summary>
     public string NamespacePath => _path;
 
-    /// <summary>Creates or adopts the namespace, bridge and VXLAN, and repairs drift. Neighbour and FDB tables are left alone.</summary>
-    public OverlayOutcome EnsureCreated(OverlayPlan plan)
+    /// <summary>Creates or adopts the namespace, and reconciles every rule, link and entry with the plan. Veths are neither created nor removed.</summary>
+    public KernelResult Apply(OverlayPlan plan)
     {
         lock (_lock)
         {
-            OverlayOutcome report = Ensure(plan, out OverlayDevices? links);
-            return report.Then(links.Report);
-        }
-    }
+            KernelResult result = new();
+            OverlayNamespace hidden = _hidden = OverlayNamespace.Ensure(_hidden, _path, result);
 
-    /// <summary>Reconciles every link and entry with the plan, in batches. A failed edit does not stop the others.</summary>
-    public OverlayOutcome Apply(OverlayPlan plan)
-    {
-        lock (_lock)
-        {
-            OverlayOutcome report = Ensure(plan, out OverlayDevices? links);
-            if (!plan.KeepUnknownLinks)
+            // If these fail, running containers keep working, but new ones cannot start.
+            result.TryEdit(KernelObject.Rules, SpoofingRules.Table, () => hidden.Spoofing.Ensure(plan));
+            result.TryEdit(KernelObject.Rules, PolicyRules.Table, () => hidden.Policy.Ensure(plan));
+            result.TryEdit(KernelObject.Rules, MulticastRules.Table, () => hidden.Multicast.Filter(plan));
+
+            (_bridgeIndex, _vxlanIndex, bool hasPorts) = new OverlayDevices(_host, hidden, result).Ensure(plan);
+            Plan = plan;
+            if (plan is { IsRouted: true, Gateways.IsEmpty: false })
             {
-                links.RemoveUnknown(plan);
+                OverlayGateway.EnsureOnHost(_host, hidden, Name, plan, result);
             }
 
-            OverlayEdits edits = OverlayDiff.Full(ReadTables(_hidden!), plan);
-            // Without a local veth, no container needs announcements.
-            return report.Then(links.Report)
-                .Then(OverlayPeers.Carry(_hidden!, edits, _vxlanIndex, shouldAnnounce: !plan.Veths.IsEmpty))
-                .Then(Direct(plan))
-                .Then(EnsureFastPath(plan));
+            _remoteMacs.Clear();
+            _remoteMacs.UnionWith(plan.Remotes.Values.Select(remote => remote.Mac));
+            Program(OverlayDiff.Full(ReadTables(hidden, _vxlanIndex), plan), announces: hasPorts, result);
+            EnsurePaths(plan, result);
+            return result;
         }
     }
 
-    /// <summary>Selects the direct path or VXLAN for each host as planned, and touches nothing else of the overlay.</summary>
-    public OverlayOutcome ApplyDirect(OverlayPlan plan)
-    {
-        lock (_lock)
-        {
-            _ = Created();
-            return Direct(plan).Then(EnsureFastPath(plan));
-        }
-    }
-
-    /// <summary>Programs endpoints of other hosts that changed since <see cref="Apply"/>, at the cost of the change alone.</summary>
+    /// <summary>Applies the difference from the last plan. Remote endpoints cost only their own entries, except in direct mode.</summary>
     /// <exception cref="InvalidOperationException">Nothing was applied yet.</exception>
-    public OverlayOutcome ApplyRemoteChanges(IReadOnlyCollection<RemotePort> added, IReadOnlyCollection<RemotePort> removed)
+    public KernelResult Change(OverlayPlan plan, OverlayChange change)
     {
         lock (_lock)
         {
+            KernelResult result = new();
             OverlayNamespace hidden = Created();
-            OverlayEdits edits = OverlayDiff.Incremental(_plan!, added, removed);
-            OverlayOutcome outcome = OverlayPeers.Carry(hidden, edits, _vxlanIndex, shouldAnnounce: true);
+            Plan = plan;
+            _remoteMacs.ExceptWith(change.Removed.Select(remote => remote.Mac));
+            _remoteMacs.UnionWith(change.Added.Select(remote => remote.Mac));
+            OverlayEdits edits = OverlayDiff.Incremental(plan, change);
+            Program(edits, announces: true, result);
             hidden.FastPath.Follow(edits);
-            return outcome;
+            if (change.IsPolicyNew)
+            {
+                result.TryEdit(KernelObject.Rules, PolicyRules.Table, () => hidden.Policy.Ensure(plan));
+            }
+
+            if (change.IsPolicyNew || plan.Direct is not null)
+            {
+                EnsurePaths(plan, result);
+            }
+
+            return result;
         }
     }
 
-    /// <summary>Applies the plan's network policy, and touches nothing else of the overlay.</summary>
-    public OverlayOutcome ApplyPolicy(OverlayPlan plan)
+    /// <summary>Calls back, from any thread, when the overlay may need a resync. Call it after each <see cref="Apply"/>, which restarts a broken watch.</summary>
+    public void Watch(Action changed)
     {
         lock (_lock)
         {
-            return OverlayPeers.Admit(Created(), plan).Then(EnsureFastPath(plan));
+            if (_watch is not { IsBroken: false })
+            {
+                _watch?.Dispose();
+                _watch = new(Created().Namespace, NeedsResync, changed);
+            }
         }
     }
+
+    /// <summary>
+    /// The containers' veths, sorted by name. A peer that is still waiting for Docker has the port's name in the host's namespace; once it is moved into a
+    /// container, it is renamed.
+    /// </summary>
+    public ImmutableArray<OverlayPort> Ports() => Read<ImmutableArray<OverlayPort>>(absent: [], read: hidden =>
+    {
+        IReadOnlyList<Link> links = hidden.Netlink.Links.List();
+        int? hostId = hidden.Netlink.Namespaces.Find(_host.Namespace);
+        return
+        [
+            .. links.Where(OverlayNames.IsPort).OrderBy(link => link.Name, StringComparer.Ordinal).Select(port => new OverlayPort(
+                port.Name, IsWaiting: port.PeerNamespaceId == hostId && _host.Netlink.Links.Find(port.Name) is { Kind: "veth" }, RouteLimit.EffectiveMtu(port))),
+        ];
+    });
 
     /// <summary>The packets that local containers' policies denied within the last hour.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public ImmutableArray<Refusal> Refusals()
-    {
-        lock (_lock)
-        {
-            _hidden ??= OverlayNamespace.TryOpen(_path);
-            return _hidden?.Policy.Refusals() ?? [];
-        }
-    }
+    public ImmutableArray<Refusal> Refusals() => Read(hidden => hidden.Policy.Refusals(), absent: []);
 
     /// <summary>The MACs of the multicast groups that containers of this host listen to; none where the network has no multicast.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    public ImmutableSortedSet<MacAddress> Groups()
-    {
-        lock (_lock)
-        {
-            return _plan is { Snoops: true } ? Created().Netlink.Groups.List(_bridgeIndex) : [];
-        }
-    }
+    public ImmutableSortedSet<MacAddress> Groups() => Read(hidden => Plan is { Snoops: true } ? hidden.Netlink.Groups.List(_bridgeIndex) : [], absent: []);
 
     /// <summary>Why the fast path is off although the plan enables it, as of the last reconcile; null if there is no error.</summary>
     public string? FastPathError => _hidden?.FastPath.Error;
 
     /// <summary>Frames dropped for a spoofed source address, as of the last reconcile.</summary>
-    public long SpoofedFrames => _hidden?.EndpointPorts.Spoofed ?? 0;
+    public long SpoofedFrames => _hidden?.Spoofing.Spoofed ?? 0;
 
     /// <summary>What the kernel's tables hold; null when the overlay is not on this host.</summary>
-    public OverlayTables? ReadTables()
-    {
-        lock (_lock)
-        {
-            _hidden ??= OverlayNamespace.TryOpen(_path);
-            if (_hidden?.Netlink.Links.Find(OverlayNames.Vxlan) is not { } vxlan)
-            {
-                return null;
-            }
-
-            _vxlanIndex = vxlan.Index;
-            return ReadTables(_hidden);
-        }
-    }
+    public OverlayTables? ReadTables() =>
+        Read(hidden => hidden.Netlink.Links.Find(OverlayNames.Vxlan) is { } vxlan ? ReadTables(hidden, vxlan.Index) : null, absent: null);
 
     /// <summary>Whether the anti-spoofing rules pass a local container's packets; false when the overlay is not on this host.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public bool LetsSpeak(EndpointVeth endpoint)
-    {
-        lock (_lock)
-        {
-            _hidden ??= OverlayNamespace.TryOpen(_path);
-            return _hidden?.EndpointPorts.LetsSpeak(endpoint) == true;
-        }
-    }
+    public bool PassesSpoofingFilter(OverlayPlan plan, OverlayLink link) => Read(hidden => hidden.Spoofing.Passes(plan, link), absent: false);
 
     /// <summary>Which of a local container's packets to a MAC take the eBPF fast path.</summary>
-    public FastPackets TakesFastPath(EndpointVeth endpoint, MacAddress to)
-    {
-        lock (_lock)
-        {
-            _hidden ??= OverlayNamespace.TryOpen(_path);
-            return _hidden?.FastPath.Takes(endpoint, to) ?? FastPackets.None;
-        }
-    }
+    public FastPackets TakesFastPath(OverlayPlan plan, OverlayLink link, MacAddress to) => Read(hidden => hidden.FastPath.Takes(plan, link, to), FastPackets.None);
 
     /// <summary>Whether flows to a MAC also bypass the VXLAN device.</summary>
-    public bool UsesFlowCache(uint vni, MacAddress to) => new FlowCache(_host, Name).Leads(vni, to);
+    public bool UsesFlowCache(uint vni, MacAddress to) => new FlowCache(_host, Name).IsUsedFor(vni, to);
 
     /// <summary>Makes an endpoint's veth, if missing; the other end waits in the host's namespace for Docker to move it.</summary>
-    public void CreateHostLink(EndpointVeth endpoint)
+    public void CreateHostLink(OverlayLink endpoint)
     {
-        ArgumentNullException.ThrowIfNull(endpoint);
         lock (_lock)
         {
-            if (Created().Netlink.Links.Find(endpoint.LinkName) is null)
+            if (Created().Netlink.Links.Find(endpoint.Name) is null)
             {
-                CreateVeth(endpoint, endpoint.LinkName, _host.Namespace);
+                CreateVeth(endpoint, endpoint.Name, _host.Namespace);
             }
         }
     }
@@ -185,14 +172,13 @@ public sealed class OverlayNetwork : IDisposable
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="container">The container's namespace.</param>
     /// <param name="name">The name of the container's end, usually eth0.</param>
-    public void CreateContainerLink(EndpointVeth endpoint, NetworkNamespace container, string name)
+    public void CreateContainerLink(OverlayLink endpoint, NetworkNamespace container, string name)
     {
-        ArgumentNullException.ThrowIfNull(endpoint);
         using RoutingNetlink inside = RoutingNetlink.Open(container);
         lock (_lock)
         {
             LinkOperations links = Created().Netlink.Links;
-            Link? own = links.Find(endpoint.LinkName);
+            Link? own = links.Find(endpoint.Name);
             Link? far = inside.Links.Find(name);
             bool isPair = own is not null && far is not null && own.PeerIndex == far.Index && far.PeerIndex == own.Index;
             if (own is not null && !isPair)
@@ -206,7 +192,7 @@ public sealed class OverlayNetwork : IDisposable
             }
         }
 
-        ContainerEnd.Configure(_plan!, endpoint, container, inside, name);
+        ContainerEnd.Configure(Plan!, endpoint, container, inside, name);
     }
 
     /// <summary>
@@ -216,29 +202,21 @@ public sealed class OverlayNetwork : IDisposable
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="container">The container's namespace.</param>
     /// <exception cref="IOException">The container has no such link.</exception>
-    public void FitContainerLink(EndpointVeth endpoint, NetworkNamespace container)
+    public void FitContainerLink(OverlayLink endpoint, NetworkNamespace container)
     {
-        ArgumentNullException.ThrowIfNull(endpoint);
         using RoutingNetlink inside = RoutingNetlink.Open(container);
         lock (_lock)
         {
             LinkOperations links = Created().Netlink.Links;
-            Link own = links.Get(endpoint.LinkName);
+            Link own = links.Get(endpoint.Name);
             Link far = inside.Links.List().FirstOrDefault(link => link.Index == own.PeerIndex && link.Mac == endpoint.Mac)
-                ?? throw new IOException($"{container.Description} has no link with the MAC {endpoint.Mac} of {endpoint.LinkName}");
-            RouteLimit.Fit(_plan!.Mtu, links, own, inside, far);
+                ?? throw new IOException($"{container.Description} has no link with the MAC {endpoint.Mac} of {endpoint.Name}");
+            RouteLimit.Fit(Plan!.Mtu, links, own, inside, far);
         }
     }
 
     /// <summary>False also when the overlay is not on this host.</summary>
-    public bool HasLink(string name)
-    {
-        lock (_lock)
-        {
-            _hidden ??= OverlayNamespace.TryOpen(_path);
-            return _hidden?.Netlink.Links.Find(name) is not null;
-        }
-    }
+    public bool HasLink(string name) => Read(hidden => hidden.Netlink.Links.Find(name) is not null, absent: false);
 
     /// <summary>Whether a link of ours in the overlay's namespace is down, or not on its bridge.</summary>
     public bool HasDrifted(int linkIndex)
@@ -253,26 +231,21 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <summary>Removes the veths of deleted endpoints. A batch takes 16 ms, the same as one, so batch them.</summary>
-    public void DeleteEndpointLinks(IReadOnlyCollection<string> linkNames)
+    /// <summary>Removes an endpoint's veth. One that disappeared with its container still has entries in the rules, which are removed too.</summary>
+    /// <returns>Whether the veth was there.</returns>
+    public bool DeleteLink(string name) => Read(absent: false, read: hidden =>
     {
-        ArgumentNullException.ThrowIfNull(linkNames);
-        lock (_lock)
+        Link? port = hidden.Netlink.Links.Find(name);
+        if (port is not null)
         {
-            _hidden ??= OverlayNamespace.TryOpen(_path);
-            if (_hidden is null)
-            {
-                return;
-            }
-
-            LinkOperations links = _hidden.Netlink.Links;
-            Link[] ended = [.. linkNames.Select(links.Find).OfType<Link>()];
-            _hidden.FastPath.Remove(ended);
-            links.DeleteAll(ended.Select(link => link.Index));
-            _hidden.EndpointPorts.Remove(linkNames);
-            _hidden.Policy.Remove(linkNames);
+            hidden.FastPath.Remove(port);
+            hidden.Netlink.Links.DeleteAll([port.Index]);
         }
-    }
+
+        hidden.Spoofing.Remove(name);
+        hidden.Policy.Remove(name);
+        return port is not null;
+    });
 
     /// <summary>Removes the overlay from this host, with the links of whatever containers it still has.</summary>
     public void Delete()
@@ -303,57 +276,73 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    private OverlayOutcome Ensure(OverlayPlan plan, out OverlayDevices links)
+    /// <summary>Runs an operation that needs no plan, so it also works on what a previous daemon left.</summary>
+    private T Read<T>(Func<OverlayNamespace, T> read, T absent)
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        ImmutableArray<string> repairs = [];
-        if (_hidden is not null && _hidden.Restore())
+        lock (_lock)
         {
-            repairs = [$"mounted namespace {_path} again"];
+            return (_hidden ??= OverlayNamespace.TryOpen(_path)) is { } hidden ? read(hidden) : absent;
         }
-
-        _hidden ??= OverlayNamespace.TryOpen(_path);
-        if (_hidden is null)
-        {
-            _hidden = OverlayNamespace.Create(_path);
-            repairs = [$"created namespace {_path}"];
-        }
-        OverlayOutcome filter = OverlayPeers.Filter(_hidden, plan);
-        links = new OverlayDevices(_host, _hidden);
-        links.Ensure(plan);
-        _vxlanIndex = links.VxlanIndex;
-        _bridgeIndex = links.BridgeIndex;
-        _plan = plan;
-        OverlayOutcome made = new OverlayOutcome { Repairs = repairs }.Then(filter);
-        return plan is { IsRouted: true, Gateway: not null } ? made.Then(new HostGateway(_host, _hidden, Name).Ensure(plan)) : made;
     }
 
-    private OverlayOutcome Direct(OverlayPlan plan) =>
-        plan.Direct is null ? OverlayOutcome.Nothing : new DirectPath(_host, _hidden!, Name).Ensure(plan);
+    /// <summary>Also true for changes that other hosts must learn of, such as multicast groups; the resync determines what changed.</summary>
+    private bool NeedsResync(NetworkEvent happened)
+    {
+        lock (_lock)
+        {
+            return Plan is { } plan && happened switch
+            {
+                NetworkEvent.LinkDeleted or NetworkEvent.EventsLost or NetworkEvent.GroupsChanged => true,
 
-    private OverlayOutcome EnsureFastPath(OverlayPlan plan) =>
-        _hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), plan.Direct is null ? null : new DirectPath(_host, _hidden, Name).Fast, new FlowCache(_host, Name));
+                // Check the link's current state: the event may describe an intermediate one.
+                NetworkEvent.LinkChanged change => HasDrifted(change.Link.Index),
+                NetworkEvent.NeighbourRemoved removed => Ipv6Subnet.HolderOf(removed.Address, plan.Subnets, plan.Ipv6) is { } holder && plan.Remotes.ContainsKey(holder),
+                NetworkEvent.FdbEntryRemoved removed => removed.Mac == MacAddress.Zero || plan.Groups.ContainsKey(removed.Mac) || _remoteMacs.Contains(removed.Mac),
+                _ => false,
+            };
+        }
+    }
 
-    private OverlayTables ReadTables(OverlayNamespace hidden) =>
-        new(hidden.Netlink.Neighbours.List(_vxlanIndex), hidden.Netlink.Fdb.List(_vxlanIndex));
+    /// <param name="announces">Announce new and changed neighbours to the local containers, which may have cached another MAC.</param>
+    private void Program(OverlayEdits edits, bool announces, KernelResult result)
+    {
+        edits.Apply(_hidden!.Netlink, _vxlanIndex, result);
+        if (announces && !edits.Neighbours.IsEmpty)
+        {
+            result.Try(KernelObject.Entry, OverlayNames.Bridge, () => Announce(edits.Neighbours.Select(edit => KeyValuePair.Create(edit.Address, edit.Mac))));
+        }
+    }
 
-    private OverlayNamespace Created() => _hidden is not null && _plan is not null
+    private void Announce(IEnumerable<KeyValuePair<IPAddress, MacAddress>> neighbours) =>
+        _hidden!.Announcer.Announce(_hidden.Netlink.Links.Get(OverlayNames.Bridge).Index, neighbours);
+
+    /// <summary>Reconciles what bypasses VXLAN or the bridge: the direct path, then the eBPF fast path.</summary>
+    private void EnsurePaths(OverlayPlan plan, KernelResult result)
+    {
+        DirectPath? direct = plan.Direct is null ? null : new(_host, _hidden!, Name);
+        direct?.Ensure(plan, result);
+        result.Add(_hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), direct?.Fast, new FlowCache(_host, Name)));
+    }
+
+    private static OverlayTables ReadTables(OverlayNamespace hidden, int vxlan) => new(hidden.Netlink.Neighbours.List(vxlan), hidden.Netlink.Fdb.List(vxlan));
+
+    private OverlayNamespace Created() => _hidden is not null && Plan is not null
         ? _hidden
-        : throw new InvalidOperationException($"Overlay {Name} has not been created: call EnsureCreated or Apply first.");
+        : throw new InvalidOperationException($"Overlay {Name} has not been created: call Apply first.");
 
-    private void CreateVeth(EndpointVeth endpoint, string peerName, NetworkNamespace peerNamespace)
+    private void CreateVeth(OverlayLink endpoint, string peerName, NetworkNamespace peerNamespace)
     {
         LinkOperations links = Created().Netlink.Links;
-        int mtu = _plan!.Mtu;
-        if (!_plan.AllowsSpoofing)
+        int mtu = Plan!.Mtu;
+        if (!Plan.AllowsSpoofing)
         {
-            _hidden!.EndpointPorts.Add(endpoint);
+            _hidden!.Spoofing.Add(Plan, endpoint);
         }
 
-        _hidden!.Policy.Add(_plan, endpoint);
+        _hidden!.Policy.Add(Plan, endpoint);
         links.CreateVeth(new NewVeth
         {
-            Name = endpoint.LinkName,
+            Name = endpoint.Name,
             Mtu = mtu,
             Up = true,
             MasterIndex = links.Get(OverlayNames.Bridge).Index,
@@ -367,14 +356,19 @@ public sealed class OverlayNetwork : IDisposable
                 Namespace = peerNamespace,
             },
         });
-        OverlayPeers.Introduce(_hidden, endpoint);
-        _hidden.FastPath.Add(endpoint);
+        if (_hidden.Netlink.Fdb.Pin([new(links.Get(endpoint.Name).Index, endpoint.Mac)]) is [var failure, ..])
+        {
+            throw failure.Error;
+        }
+
+        Announce(Plan.AddressesOf(endpoint.Address).Select(own => KeyValuePair.Create(own.Address, endpoint.Mac)));
+        _hidden.FastPath.Add(Plan, endpoint);
     }
 
     private void Close()
     {
+        _watch?.Dispose();
         _hidden?.Dispose();
-        _hidden = null;
-        _plan = null;
+        (_watch, _hidden, Plan) = (null, null, null);
     }
 }

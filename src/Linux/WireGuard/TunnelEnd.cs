@@ -41,36 +41,36 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         lock (_lock)
         {
-            return FindError() is { } error ? throw new IOException(error) : EnsureNamespace([]);
+            return FindError() is { } error ? throw new IOException(error) : _inside = OverlayNamespace.Ensure(_inside, _path, new());
         }
     }
 
     /// <summary>Creates the device and reconciles it with the plan.</summary>
+    /// <returns>The device's public key.</returns>
     /// <exception cref="IOException">A step failed. Earlier steps are kept; retry.</exception>
-    public TunnelOutcome Ensure(TunnelPeers plan)
+    public WireGuardKey Ensure(TunnelPeers plan, KernelResult result)
     {
         ArgumentNullException.ThrowIfNull(plan);
         lock (_lock)
         {
-            List<string> edits = [];
-            OverlayNamespace inside = EnsureNamespace(edits);
+            OverlayNamespace inside = _inside = OverlayNamespace.Ensure(_inside, _path, result);
             if (!IsMade())
             {
                 // The settings may have selected the other WireGuard implementation before.
                 if (inside.Netlink.Links.Delete(deviceName))
                 {
-                    edits.Add($"deleted {deviceName}, which was not a {wireGuard.Kind} device");
+                    result.Edited($"deleted {deviceName}, which was not a {wireGuard.Kind} device");
                 }
 
                 wireGuard.Create(host.Namespace, new NewLink { Name = deviceName, Mtu = plan.Mtu, Group = OverlayNames.LinkGroup, Namespace = inside.Namespace });
-                edits.Add($"created {deviceName}");
+                result.Edited($"created {deviceName}");
             }
 
             try
             {
-                WireGuardSecret own = Configure(inside, plan, edits);
-                Address(inside, plan, edits);
-                return new(own.ToPublic(), [.. edits]);
+                WireGuardSecret own = Configure(inside, plan, result);
+                Address(inside, plan, result);
+                return own.ToPublic();
             }
             catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
             {
@@ -152,24 +152,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
     }
 
-    private OverlayNamespace EnsureNamespace(List<string> edits)
-    {
-        if (_inside is not null && _inside.Restore())
-        {
-            edits.Add($"mounted namespace {_path} again");
-        }
-
-        _inside ??= OverlayNamespace.TryOpen(_path);
-        if (_inside is null)
-        {
-            _inside = OverlayNamespace.Create(_path);
-            edits.Add($"created namespace {_path}");
-        }
-
-        return _inside;
-    }
-
-    private WireGuardSecret Configure(OverlayNamespace inside, TunnelPeers plan, List<string> edits)
+    private WireGuardSecret Configure(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
     {
         WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
         WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
@@ -184,7 +167,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             wireGuard.Apply(inside.Namespace, deviceName, change);
             if (!change.OnlyAdjustsKeepalives(actual))
             {
-                edits.Add($"gave {deviceName} {change}");
+                result.Edited($"gave {deviceName} {change}");
             }
 
             actual = wireGuard.Read(inside.Namespace, deviceName);
@@ -194,7 +177,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     }
 
     /// <summary>Sets the host's address and one default route: WireGuard selects the peer by its allowed IPs.</summary>
-    private void Address(OverlayNamespace inside, TunnelPeers plan, List<string> edits)
+    private void Address(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
     {
         RoutingNetlink netlink = inside.Netlink;
         Link device = netlink.Links.Get(deviceName);
@@ -203,13 +186,13 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         if (!present.Contains(own))
         {
             netlink.Addresses.Add(own);
-            edits.Add($"gave {deviceName} the address {own}");
+            result.Edited($"gave {deviceName} the address {own}");
         }
 
         foreach (InterfaceAddress former in present.Where(address => address != own))
         {
             netlink.Addresses.Delete(former);
-            edits.Add($"removed the address {former} from {deviceName}");
+            result.Edited($"removed the address {former} from {deviceName}");
             // wireguard-go keeps sending from the host's former address until it rebinds its port.
             wireGuard.Apply(inside.Namespace, deviceName, new(null, plan.Port, [], []));
         }
@@ -218,14 +201,14 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         {
             LinkChange change = new() { Up = device.IsUp ? null : true, Mtu = device.Mtu == plan.Mtu ? null : plan.Mtu };
             netlink.Links.Set(device.Index, change);
-            edits.Add($"set {deviceName} {change}");
+            result.Edited($"set {deviceName} {change}");
         }
 
         IPNetwork everywhere = new(plan.Own.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0);
         if (!netlink.Routes.List().Any(route => route.LinkIndex == device.Index && route.Destination == everywhere))
         {
             netlink.Routes.Replace(new Route(everywhere) { LinkIndex = device.Index });
-            edits.Add($"set the default route to {deviceName}");
+            result.Edited($"set the default route to {deviceName}");
         }
     }
 
@@ -249,8 +232,3 @@ public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableA
     /// <summary>The device gets a new key pair.</summary>
     public bool RotatesKey { get; init; }
 }
-
-/// <summary>What was found and done.</summary>
-/// <param name="Key">The device's public key.</param>
-/// <param name="Edits">Descriptions of the changes, without secrets.</param>
-public sealed record TunnelOutcome(WireGuardKey Key, ImmutableArray<string> Edits);

@@ -3,7 +3,40 @@ namespace MeshNet.Messages;
 /// <summary>A local endpoint's veth: one end a port of the overlay's bridge, the other the container's interface.</summary>
 /// <param name="Address">The container's address within the network's subnet.</param>
 /// <param name="Mac">The MAC of the container's end.</param>
-public sealed record OverlayLink(EndpointId Endpoint, uint Address, MacAddress Mac);
+public sealed record OverlayLink(EndpointId Endpoint, uint Address, MacAddress Mac)
+{
+    /// <summary>The name of the bridge port.</summary>
+    public string Name => OverlayLinks.NameOf(Endpoint);
+
+    /// <summary>The traffic that the container's policy allows besides replies; null: everything.</summary>
+    public ImmutableArray<AllowEntry>? AllowEntries { get; init; }
+
+    public bool Equals(OverlayLink? other) =>
+        other is not null && (Endpoint, Address, Mac, AllowEntries is null) == (other.Endpoint, other.Address, other.Mac, other.AllowEntries is null)
+            && (AllowEntries ?? []).SequenceEqual(other.AllowEntries ?? []);
+
+    public override int GetHashCode() => Endpoint.GetHashCode();
+}
+
+/// <summary>A veth of ours whose one end is a port of an overlay's bridge, as the kernel has it.</summary>
+/// <param name="IsWaiting">The other end is in the host's namespace, so no container uses it; if false, some sandbox holds it.</param>
+/// <param name="Mtu">The container's MTU; 0 if it was not read.</param>
+public sealed record OverlayPort(string Name, bool IsWaiting, int Mtu = 0);
+
+/// <summary>Deterministic names for veths, so that they can be found without stored state: a prefix and nine digits (36 bits) of the endpoint's id.</summary>
+public static class OverlayLinks
+{
+    private const string Prefix = "mn";
+    private const int Digits = 9;
+
+    /// <summary>Until Docker renames the container's end, both ends have this name.</summary>
+    public static string NameOf(EndpointId endpoint) => NameOf(endpoint, Prefix);
+
+    public static string NameOf(EndpointId endpoint, string prefix) => prefix + endpoint.ToString()[..Digits];
+
+    public static bool IsName(string name, string prefix = Prefix) =>
+        name.Length == prefix.Length + Digits && name.StartsWith(prefix, StringComparison.Ordinal) && name.Skip(prefix.Length).All(char.IsAsciiHexDigitLower);
+}
 
 /// <summary>To the driver: create the overlay, and a veth for Docker to move. Answer: <see cref="LinkReady"/> or a refusal.</summary>
 public sealed record PrepareLink(NetworkId Network, OverlayLink Link);
@@ -32,3 +65,22 @@ public sealed record RemoveLink(NetworkId Network, EndpointId Endpoint);
 
 /// <summary>Published by the driver: the networks that have kernel objects. A closed network that is missing here is drained.</summary>
 public sealed record DataPathNetworks(ImmutableSortedSet<NetworkId> Networks);
+
+/// <summary>Inbound traffic that a container's policy allows.</summary>
+/// <param name="From">The source MAC; zero: any container of the network. MACs cannot be spoofed (ADR 26).</param>
+/// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>; empty: everything.</param>
+/// <param name="Port">0 where the protocol is empty.</param>
+public readonly record struct AllowEntry(MacAddress From, string Protocol, ushort Port) : IComparable<AllowEntry>
+{
+    public int CompareTo(AllowEntry other) => From.CompareTo(other.From) is not 0 and var from ? from
+        : string.CompareOrdinal(Protocol, other.Protocol) is not 0 and var protocol ? protocol
+        : Port.CompareTo(other.Port);
+
+    public static bool operator <(AllowEntry left, AllowEntry right) => left.CompareTo(right) < 0;
+
+    public static bool operator >(AllowEntry left, AllowEntry right) => left.CompareTo(right) > 0;
+
+    public static bool operator <=(AllowEntry left, AllowEntry right) => left.CompareTo(right) <= 0;
+
+    public static bool operator >=(AllowEntry left, AllowEntry right) => left.CompareTo(right) >= 0;
+}

@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.WireGuard;
+using MeshNet.Node.Configuration;
 using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Node.Driver;
@@ -13,64 +17,44 @@ namespace MeshNet.Node.Driver;
 public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Action<string> warn) : IOverlayKernel, IDisposable
 {
     private readonly UnderlayTable _guard = new(host, settings.UdpPort, Path.Combine(Path.GetDirectoryName(host.NamespaceDirectory)!, "vxlan-table"));
-    private readonly ConcurrentDictionary<NetworkId, OverlayHandle> _handles = new();
-    private Action<NetworkId>? _deleted;
+    private readonly ConcurrentDictionary<NetworkId, OverlayNetwork> _networks = new();
+    private Action<NetworkId>? _changed;
     private DirectWatch? _direct;
 
-    public ImmutableSortedSet<NetworkId> List() =>
-        [.. host.ListNetworks().Where(IsNetworkId).Select(NetworkId.Parse)];
+    public ImmutableSortedSet<NetworkId> List() => [.. host.ListNetworks().Where(IsNetworkId).Select(NetworkId.Parse)];
 
-    public KernelResult Reconcile(NetworkPlan plan) => Try(KernelObject.Overlay, plan.Name, () =>
+    public KernelResult Reconcile(OverlayPlan plan) => Try(KernelObject.Overlay, plan.Name, result =>
     {
-        OverlayHandle handle = Handle(plan.Network);
-        handle.Want(plan);
         if (plan.Direct is not null)
         {
             _direct?.Ensure();
         }
 
-        ImmutableArray<OverlayPort> ports = handle.Ports();
-        OverlayOutcome report = handle.Network.Apply(OverlayPlans.From(plan, ports, settings));
-        handle.Watch();
-        // The namespace's file was missing and has been remounted, so its ports are visible again.
-        if (ports.IsEmpty && handle.Ports() is { IsEmpty: false } found)
-        {
-            report = report.Then(handle.Network.Apply(OverlayPlans.From(plan, found, settings)));
-        }
-
-        return OverlayReports.From(report);
+        OverlayNetwork network = Open(plan.Network);
+        result.Add(network.Apply(WithSettings(plan)));
+        network.Watch(() => _changed?.Invoke(plan.Network));
     });
 
-    public KernelResult Change(NetworkPlan plan, NetworkChange change) => Try(KernelObject.Overlay, plan.Name, () =>
-    {
-        OverlayHandle handle = Handle(plan.Network);
-        handle.Want(plan, change.Came.Values, change.Went.Values);
-        OverlayOutcome outcome =
-            handle.Network.ApplyRemoteChanges(OverlayPlans.From(plan, change.Came), OverlayPlans.From(plan, change.Went));
-        if (change.IsPolicyNew)
-        {
-            outcome = outcome.Then(handle.Network.ApplyPolicy(OverlayPlans.From(plan, [], settings)));
-        }
-
-        return OverlayReports.From(plan.Direct is null ? outcome : outcome.Then(handle.Network.ApplyDirect(OverlayPlans.From(plan, [], settings))));
-    });
+    public KernelResult Change(OverlayPlan plan, OverlayChange change) =>
+        Try(KernelObject.Overlay, plan.Name, result => result.Add(Open(plan.Network).Change(WithSettings(plan), change)));
 
     public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) => SegmentReader.Read(host.Netlink, self, hosts);
 
     public OverlayState Inspect(NetworkId network)
     {
-        OverlayHandle handle = Handle(network);
-        return new(handle.Ports())
+        OverlayNetwork overlay = Open(network);
+        return new(overlay.Ports())
         {
-            Groups = [.. handle.Network.Groups()],
-            FastPathError = (handle.Wanted is { } plan ? OverlayPlans.FastPathError(plan, settings) : null) ?? handle.Network.FastPathError ?? "",
+            Groups = [.. overlay.Groups()],
+            FastPathError = !settings.HasFastPath ? "meshnet.driver.fast-path disables it"
+                : overlay.Plan is { AllowsSpoofing: true } ? "address spoofing is allowed"
+                : overlay.FastPathError ?? "",
         };
     }
 
-    public KernelResult PrepareLink(NetworkPlan plan, OverlayLink link) => MakeLink(plan, link, network =>
-        network.CreateHostLink(OverlayPlans.Veth(plan, link)));
+    public KernelResult PrepareLink(OverlayPlan plan, OverlayLink link) => MakeLink(plan, link, network => network.CreateHostLink(link));
 
-    public KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, network =>
+    public KernelResult AttachLink(OverlayPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, network =>
     {
         if (plan.Ipv6 is null)
         {
@@ -85,135 +69,127 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         void Attach()
         {
             using ContainerSide container = ContainerSide.Open(processId);
-            network.CreateContainerLink(OverlayPlans.Veth(plan, link), container.Namespace, container.InterfaceFor(link.Mac));
+            network.CreateContainerLink(link, container.Namespace, container.InterfaceFor(link.Mac));
         }
     });
 
-    public KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId)
+    public KernelResult FitLink(OverlayPlan plan, OverlayLink link, int processId) => Try(KernelObject.Link, link.Name, result =>
     {
-        string name = OverlayLinks.NameOf(link.Endpoint);
-        return Try(KernelObject.Link, name, () =>
-        {
-            using ContainerSide container = ContainerSide.Open(processId);
-            Handle(plan.Network).Network.FitContainerLink(OverlayPlans.Veth(plan, link), container.Namespace);
-            return new KernelResult().Edited(string.Create(CultureInfo.InvariantCulture, $"set the MTU of {name} to {plan.Mtu}"));
-        });
-    }
-
-    public KernelResult RemoveLink(NetworkId network, string name) => Try(KernelObject.Link, name, () =>
-    {
-        OverlayHandle handle = Handle(network);
-        bool wasThere = handle.Network.HasLink(name);
-        // A link that disappeared with its container still has entries in the rules.
-        handle.Network.DeleteEndpointLinks([name]);
-        return wasThere ? new KernelResult().Edited($"removed {name}") : new KernelResult();
+        using NetworkNamespace container = NetworkNamespace.OpenOfProcess(processId);
+        Open(plan.Network).FitContainerLink(link, container);
+        result.Edited(string.Create(CultureInfo.InvariantCulture, $"set the MTU of {link.Name} to {plan.Mtu}"));
     });
 
-    public KernelResult Delete(NetworkId network) => Try(KernelObject.Overlay, network.ToString(), () =>
+    public KernelResult RemoveLink(NetworkId network, string name) =>
+        Try(KernelObject.Link, name, result => result.Edited(Open(network).DeleteLink(name) ? $"removed {name}" : null));
+
+    public KernelResult Delete(NetworkId network) => Try(KernelObject.Overlay, network.ToString(), result =>
     {
-        OverlayHandle handle = Handle(network);
-        if (!handle.Exists)
+        if (Open(network) is { Exists: true } overlay)
         {
-            return new KernelResult();
+            overlay.Delete();
+            result.Edited($"removed overlay {network}");
         }
 
-        handle.Network.Delete();
-        if (_handles.TryRemove(network, out OverlayHandle? removed))
-        {
-            removed.Dispose();
-        }
-
-        return new KernelResult().Edited($"removed overlay {network}");
+        _networks.TryRemove(network, out _);
     });
 
-    public KernelResult Guard(UnderlayGuard guard) => Try(KernelObject.Rules, "vxlan", () =>
-        _guard.Ensure(guard.Own, guard.Members, guard.KeepsUnknown) is { } edit ? new KernelResult().Edited(edit) : new KernelResult());
+    public KernelResult Guard(UnderlayGuard guard) => Try(KernelObject.Rules, "vxlan", result => result.Edited(_guard.Ensure(guard.Own, guard.Members, guard.KeepsUnknown)));
 
     public RefusedPackets CountRefused()
     {
         (long nonMembers, long containers) = _guard.CountRefused();
-        return new(nonMembers, containers, _handles.Values.Sum(handle => handle.Network.SpoofedFrames));
+        return new(nonMembers, containers, _networks.Values.Sum(network => network.SpoofedFrames));
     }
 
     public IDisposable Watch(Action<NetworkId> deleted, Action unguarded)
     {
-        _deleted = deleted;
-        _direct = new(host.Namespace, name => _handles.Values.Any(handle => handle.Wanted?.Direct?.LinkName == name), Reroute);
-        return new Subscription(this, _guard.Watch(unguarded));
+        _changed = deleted;
+        _direct = new(host.Namespace, name => DirectPlans().Any(plan => plan.Direct!.LinkName == name), () => DirectPlans().ForEach(plan => deleted(plan.Network)));
+        _guard.Watch(unguarded);
+        return new Subscription(this);
     }
 
     public void Dispose()
     {
-        foreach (OverlayHandle handle in _handles.Values)
+        foreach (OverlayNetwork network in _networks.Values)
         {
-            handle.Dispose();
+            network.Dispose();
         }
 
         host.Dispose();
     }
 
-    /// <summary>Triggers a resync of the direct-mode networks, whose paths may have changed.</summary>
-    private void Reroute()
+    private static KernelResult Try(KernelObject kind, string key, Action<KernelResult> operation)
     {
-        foreach (KeyValuePair<NetworkId, OverlayHandle> pair in _handles.Where(pair => pair.Value.Wanted?.Direct is not null))
-        {
-            _deleted?.Invoke(pair.Key);
-        }
+        KernelResult result = new();
+        result.Try(kind, key, () => operation(result));
+        return result;
     }
 
-    private KernelResult MakeLink(NetworkPlan plan, OverlayLink link, Action<OverlayNetwork> make)
+    private static bool IsNetworkId(string name) => name.Length == 32 && UInt128.TryParse(name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _);
+
+    private OverlayPlan WithSettings(OverlayPlan plan) => plan with
     {
-        string name = OverlayLinks.NameOf(link.Endpoint);
-        return Try(KernelObject.Link, name, () =>
-        {
-            OverlayHandle handle = Handle(plan.Network);
-            if (!handle.Network.IsCreated)
-            {
-                return new KernelResult().Failed(KernelObject.Link, name, "the overlay does not exist");
-            }
+        UdpPort = settings.UdpPort,
+        IsPolicyDryRun = settings.IsPolicyDryRun,
+        HasFastPath = settings.HasFastPath && !plan.AllowsSpoofing,
+        IsBehindNat = plan.Vtep.Equals(settings.External),
+    };
 
-            bool wasThere = handle.Network.HasLink(name);
-            if (!wasThere && plan is { Ipv6: not null, Mtu: < Ipv6Subnets.MtuMin })
-            {
-                // Docker would only say "invalid argument" when it sets the address.
-                return new KernelResult().Failed(
-                    KernelObject.Link,
-                    name,
-                    $"IPv6 needs an MTU of {Ipv6Subnets.MtuMin}, but the path between the hosts leaves network {plan.Name} only {plan.Mtu}: raise the hosts' MTU by "
-                    + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or create the network without --ipv6");
-            }
+    private List<OverlayPlan> DirectPlans() => [.. _networks.Values.Select(network => network.Plan).OfType<OverlayPlan>().Where(plan => plan.Direct is not null)];
 
-            make(handle.Network);
-            return wasThere ? new KernelResult() : new KernelResult().Edited($"created {name}");
-        });
-    }
+    private OverlayNetwork Open(NetworkId network) => _networks.GetOrAdd(network, id => host.Open(id.ToString()));
 
-    private OverlayHandle Handle(NetworkId network) => _handles.GetOrAdd(
-        network, id => new OverlayHandle(host, host.Open(id.ToString()), () => _deleted?.Invoke(id)));
-
-    /// <summary>Turns kernel errors into a failed report. All are IOExceptions: NetlinkException, SystemCallException or file errors.</summary>
-    private static KernelResult Try(KernelObject kind, string key, Func<KernelResult> operation)
+    private KernelResult MakeLink(OverlayPlan plan, OverlayLink link, Action<OverlayNetwork> make) => Try(KernelObject.Link, link.Name, result =>
     {
-        try
+        OverlayNetwork network = Open(plan.Network);
+        bool wasThere = network.Plan is not null ? network.HasLink(link.Name) : throw new IOException("the overlay does not exist");
+        if (!wasThere && plan is { Ipv6: not null, Mtu: < Ipv6Subnets.MtuMin })
         {
-            return operation();
+            // Docker would only say "invalid argument" when it sets the address.
+            throw new IOException(
+                $"IPv6 needs an MTU of {Ipv6Subnets.MtuMin}, but the path between the hosts leaves network {plan.Name} only {plan.Mtu}: raise the hosts' MTU by "
+                + $"{Ipv6Subnets.MtuMin - plan.Mtu}, or create the network without --ipv6");
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return new KernelResult().Failed(kind, key, exception.Message);
-        }
-    }
 
-    private static bool IsNetworkId(string name) =>
-        name.Length == 32 && UInt128.TryParse(name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _);
+        make(network);
+        result.Edited(wasThere ? null : $"created {link.Name}");
+    });
 
-    private sealed class Subscription(OverlayKernel kernel, IDisposable guard) : IDisposable
+    private sealed class Subscription(OverlayKernel kernel) : IDisposable
     {
         public void Dispose()
         {
-            kernel._deleted = null;
+            kernel._changed = null;
             kernel._direct?.Dispose();
-            guard.Dispose();
+            kernel._guard.Watch(null);
         }
     }
+}
+
+/// <summary>Settings shared by all overlays on this host.</summary>
+/// <param name="UdpPort">The VXLAN port, the same on all hosts.</param>
+/// <param name="IsPolicyDryRun">Packets that policy would deny are counted but not dropped.</param>
+/// <param name="HasFastPath">Whether the eBPF fast path forwards traffic without using the overlay's bridge.</param>
+public sealed record OverlaySettings(ushort UdpPort, bool IsPolicyDryRun, bool HasFastPath)
+{
+    /// <summary>This host's advertised address if it is behind NAT; otherwise null.</summary>
+    public IPAddress? External { get; init; }
+}
+
+/// <summary>Opens the host side of all overlays according to the settings.</summary>
+internal static class OverlayHosts
+{
+    public static OverlayHost Open(MeshNetSettings settings) => new(
+        NetworkNamespace.OpenCurrent(), Path.Combine(settings.RunDirectory, "netns"), settings.Tunnel.UsesProgram ? new ProgramWireGuard() : null);
+}
+
+/// <summary>Asks the local engine for a container's PID.</summary>
+public sealed class SandboxLocator(IEngine engine) : ISandboxLocator
+{
+    public async Task<int?> FindProcessAsync(string containerId) =>
+        await engine.InspectContainerAsync(containerId, CancellationToken.None).ConfigureAwait(false) is { Running: true } container
+            ? container.ProcessId
+            : null;
 }

@@ -23,12 +23,9 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
     {
         using IngressKernel ingress = new(gateway);
         KernelResult result = new GatewayKernel(gateway).Remove().Add(new BridgeKernel(gateway).Remove()).Add(ingress.Reconcile([]));
+        result.Add(OverlayCleanup.RemoveAll(overlays));
         _removed.AddRange(result.Edits);
         _failures.AddRange(result.Faults.Select(fault => fault.Message));
-
-        OverlayOutcome overlay = OverlayCleanup.RemoveAll(overlays);
-        _removed.AddRange(overlay.Repairs);
-        _failures.AddRange(overlay.Errors);
 
         Try("list nftables tables", RemoveTables);
         foreach (string path in paths)

@@ -13,7 +13,7 @@ namespace MeshNet.Node.Trace;
 /// <param name="Own">The local container.</param>
 /// <param name="Peer">The peer container.</param>
 /// <param name="PeerNode">The peer's host.</param>
-public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId, OverlayLink Own, OverlayLink Peer, NodeId PeerNode)
+public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId, OverlayLink Own, OverlayLink Peer, NodeId PeerNode)
 {
     public required TraceStation OwnTraceEndpoint { get; init; }
 
@@ -38,7 +38,7 @@ public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId
             throw ControlException.Conflict($"Docker has not yet reported which container has endpoint {name}: try again in a moment, or see 'meshnet status'");
         }
 
-        NetworkPlan plan = new NetworkPlanner().Plan(view, network, [from.Id])
+        OverlayPlan plan = new NetworkPlanner().Plan(view, network, [from.Id])
             ?? throw ControlException.Conflict("this host has not announced its underlay address yet: try again in a moment");
         NetworkNames names = new(network);
         NetworkPolicy policy = new(network);
@@ -52,7 +52,7 @@ public sealed record TracePath(string Node, NetworkPlan Plan, string ContainerId
 
     private static OverlayLink Link(EndpointView endpoint) => new(endpoint.Id, endpoint.Address, endpoint.Mac);
 
-    private static TraceStation Endpoint(MeshView view, NetworkPlan plan, NetworkNames names, EndpointView endpoint)
+    private static TraceStation Endpoint(MeshView view, OverlayPlan plan, NetworkNames names, EndpointView endpoint)
     {
         string vtep = view.Nodes.GetValueOrDefault(endpoint.Owner)?.Vtep.ToString() ?? "";
         return new(

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Firewall;
@@ -40,7 +39,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         Task<TraceUnderlay?> underlay = ReadUnderlayAsync(path, cancellation);
         Task<TraceProbe?> probe = ProbeAsync(inside, path, container, PacketBytesMax(path, overlay.IsDirect), cancellation);
         await Task.WhenAll(underlay, probe).ConfigureAwait(false);
-        NetworkPlan plan = path.Plan;
+        OverlayPlan plan = path.Plan;
         Block? own = plan.Subnets.Holding(path.Own.Address);
         Block? peer = plan.Subnets.Holding(path.Peer.Address);
         return new(
@@ -59,7 +58,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
 
     /// <summary>In direct mode the containers' MTU exceeds what fits through VXLAN to other hosts; such packets get a "too big" error.</summary>
     private static int PacketBytesMax(TracePath path, bool isDirect) =>
-        path.PeerVtep is not { } vtep || isDirect ? path.Plan.Mtu : path.Plan.UnderlayBytesMax - NetworkPlanner.Overhead(vtep);
+        path.PeerVtep is not { } vtep || isDirect ? path.Plan.Mtu : path.Plan.UnderlayBytesMax - OverlayPlan.Overhead(vtep);
 
     private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath path)
     {
@@ -74,17 +73,17 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
         IReadOnlyList<Link> links = netlink.Links.List();
         Link? bridge = links.FirstOrDefault(link => link.Name == OverlayNames.Bridge);
-        Link? port = links.FirstOrDefault(link => link.Name == OverlayLinks.NameOf(path.Own.Endpoint));
+        Link? port = links.FirstOrDefault(link => link.Name == path.Own.Name);
         Link? vxlan = links.FirstOrDefault(link => link.Name == OverlayNames.Vxlan);
         OverlayTables? tables = network.ReadTables();
         IPAddress peer = path.Plan.AddressOf(path.Peer.Address);
-        FastPackets fast = network.TakesFastPath(OverlayPlans.Veth(path.Plan, path.Own), path.Peer.Mac);
+        FastPackets fast = network.TakesFastPath(path.Plan, path.Own, path.Peer.Mac);
         TraceOverlay overlay = new(
             file,
             Show(bridge, bridge),
             Show(port, bridge),
             Show(vxlan, bridge),
-            network.LetsSpeak(OverlayPlans.Veth(path.Plan, path.Own)),
+            network.PassesSpoofingFilter(path.Plan, path.Own),
             tables?.Neighbours.FirstOrDefault(entry => entry.Address.Equals(peer))?.Mac?.ToString() ?? "",
             tables?.Fdb.FirstOrDefault(entry => entry.Mac == path.Peer.Mac)?.Vtep?.ToString() ?? "",
             BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn)?.Table ?? "",
@@ -157,7 +156,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             routeView.Interface,
             routeView.Path?.Source.ToString() ?? "",
             routeView.Path?.Gateway?.ToString() ?? "",
-            guard.LetsIn(vtep),
+            guard.Accepts(vtep),
             wanted,
             passing,
             Paths: null,

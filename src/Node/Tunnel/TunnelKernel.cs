@@ -33,9 +33,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
     {
         WireGuardSecret shared = Shared(plan.Secret);
         TunnelPeers peers = new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))]) { KeepsUnknown = plan.KeepsUnknown, RotatesKey = rotatesKey };
-        TunnelOutcome outcome = tunnel.Ensure(peers);
-        Key = outcome.Key;
-        result.Edits.AddRange(outcome.Edits);
+        Key = tunnel.Ensure(peers, result);
     });
 
     public KernelResult Remove() => Try(result =>

@@ -58,7 +58,7 @@ public sealed class CostOfChangeTests
         private readonly IngressServices _services = new();
         private MeshView _view = Mesh.OfNodes(3).View();
         private NetworkNames? _names;
-        private NetworkPlan? _plan;
+        private OverlayPlan? _plan;
         private ImmutableSortedSet<EndpointId> _locals = [];
 
         public Follower(int networks)
@@ -91,8 +91,8 @@ public sealed class CostOfChangeTests
             MeshView last = _view;
             _view = new(last.Revision + 1, last.Self, _table.Located, _table.Snapshot(), last.Bindings, []);
             NetworkView network = _view.Networks[Mesh.Demo];
-            NetworkPlan plan = _planner.Plan(_view, network, _locals)!;
-            Assert.False(_plan is not null && NetworkChange.Between(_plan, plan).IsEmpty);
+            OverlayPlan plan = _planner.Plan(_view, network, _locals)!;
+            Assert.False(_plan is not null && OverlayChange.Between(_plan, plan).IsEmpty);
             _plan = plan;
             _names = new(network, _names);
             Assert.NotEmpty(_names.Find("test7"));

@@ -16,7 +16,7 @@ public sealed class DirectModeTests : ActorTestKit
     public void Hosts_on_the_segment_are_reached_directly_and_containers_have_the_underlays_mtu()
     {
         _kernel.Detours[Node2] = "the router 192.0.2.254 is between";
-        NetworkPlan plan = Plan(Direct);
+        OverlayPlan plan = Plan(Direct);
 
         Assert.Equal(1500, plan.Mtu);
         Assert.Equal(
@@ -30,7 +30,7 @@ public sealed class DirectModeTests : ActorTestKit
     [Fact]
     public void Other_networks_leave_the_kernels_routes_alone()
     {
-        NetworkPlan plan = Plan(Mesh.OfNodes(2).WithMacs().WithDemo().WithEndpoint(3, owner: 2));
+        OverlayPlan plan = Plan(Mesh.OfNodes(2).WithMacs().WithDemo().WithEndpoint(3, owner: 2));
 
         Assert.Null(plan.Direct);
         Assert.Equal(1450, plan.Mtu);
@@ -48,7 +48,7 @@ public sealed class DirectModeTests : ActorTestKit
     [Fact]
     public void Nobody_is_sent_to_directly_before_the_others_know_by_which_mac()
     {
-        NetworkPlan plan = new NetworkPlanner().Plan(
+        OverlayPlan plan = new NetworkPlanner().Plan(
             Direct.View(), Direct.Networks[Mesh.Demo], [], survey: (_, hosts) => new("eth0", Mesh.Mac(99), [.. hosts.Select(_ => "")]))!;
 
         Assert.All(plan.Direct!.Peers, peer => Assert.Contains("has not announced its MAC yet", peer.Error, StringComparison.Ordinal));
@@ -84,13 +84,13 @@ public sealed class DirectModeTests : ActorTestKit
     [Fact]
     public void What_arrives_for_a_container_is_let_in_from_before_its_link_is_made()
     {
-        NetworkPlan without = Plan(Direct.WithoutEndpoint(2));
-        NetworkPlan with = new NetworkPlanner().Plan(
+        OverlayPlan without = Plan(Direct.WithoutEndpoint(2));
+        OverlayPlan with = new NetworkPlanner().Plan(
             Direct.View(), Direct.Networks[Mesh.Demo], [Mesh.Endpoint(2)], survey: _kernel.Survey)!;
 
-        Assert.True(NetworkChange.Between(without, with).IsDirectNew);
-        Assert.False(NetworkChange.Between(with, with).IsDirectNew);
+        Assert.True(OverlayChange.Between(without, with).IsDirectNew);
+        Assert.False(OverlayChange.Between(with, with).IsDirectNew);
     }
 
-    private NetworkPlan Plan(Mesh mesh) => new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [], survey: _kernel.Survey)!;
+    private OverlayPlan Plan(Mesh mesh) => new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [], survey: _kernel.Survey)!;
 }

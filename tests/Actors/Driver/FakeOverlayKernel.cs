@@ -32,7 +32,7 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
     public ImmutableSortedSet<NetworkId> List() =>
         CannotBeListed ? throw new IOException("read /run/meshnet/netns: Permission denied") : [.. Overlays.Keys];
 
-    public KernelResult Reconcile(NetworkPlan plan)
+    public KernelResult Reconcile(OverlayPlan plan)
     {
         Calls.Add("reconcile");
         if (Refuse("reconcile") is { } fault)
@@ -61,33 +61,34 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
             edits.Add("changed ways");
         }
 
-        uint[] unknown = plan.KeepsUnknownRemotes ? [] : [.. overlay.Entries.Keys.Except(plan.Remotes.Keys)];
+        uint[] unknown = plan.KeepsUnknown ? [] : [.. overlay.Entries.Keys.Except(plan.Remotes.Keys)];
         foreach (uint address in unknown)
         {
             overlay.Entries.Remove(address);
             edits.Add($"removed {Ipv4.ToText(address)}");
         }
 
-        KernelResult report = Program(overlay, plan.Remotes, edits);
+        KernelResult report = Program(overlay, plan.Remotes.Values, edits);
         // Not among what was changed in words: a plan brings them without being asked.
-        int endpointPorts = plan.EndpointPorts.Keys.Count(overlay.EndpointPorts.Add) + overlay.EndpointPorts.RemoveWhere(station => !plan.EndpointPorts.ContainsKey(station));
+        EndpointId[] locals = [.. plan.Locals.Select(link => link.Endpoint)];
+        int endpointPorts = locals.Count(overlay.EndpointPorts.Add) + overlay.EndpointPorts.RemoveWhere(endpoint => !locals.Contains(endpoint));
         report.Programmed = endpointPorts;
         return report;
     }
 
-    public KernelResult Change(NetworkPlan plan, NetworkChange change)
+    public KernelResult Change(OverlayPlan plan, OverlayChange change)
     {
         Calls.Add("change");
         FakeOverlay overlay = Overlays[plan.Network];
         overlay.Direct = plan.Direct;
         List<string> edits = [];
-        foreach (uint address in change.Went.Keys.Except(change.Came.Keys))
+        foreach (uint address in change.Removed.Select(remote => remote.Address).Except(change.Added.Select(remote => remote.Address)))
         {
             overlay.Entries.Remove(address);
             edits.Add($"removed {Ipv4.ToText(address)}");
         }
 
-        return Program(overlay, change.Came, edits);
+        return Program(overlay, change.Added, edits);
     }
 
     /// <summary>By the VTEP of a host: what is between it and this one.</summary>
@@ -98,11 +99,11 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
 
     public OverlayState Inspect(NetworkId network) => Overlays.TryGetValue(network, out FakeOverlay? overlay) ? new(PortsOf(overlay)) { Groups = Groups } : new([]);
 
-    public KernelResult PrepareLink(NetworkPlan plan, OverlayLink link) => MakeLink(plan, link, processId: 0);
+    public KernelResult PrepareLink(OverlayPlan plan, OverlayLink link) => MakeLink(plan, link, processId: 0);
 
-    public KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, processId);
+    public KernelResult AttachLink(OverlayPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, processId);
 
-    public KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId)
+    public KernelResult FitLink(OverlayPlan plan, OverlayLink link, int processId)
     {
         string name = OverlayLinks.NameOf(link.Endpoint);
         if (Refuse($"fit {name}") is { } fault)
@@ -182,7 +183,7 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
     public void Take(NetworkId network, EndpointId endpoint, int processId) =>
         Overlays[network].Ports[OverlayLinks.NameOf(endpoint)] = processId;
 
-    private KernelResult MakeLink(NetworkPlan plan, OverlayLink link, int processId)
+    private KernelResult MakeLink(OverlayPlan plan, OverlayLink link, int processId)
     {
         string name = OverlayLinks.NameOf(link.Endpoint);
         if (Refuse($"link {name}") is { } fault)
@@ -200,11 +201,12 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
         return overlay.Ports.TryAdd(name, processId) ? Done([$"created {name}"]) : new();
     }
 
-    private KernelResult Program(FakeOverlay overlay, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> entries, List<string> edits)
+    private KernelResult Program(FakeOverlay overlay, IEnumerable<RemoteEndpoint> entries, List<string> edits)
     {
         List<KernelFault> faults = [];
-        foreach ((uint address, RemoteEndpoint entry) in entries)
+        foreach (RemoteEndpoint entry in entries)
         {
+            uint address = entry.Address;
             if (overlay.Entries.TryGetValue(address, out RemoteEndpoint? present) && present == entry)
             {
                 continue;

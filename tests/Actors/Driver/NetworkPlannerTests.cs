@@ -7,7 +7,7 @@ public sealed class NetworkPlannerTests
     [Fact]
     public void A_remote_endpoint_becomes_a_neighbour_behind_its_owners_vtep()
     {
-        NetworkPlan plan = Plan(Mesh.OfNodes(2).WithDemo().WithEndpoint(2, owner: 1).WithEndpoint(3, owner: 2));
+        OverlayPlan plan = Plan(Mesh.OfNodes(2).WithDemo().WithEndpoint(2, owner: 1).WithEndpoint(3, owner: 2));
 
         Assert.Equal([Mesh.Address(3)], plan.Remotes.Keys);
         Assert.Equal(new(Mesh.Address(3), Mesh.Endpoint(3), Mesh.Mac(3), IPAddress.Parse("192.0.2.2")), plan.Remotes[Mesh.Address(3)]);
@@ -51,11 +51,13 @@ public sealed class NetworkPlannerTests
         Mesh mesh = Mesh.OfNodes(2).WithDemo(0, "icc=false").WithEndpoint(2, owner: 2)
             .WithEndpoint(3, owner: 1, record => record with { Allow = [new("test2", "tcp", 80)] });
 
-        NetworkPlan plan = new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [Mesh.Endpoint(3), Mesh.Endpoint(4)])!;
+        ImmutableSortedDictionary<EndpointId, OverlayLink> claimed =
+            ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty.Add(Mesh.Endpoint(4), new(Mesh.Endpoint(4), Mesh.Address(4), Mesh.Mac(4)));
+        OverlayPlan plan = new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [Mesh.Endpoint(3), Mesh.Endpoint(4)], claimed)!;
 
-        Assert.Equal([Mesh.Endpoint(3), Mesh.Endpoint(4)], plan.AllowEntries.Keys);
-        Assert.Equal([new(Mesh.Mac(2), "tcp", 80)], plan.AllowEntries[Mesh.Endpoint(3)].AsEnumerable());
-        Assert.Empty(plan.AllowEntries[Mesh.Endpoint(4)]);
+        Assert.Equal([Mesh.Endpoint(3), Mesh.Endpoint(4)], plan.Locals.Select(link => link.Endpoint));
+        Assert.Equal([new(Mesh.Mac(2), "tcp", 80)], plan.Locals[0].AllowEntries!.Value.AsEnumerable());
+        Assert.Empty(plan.Locals[1].AllowEntries!.Value);
     }
 
     [Fact]
@@ -63,7 +65,7 @@ public sealed class NetworkPlannerTests
     {
         Mesh mesh = Mesh.OfNodes(2).WithDemo().WithEndpoint(3, owner: 7);
 
-        NetworkPlan plan = Plan(mesh);
+        OverlayPlan plan = Plan(mesh);
 
         Assert.Empty(plan.Remotes);
         Assert.Contains("has not announced its address yet", plan.Withheld[Mesh.Endpoint(3)], StringComparison.Ordinal);
@@ -94,7 +96,7 @@ public sealed class NetworkPlannerTests
             .WithEndpoint(3, owner: 2, record => record with { Address = Mesh.Address(9), BlockVersion = 2 })
             .WithEndpoint(4, owner: 3, record => record with { Address = Mesh.Address(9), BlockVersion = 1, Allocation = 99 });
 
-        NetworkPlan plan = Plan(mesh);
+        OverlayPlan plan = Plan(mesh);
 
         Assert.Equal(Mesh.Endpoint(3), plan.Remotes[Mesh.Address(9)].Endpoint);
         Assert.Equal(
@@ -108,7 +110,7 @@ public sealed class NetworkPlannerTests
             .WithEndpoint(3, owner: 1, record => record with { Address = Mesh.Address(9), Allocation = 5 })
             .WithEndpoint(4, owner: 2, record => record with { Address = Mesh.Address(9), Allocation = 6 });
 
-        NetworkPlan plan = Plan(mesh);
+        OverlayPlan plan = Plan(mesh);
 
         Assert.Equal(Mesh.Endpoint(4), plan.Remotes[Mesh.Address(9)].Endpoint);
         Assert.Contains("belongs to endpoint test4", plan.Withheld[Mesh.Endpoint(3)], StringComparison.Ordinal);
@@ -121,7 +123,7 @@ public sealed class NetworkPlannerTests
             .WithEndpoint(3, owner: 2, record => record with { Mac = Mesh.Mac(9), Lamport = 8 })
             .WithEndpoint(4, owner: 3, record => record with { Mac = Mesh.Mac(9), Lamport = 7 });
 
-        NetworkPlan plan = Plan(mesh);
+        OverlayPlan plan = Plan(mesh);
 
         Assert.Equal([Mesh.Address(4)], plan.Remotes.Keys);
         Assert.Contains($"its MAC {Mesh.Mac(9)} belongs to endpoint test4", plan.Withheld[Mesh.Endpoint(3)], StringComparison.Ordinal);
@@ -152,16 +154,16 @@ public sealed class NetworkPlannerTests
         NetworkView network = mesh.Networks[Mesh.Demo];
         network = network with { Listening = mesh.View().Nodes.Keys.ToImmutableSortedDictionary(node => node, _ => ImmutableArray.Create(group)) };
 
-        NetworkPlan? plan = new NetworkPlanner().Plan(mesh.View(), network, []);
+        OverlayPlan? plan = new NetworkPlanner().Plan(mesh.View(), network, []);
 
         Assert.Equal(["192.0.2.2", "192.0.2.3"], plan!.Groups[group].Select(vtep => vtep.ToString()));
         Assert.True(plan.Snoops);
-        Assert.True(NetworkChange.IsStructural(plan, Plan(mesh)));
+        Assert.True(OverlayChange.IsStructural(plan, Plan(mesh)));
     }
 
-    private static NetworkPlan Plan(Mesh mesh)
+    private static OverlayPlan Plan(Mesh mesh)
     {
-        NetworkPlan? plan = new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], []);
+        OverlayPlan? plan = new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], []);
         Assert.NotNull(plan);
         return plan;
     }

@@ -22,7 +22,7 @@ public sealed class PlannerMemoryTests
         SplitMix64 random = new(seed);
         Mesh mesh = Mesh.OfNodes(4).WithDemo(0, option);
         NetworkPlanner planner = new();
-        NetworkPlan? last = null;
+        OverlayPlan? last = null;
         for (int step = 0; step < 300; step++)
         {
             mesh = Change(mesh, random);
@@ -32,14 +32,14 @@ public sealed class PlannerMemoryTests
                 Listening = ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty.Add(Mesh.Node(2), [s_group]),
             };
             ImmutableSortedSet<EndpointId> locals = [.. _endpoints.All.Values.Where(endpoint => endpoint.Owner == Mesh.Node(1)).Select(endpoint => endpoint.Id)];
-            NetworkPlan plan = planner.Plan(mesh.View(), network, locals)!;
+            OverlayPlan plan = planner.Plan(mesh.View(), network, locals)!;
 
             Assert.Equal(Describe(new NetworkPlanner().Plan(mesh.View(), network, locals)!), Describe(plan));
             if (last is not null)
             {
-                NetworkChange change = NetworkChange.Between(last, plan);
-                Assert.Equal(plan.Remotes.Except(last.Remotes), change.Came);
-                Assert.Equal(last.Remotes.Except(plan.Remotes), change.Went);
+                OverlayChange change = OverlayChange.Between(last, plan);
+                Assert.Equal(plan.Remotes.Values.Except(last.Remotes.Values), change.Added);
+                Assert.Equal(last.Remotes.Values.Except(plan.Remotes.Values), change.Removed);
                 Assert.Equal(AllowEntries(last) != AllowEntries(plan), change.IsPolicyNew);
             }
 
@@ -70,16 +70,17 @@ public sealed class PlannerMemoryTests
         return mesh;
     }
 
-    private static string Describe(NetworkPlan plan) => string.Join('\n',
+    private static string Describe(OverlayPlan plan) => string.Join('\n',
     [
         .. plan.Remotes.Select(remote => $"{remote}"),
         .. plan.Withheld.Select(withheld => $"{withheld}"),
         .. plan.FloodVteps.Select(vtep => $"flood {vtep}"),
         .. plan.Groups.Select(group => $"{group.Key} to {string.Join(' ', group.Value)}"),
-        .. plan.EndpointPorts.Select(station => $"{station}"),
+        .. plan.Locals.Select(link => $"{link.Name} {link.Address} {link.Mac}"),
         AllowEntries(plan),
     ]);
 
-    private static string AllowEntries(NetworkPlan plan) =>
-        string.Join('\n', plan.AllowEntries.Select(allowEntry => $"{allowEntry.Key} lets in {string.Join(' ', allowEntry.Value)}"));
+    private static string AllowEntries(OverlayPlan plan) =>
+        string.Join('\n', plan.Locals.Where(link => link.AllowEntries is not null)
+            .Select(link => $"{link.Endpoint} {link.Address} {link.Mac} allows {string.Join(' ', link.AllowEntries!.Value)}"));
 }

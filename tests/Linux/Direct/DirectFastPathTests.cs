@@ -23,10 +23,10 @@ public sealed class DirectFastPathTests : DirectTests
         Attach(lab, isReached: true);
         Assert.Equal(0, PacketsByTheRules(lab));
         Assert.Equal(1, Programs(lab, "under"));
-        Assert.Empty(lab.Networks[1].Apply(Plan(lab, 1, isReached: true) with { HasFastPath = false }).Errors);
+        Assert.Empty(lab.Networks[1].Apply(Plan(lab, 1, isReached: true) with { HasFastPath = false }).Faults);
         Assert.Equal(Pings, PacketsByTheRules(lab));
         Assert.Equal(0, Programs(lab, "under"));
-        Assert.Empty(lab.Networks[1].Apply(Plan(lab, 1, isReached: true)).Errors);
+        Assert.Empty(lab.Networks[1].Apply(Plan(lab, 1, isReached: true)).Faults);
         Assert.Equal(1, Programs(lab, "under"));
         lab.Networks[1].Delete();
         Assert.Equal(0, Programs(lab, "under"));
@@ -40,7 +40,7 @@ public sealed class DirectFastPathTests : DirectTests
         Task<string> pings = Task.Run(() => lab.Containers[0].Execute("ping", "-q", "-i", "0.001", "-c", "1000", "10.0.0.2"));
         for (int round = 0; !pings.IsCompleted; round++)
         {
-            Assert.Empty(lab.Networks[round % 2].Apply(Plan(lab, round % 2, isReached: true) with { HasFastPath = round % 4 > 1 }).Errors);
+            Assert.Empty(lab.Networks[round % 2].Apply(Plan(lab, round % 2, isReached: true) with { HasFastPath = round % 4 > 1 }).Faults);
         }
 
         Assert.Contains(" 0% packet loss", pings.GetAwaiter().GetResult(), StringComparison.Ordinal);
@@ -55,8 +55,8 @@ public sealed class DirectFastPathTests : DirectTests
         Assert.Equal(0, PacketsByTheRules(lab));
         using OverlayHost next = lab.OpenHost(1);
         using OverlayNetwork network = next.Open(TwoHosts.NetworkName);
-        OverlayOutcome outcome = network.Apply(Plan(lab, 1, isReached: true));
-        Assert.True(outcome.IsUnchanged, string.Join("; ", outcome.Repairs));
+        KernelResult outcome = network.Apply(Plan(lab, 1, isReached: true));
+        Assert.True(outcome.IsUnchanged, string.Join("; ", outcome.Edits));
     }
 
     [TcxFact]
@@ -71,8 +71,8 @@ public sealed class DirectFastPathTests : DirectTests
             Assert.True(tables.Own.TrySet(MappedAddress.Of(IPAddress.Parse("10.0.0.9")), default));
             TcxHook.Ingress.Detach(links("under"), tables.Program);
         });
-        OverlayOutcome outcome = lab.Networks[1].Apply(Plan(lab, 1, isReached: true));
-        Assert.Equal<string>(["put under on the fast path"], outcome.Repairs);
+        KernelResult outcome = lab.Networks[1].Apply(Plan(lab, 1, isReached: true));
+        Assert.Equal<string>(["put under on the fast path"], outcome.Edits);
         Assert.Equal(2, outcome.Programmed);
         Assert.Equal(0, PacketsByTheRules(lab));
     }
@@ -96,8 +96,8 @@ public sealed class DirectFastPathTests : DirectTests
         using TwoHosts lab = new(hasFastPath: true);
         Attach(lab, isReached: true);
         filter(lab.Hosts[1]);
-        OverlayOutcome outcome = lab.Networks[1].Apply(Plan(lab, 1, isReached: true));
-        Assert.Equal<string>([$"took {OverlayLink} off the fast path", "took under off the fast path"], outcome.Repairs.Order(StringComparer.Ordinal));
+        KernelResult outcome = lab.Networks[1].Apply(Plan(lab, 1, isReached: true));
+        Assert.Equal<string>([$"took {OverlayLink} off the fast path", "took under off the fast path"], outcome.Edits.Order(StringComparer.Ordinal));
         Assert.Equal(Pings, PacketsByTheRules(lab));
         Assert.Null(lab.Networks[1].FastPathError);
     }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using MeshNet.Linux.Direct;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Bpf;
+using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.Direct;
 
@@ -20,14 +21,11 @@ public sealed class DirectProgramTests
         host.Execute("sh", "-ec", "ip link add overlay type veth peer name port; ip link add segment type veth peer name cable");
         (int overlay, int segment) = (host.Netlink.Links.Get("overlay").Index, host.Netlink.Links.Get("segment").Index);
         MacAddress self = host.Netlink.Links.Get("segment").Mac!.Value;
-        OverlayPlan plan = new()
+        OverlayPlan plan = TwoHosts.Empty with
         {
-            Vni = 1,
-            LocalVtep = IPAddress.Parse("192.0.2.1"),
-            Mtu = 1500,
-            EndpointPorts = [new() { LinkName = "mnown", Mac = s_own, Addresses = [SubnetAddress.Parse("10.0.0.1/24"), SubnetAddress.Parse("fd00::1/64")] }],
-            Remotes = [new(s_peer, IPAddress.Parse("192.0.2.2"), IPAddress.Parse("10.0.0.2"), IPAddress.Parse("fd00::2"))],
-            Direct = new("segment", self, [new(IPAddress.Parse("192.0.2.2"), s_otherHost, IsReached: true)]),
+            Locals = [new(default, TwoHosts.Address(1), s_own)],
+            Remotes = RemoteEndpoint.None.Put(new(TwoHosts.Address(2), default, s_peer, IPAddress.Parse("192.0.2.2"))),
+            Direct = new("segment", self, [new("other", IPAddress.Parse("192.0.2.2"), s_otherHost, "")]),
         };
         using DirectTables tables = DirectTables.Make("mnd0", overlay, segment, 10);
         Assert.Equal(2, tables.Own.Fill(DirectEntries.Own(plan), (_, _) => false));

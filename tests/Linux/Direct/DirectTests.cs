@@ -24,8 +24,8 @@ public class DirectTests
         Assert.True(CanPingWhole(lab));
         Assert.True(lab.CanPing("fd00::2"));
         Assert.Equal(before, VxlanPackets(lab));
-        OverlayOutcome report = lab.Networks[0].Apply(Plan(lab, 0, isReached: true));
-        Assert.True(report.IsUnchanged, string.Join("; ", [.. report.Repairs, .. report.Errors]));
+        KernelResult report = lab.Networks[0].Apply(Plan(lab, 0, isReached: true));
+        Assert.True(report.IsUnchanged, string.Join("; ", [.. report.Edits, .. report.Faults.Select(fault => fault.Message)]));
     }
 
     [PrivilegedFact]
@@ -50,8 +50,8 @@ public class DirectTests
         {
             // Only one side changes: what arrives is taken from either way.
             Task<string> pings = Task.Run(() => lab.Containers[0].Execute("ping", "-i", "0.01", "-c", "100", "10.0.0.2"));
-            OverlayOutcome report = lab.Networks[0].ApplyDirect(Plan(lab, 0, isReached));
-            Assert.Empty(report.Errors);
+            KernelResult report = lab.Networks[0].Change(Plan(lab, 0, isReached), new([], []));
+            Assert.Empty(report.Faults);
             Assert.Contains(" 0% packet loss", pings.GetAwaiter().GetResult(), StringComparison.Ordinal);
             long before = VxlanPackets(lab);
             Assert.True(lab.CanPing("10.0.0.2"));
@@ -98,7 +98,7 @@ public class DirectTests
         foreach (bool isLetIn in new[] { false, true })
         {
             AllowEntry[] allowEntries = isLetIn ? [new(TwoHosts.Local(0).Mac, "", 0)] : [];
-            lab.Networks[1].ApplyPolicy(Plan(lab, 1, isReached: true) with { EndpointPorts = [TwoHosts.Local(1) with { AllowEntries = [.. allowEntries] }] });
+            lab.Networks[1].ApplyPolicy(Plan(lab, 1, isReached: true) with { Locals = [TwoHosts.Local(1) with { AllowEntries = [.. allowEntries] }] });
             Assert.Equal(isLetIn, lab.CanPing("10.0.0.2"));
             Assert.Equal(isLetIn, lab.CanPing("fd00::2"));
         }
@@ -147,7 +147,7 @@ public class DirectTests
         {
             lab.Hosts[0].Execute(damage[0], damage[1..]);
             Assert.Equal(!NeedsRules && damage[0] == "nft", CanPingWhole(lab));
-            Assert.Empty(lab.Networks[0].Apply(Plan(lab, 0, isReached: true)).Errors);
+            Assert.Empty(lab.Networks[0].Apply(Plan(lab, 0, isReached: true)).Faults);
             Assert.True(Eventually.Holds(() => CanPingWhole(lab)));
         }
 
@@ -162,8 +162,8 @@ public class DirectTests
         using TwoHosts lab = new(hasFastPath: HasFastPath);
         Attach(lab, isReached: true);
         OverlayPlan plan = Plan(lab, 0, isReached: true);
-        OverlayOutcome report = lab.Networks[0].Apply(plan with { Direct = plan.Direct! with { LinkName = "gone0" } });
-        Assert.StartsWith("the direct path cannot be set up, so all traffic uses VXLAN: ", Assert.Single(report.Errors), StringComparison.Ordinal);
+        KernelResult report = lab.Networks[0].Apply(plan with { Direct = plan.Direct! with { LinkName = "gone0" } });
+        Assert.StartsWith("the direct path cannot be set up, so all traffic uses VXLAN: ", Assert.Single(report.Faults).Message, StringComparison.Ordinal);
         Assert.True(lab.CanPing("10.0.0.2"));
     }
 
@@ -171,9 +171,9 @@ public class DirectTests
     {
         for (int side = 0; side < 2; side++)
         {
-            lab.Networks[side].EnsureCreated(Plan(lab, side, isReached));
+            lab.Networks[side].Apply(Plan(lab, side, isReached));
             lab.Networks[side].CreateContainerLink(TwoHosts.Local(side), lab.Containers[side].Namespace, "eth0");
-            Assert.Empty(lab.Networks[side].Apply(Plan(lab, side, isReached)).Errors);
+            Assert.Empty(lab.Networks[side].Apply(Plan(lab, side, isReached)).Faults);
         }
 
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.2")), "the containers do not hear each other");
@@ -182,8 +182,8 @@ public class DirectTests
     private protected static OverlayPlan Plan(TwoHosts lab, int side, bool isReached) => lab.Plan(side) with
     {
         Mtu = WholePacket,
-        EndpointPorts = [TwoHosts.Local(side)],
-        Direct = new("under", MacOf(lab, side), [new(lab.Vtep(1 - side), MacOf(lab, 1 - side), isReached)]),
+        Locals = [TwoHosts.Local(side)],
+        Direct = new("under", MacOf(lab, side), [new("other", lab.Vtep(1 - side), MacOf(lab, 1 - side), isReached ? "" : "it is behind a router")]),
     };
 
     private static MacAddress MacOf(TwoHosts lab, int side) => lab.Hosts[side].Netlink.Links.Get("under").Mac!.Value;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Bpf;
+using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.FastPath;
 
@@ -13,12 +14,7 @@ public sealed class FastPathProgramTests
     private static readonly MacAddress s_remote = MacAddress.Parse("02:42:0a:00:00:03");
     private static readonly MacAddress s_direct = MacAddress.Parse("02:42:0a:00:00:04");
     private static readonly MacAddress s_stranger = MacAddress.Parse("02:42:0a:00:00:05");
-    private static readonly EndpointVeth s_endpoint = new()
-    {
-        LinkName = "mnhere",
-        Mac = s_here,
-        Addresses = [SubnetAddress.Parse("10.0.0.1/24"), SubnetAddress.Parse("fd00::1/64")],
-    };
+    private static readonly OverlayLink s_endpoint = new(default, TwoHosts.Address(1), s_here);
 
     [PrivilegedTheory]
     [InlineData(false, false)]
@@ -32,7 +28,7 @@ public sealed class FastPathProgramTests
         (int here, int next, int vxlan, int direct) = (Index("here"), Index("next"), Index("vx"), Index("near"));
         bool IsClosed(MacAddress mac) => mac == s_here ? isClosed : mac == s_neighbour && isNeighbourClosed;
         using FastPathTables tables = FastPathTables.Make(new(vxlan, direct), 10);
-        Assert.All(AllowedSource.Of(s_endpoint, here), station => Assert.True(tables.EndpointPorts.TrySet(station, isClosed)));
+        Assert.All(AllowedSource.Of(TwoHosts.Empty, s_endpoint, here), station => Assert.True(tables.Sources.TrySet(station, isClosed)));
         foreach ((MacAddress mac, int port) in new[] { (s_here, here), (s_neighbour, next), (s_remote, vxlan), (s_direct, direct) })
         {
             Assert.True(tables.Targets.TrySet(FrameMac.Of(mac), new(port, IsClosed(mac))));
@@ -107,7 +103,7 @@ public sealed class FastPathProgramTests
     private static bool IsOwn(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> address)
     {
         IPAddress from = new(address);
-        return new MacAddress(frame.Slice(6, 6)) == s_here && s_endpoint.Addresses.Any(own => own.Address.Equals(from));
+        return new MacAddress(frame.Slice(6, 6)) == s_here && TwoHosts.Empty.AddressesOf(s_endpoint.Address).Any(own => own.Address.Equals(from));
     }
 
     private static bool IsFastIPv4(ReadOnlySpan<byte> frame) =>

@@ -60,7 +60,7 @@ public sealed class FastPathTests : IDisposable
             using NetworkNamespace hidden = Hidden(side);
             using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
             using OverlayFastPath path = new(hidden, netlink, netlink.Clsact);
-            Assert.Equal<string>(["put 2 links on the fast path"], path.Ensure(Plan(side)).Repairs);
+            Assert.Equal<string>(["put 2 links on the fast path"], path.Ensure(Plan(side)).Edits);
             using OverlayFastPath next = new(hidden, netlink, netlink.Clsact);
             Assert.True(next.Ensure(Plan(side)).IsUnchanged);
             Assert.Null(next.Error);
@@ -70,7 +70,7 @@ public sealed class FastPathTests : IDisposable
         using NetworkNamespace receiver = Hidden(1);
         using RoutingNetlink links = RoutingNetlink.Open(receiver);
         using OverlayFastPath last = new(receiver, links, links.Clsact);
-        Assert.Equal<string>(["took 2 links off the fast path"], last.Ensure(Plan(1) with { HasFastPath = false }).Repairs);
+        Assert.Equal<string>(["took 2 links off the fast path"], last.Ensure(Plan(1) with { HasFastPath = false }).Edits);
         Assert.Equal(Pings, PacketsOverBridge());
     }
 
@@ -83,9 +83,9 @@ public sealed class FastPathTests : IDisposable
         tables.Program.Dispose();
         Assert.True(tables.Targets.Remove(FrameMac.Of(TwoHosts.Local(1).Mac)));
         Assert.True(tables.Targets.TrySet(FrameMac.Of(MacAddress.Parse("02:42:0a:00:00:77")), new(port)));
-        Assert.Equal<string>(["changed 2 entries of the fast path"], _lab.Networks[0].Apply(Plan(0)).Repairs);
+        Assert.Equal<string>(["changed 2 entries of the fast path"], _lab.Networks[0].Apply(Plan(0)).Edits);
         AtHook(0, hook => hook.Detach(port, Assert.Single(hook.List(port))));
-        Assert.Equal<string>(["put 1 link on the fast path"], _lab.Networks[0].Apply(Plan(0)).Repairs);
+        Assert.Equal<string>(["put 1 link on the fast path"], _lab.Networks[0].Apply(Plan(0)).Edits);
         Assert.Equal(0, PacketsOverBridge());
         Assert.Null(_lab.Networks[0].FastPathError);
     }
@@ -94,9 +94,9 @@ public sealed class FastPathTests : IDisposable
     public void A_link_that_ended_with_its_container_was_changed_by_nobody()
     {
         Attach();
-        EndpointVeth ended = TwoHosts.Local(0);
-        _lab.ExecuteHidden(0, "ip", "link", "delete", ended.LinkName);
-        Assert.Empty(_lab.Networks[0].Apply(Plan(0)).Repairs);
+        OverlayLink ended = TwoHosts.Local(0);
+        _lab.ExecuteHidden(0, "ip", "link", "delete", ended.Name);
+        Assert.Empty(_lab.Networks[0].Apply(Plan(0)).Edits);
         Assert.Null(Target(0, ended));
     }
 
@@ -105,7 +105,7 @@ public sealed class FastPathTests : IDisposable
     {
         Attach();
         _lab.ExecuteHidden(0, "nft", "add table bridge shut; add chain bridge shut seen { type filter hook forward priority filter; policy drop; }");
-        Assert.Equal("took 2 links off the fast path", _lab.Networks[0].Apply(Plan(0)).Repairs[0]);
+        Assert.Equal("took 2 links off the fast path", _lab.Networks[0].Apply(Plan(0)).Edits[0]);
         Assert.Equal("the table bridge shut in the overlay's namespace may filter packets there", _lab.Networks[0].FastPathError);
         Assert.False(_lab.CanPing("10.0.0.2"));
     }
@@ -114,13 +114,13 @@ public sealed class FastPathTests : IDisposable
     public void A_container_that_ended_is_looked_for_where_it_is_now()
     {
         Attach();
-        EndpointVeth moving = TwoHosts.Local(1);
-        _lab.Networks[1].DeleteEndpointLinks([moving.LinkName]);
+        OverlayLink moving = TwoHosts.Local(1);
+        _lab.Networks[1].DeleteLink(moving.Name);
         _lab.Networks[0].CreateContainerLink(moving, _lab.Containers[1].Namespace, "eth0");
         _lab.Networks[0].ApplyRemoteChanges([], [_lab.Remote(1)]);
         Assert.True(Eventually.Holds(() => _lab.CanPing("10.0.0.2")));
-        Assert.Equal(Port(0, moving.LinkName), Target(0, moving));
-        _lab.Networks[0].DeleteEndpointLinks([moving.LinkName]);
+        Assert.Equal(Port(0, moving.Name), Target(0, moving));
+        _lab.Networks[0].DeleteLink(moving.Name);
         Assert.Null(Target(0, moving));
         _lab.Networks[0].ApplyRemoteChanges([_lab.Remote(1)], []);
         Assert.Equal(Port(0, OverlayNames.Vxlan), Target(0, moving));
@@ -130,11 +130,11 @@ public sealed class FastPathTests : IDisposable
     public void A_container_that_lets_in_only_some_has_it_for_TCP_alone()
     {
         Attach();
-        OverlayPlan closed = Plan(1) with { EndpointPorts = [TwoHosts.Local(1) with { AllowEntries = [] }] };
-        Assert.Empty(_lab.Networks[1].ApplyPolicy(closed).Errors);
+        OverlayPlan closed = Plan(1) with { Locals = [TwoHosts.Local(1) with { AllowEntries = [] }] };
+        Assert.Empty(_lab.Networks[1].ApplyPolicy(closed).Faults);
         Assert.False(_lab.CanPing("10.0.0.2"));
-        Assert.Equal(FastPackets.EstablishedTcp, _lab.Networks[1].TakesFastPath(TwoHosts.Local(1), TwoHosts.Local(0).Mac));
-        Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1)).Errors);
+        Assert.Equal(FastPackets.EstablishedTcp, _lab.Networks[1].TakesFastPath(closed, TwoHosts.Local(1), TwoHosts.Local(0).Mac));
+        Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1)).Faults);
         Assert.Equal(0, PacketsOverBridge());
     }
 
@@ -145,9 +145,9 @@ public sealed class FastPathTests : IDisposable
         Apply(1, Plan(1));
     }
 
-    private OverlayPlan Plan(int side) => _lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)] };
+    private OverlayPlan Plan(int side) => _lab.Plan(side) with { Locals = [TwoHosts.Local(side)] };
 
-    private void Apply(int side, OverlayPlan plan) => Assert.Empty(_lab.Networks[side].Apply(plan).Errors);
+    private void Apply(int side, OverlayPlan plan) => Assert.Empty(_lab.Networks[side].Apply(plan).Faults);
 
     /// <summary>How many of the packets from one container to the other the receiving bridge has passed on.</summary>
     private int PacketsOverBridge()
@@ -167,7 +167,7 @@ public sealed class FastPathTests : IDisposable
     {
         using NetworkNamespace hidden = Hidden(side);
         using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
-        return netlink.Links.Get(name ?? TwoHosts.Local(side).LinkName).Index;
+        return netlink.Links.Get(name ?? TwoHosts.Local(side).Name).Index;
     }
 
     private FastPathTables Tables(int side)
@@ -187,7 +187,7 @@ public sealed class FastPathTests : IDisposable
         hidden.Run(() => look(ILinkHook.Of(netlink, netlink.Links.Get(OverlayNames.Vxlan).Index)));
     }
 
-    private int? Target(int side, EndpointVeth station)
+    private int? Target(int side, OverlayLink station)
     {
         using FastPathTables tables = Tables(side);
         return tables.Targets.TryGet(FrameMac.Of(station.Mac), out FastTarget target) ? target.LinkIndex : null;

@@ -16,7 +16,7 @@ public sealed class FlowCacheProgramTests : IDisposable
     private const long Never = long.MaxValue;
 
     private static readonly (string Mac, string Address) s_thisHost = ("02:c0:00:00:00:01", "192.0.2.1"), s_otherHost = ("02:c0:00:00:00:02", "192.0.2.2");
-    private static readonly EndpointVeth s_own = TwoHosts.Local(0), s_other = TwoHosts.Local(1);
+    private static readonly OverlayLink s_own = TwoHosts.Local(0), s_other = TwoHosts.Local(1);
     private static readonly FlowCacheKey s_peer = new(FlowCacheKey.VniOf(Vni), FrameMac.Of(s_other.Mac));
 
     private readonly TestNamespace _host = new("bpf");
@@ -41,7 +41,7 @@ public sealed class FlowCacheProgramTests : IDisposable
     public void A_frame_gets_the_headers_of_a_lease_that_lasts_and_is_for_its_size()
     {
         using FastPathTables overlay = FastPathTables.Make(new(Vxlan: 100, Direct: 0, new(Port: 101, HostEnd: 102, Vni)), 10, _tables);
-        Assert.True(overlay.Targets.TrySet(s_peer.Mac, new(100)) && AllowedSource.Of(s_own, _link).All(station => overlay.EndpointPorts.TrySet(station, false)));
+        Assert.True(overlay.Targets.TrySet(s_peer.Mac, new(100)) && AllowedSource.Of(TwoHosts.Empty, s_own, _link).All(station => overlay.Sources.TrySet(station, false)));
         FrameTrial.Repeat(_host.Namespace, trial =>
         {
             byte[] frame = Draw(trial, s_own, s_other);
@@ -85,7 +85,7 @@ public sealed class FlowCacheProgramTests : IDisposable
             int hash = trial.Pick(0, trial.Next(1, 1 << 30));
             byte[] before = Lease(0, 0, bytesMax: 0, probePacket: (1400L << 32) + hash + frame.Length);
             Assert.Equal(FrameTrial.Left, BpfRun.Try(_tables.Learning, packet, _link));
-            Assert.True(_tables.Leases.TryGet(s_peer, out FlowCacheEntry lease));
+            Assert.True(_tables.Entries.TryGet(s_peer, out FlowCacheEntry lease));
             byte[] after = MemoryMarshal.AsBytes(new ReadOnlySpan<FlowCacheEntry>(in lease)).ToArray();
             Evaluate(trial, hash == 0, hash == 0 ? [.. after[..8], .. before[8..24], .. BitConverter.GetBytes(1400), .. before[28..34], .. packet[..38]] : before, after);
             Assert.Equal(hash == 0, BitConverter.ToInt64(after) > 0);
@@ -110,13 +110,13 @@ public sealed class FlowCacheProgramTests : IDisposable
     }
 
     /// <summary>TCP. Kernels without tcx have no shortcut, and do not unpack IPv6; but what their verifier takes, later ones take too.</summary>
-    private static byte[] Draw(FrameTrial trial, EndpointVeth from, EndpointVeth to)
+    private static byte[] Draw(FrameTrial trial, OverlayLink from, OverlayLink to)
     {
         bool isIPv6 = trial.Pick(TcxFactAttribute.IsKnown, false);
         byte[] frame = trial.Begin(isIPv6, [to.Mac], [from.Mac]);
         BinaryPrimitives.WriteUInt16BigEndian(frame.AsSpan(12), (ushort)(isIPv6 ? 0x86dd : 0x0800));
         frame[isIPv6 ? 20 : 23] = 6;
-        from.Addresses[isIPv6 ? 1 : 0].Address.GetAddressBytes().CopyTo(frame, isIPv6 ? 22 : 26);
+        TwoHosts.AddressOf(from, isIPv6).GetAddressBytes().CopyTo(frame, isIPv6 ? 22 : 26);
         return frame[..trial.Next(74, frame.Length)];
     }
 
@@ -143,7 +143,7 @@ public sealed class FlowCacheProgramTests : IDisposable
     {
         byte[] lease =
             [.. MemoryMarshal.AsBytes<long>([sendsUntil, receivesUntil, probePacket, bytesMax]), 0, 0, .. Pack(new byte[60], s_thisHost, s_otherHost)[..38], .. new byte[8]];
-        Assert.True(_tables.Leases.TrySet(s_peer, MemoryMarshal.Read<FlowCacheEntry>(lease)));
+        Assert.True(_tables.Entries.TrySet(s_peer, MemoryMarshal.Read<FlowCacheEntry>(lease)));
         return lease;
     }
 

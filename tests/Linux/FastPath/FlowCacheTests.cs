@@ -152,9 +152,9 @@ public sealed class FlowCacheTests : IDisposable
     public void What_is_for_a_container_with_a_policy_is_judged_also_while_its_neighbour_has_a_stream()
     {
         using TestNamespace third = new("cont3");
-        EndpointVeth closed = TwoHosts.Local(2) with { AllowEntries = [] };
+        OverlayLink closed = TwoHosts.Local(2) with { AllowEntries = [] };
         _lab.Networks[1].CreateContainerLink(closed, third.Namespace, "eth0");
-        Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1) with { EndpointPorts = [TwoHosts.Local(1), closed] }).Errors);
+        Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1) with { Locals = [TwoHosts.Local(1), closed] }).Faults);
         _lab.Networks[0].ApplyRemoteChanges([_lab.Remote(2) with { Vtep = _lab.Vtep(1) }], []);
         Assert.True(Eventually.Holds(() => third.TryExecute("ping", "-c", "1", "-W", "1", "10.0.0.1").IsSuccess));
         Assert.Contains(" 0% packet loss", InStream($"nsenter --net={third.Path} ping -q -c 100 -i 0.002 10.0.0.1"), StringComparison.Ordinal);
@@ -196,7 +196,7 @@ public sealed class FlowCacheTests : IDisposable
         foreach (Action change in changes)
         {
             change();
-            Assert.NotEmpty(Apply(0).Repairs);
+            Assert.NotEmpty(Apply(0).Edits);
             Assert.True(Apply(0).IsUnchanged);
             Assert.True(Eventually.Holds(() => _lab.CanPing("10.0.0.2")));
             Assert.InRange(ThroughDevice("10.0.0.2"), 0, Pings / 2);
@@ -207,7 +207,7 @@ public sealed class FlowCacheTests : IDisposable
     public void The_programs_at_the_interface_go_with_the_last_overlay()
     {
         using OverlayNetwork second = _lab.Overlays[0].Open("second");
-        Assert.Empty(second.Apply(Plan(0) with { Vni = 43, Veths = [], EndpointPorts = [] }).Errors);
+        Assert.Empty(second.Apply(Plan(0) with { Vni = 43, Locals = [] }).Faults);
         second.Delete();
         Assert.True(Apply(0).IsUnchanged);
         _lab.Networks[0].Delete();
@@ -216,12 +216,12 @@ public sealed class FlowCacheTests : IDisposable
 
     private static long Count(JsonElement link, string direction, string what) => link.GetProperty("stats64").GetProperty(direction).GetProperty(what).GetInt64();
 
-    private OverlayPlan Plan(int side) => _lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)] };
+    private OverlayPlan Plan(int side) => _lab.Plan(side) with { Locals = [TwoHosts.Local(side)] };
 
-    private OverlayOutcome Apply(int side, bool hasFastPath = true)
+    private KernelResult Apply(int side, bool hasFastPath = true)
     {
-        OverlayOutcome outcome = _lab.Networks[side].Apply(Plan(side) with { HasFastPath = hasFastPath });
-        Assert.Empty(outcome.Errors);
+        KernelResult outcome = _lab.Networks[side].Apply(Plan(side) with { HasFastPath = hasFastPath });
+        Assert.Empty(outcome.Faults);
         Assert.Null(_lab.Networks[side].FastPathError);
         return outcome;
     }

@@ -12,8 +12,8 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     private const ushort Shut = 81;
 
     private static readonly MacAddress Client = TwoHosts.Local(0).Mac;
-    private static readonly IPAddress ServerAddress = TwoHosts.Local(1).Addresses[0].Address;
-    private static readonly IPAddress ServerIpv6Address = TwoHosts.Local(1).Addresses[1].Address;
+    private static readonly IPAddress ServerAddress = TwoHosts.AddressOf(TwoHosts.Local(1));
+    private static readonly IPAddress ServerIpv6Address = TwoHosts.AddressOf(TwoHosts.Local(1), isIPv6: true);
 
     private readonly TwoHosts _lab = new(hasFastPath: hasFastPath);
 
@@ -33,7 +33,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Assert.True(CanConnect(Open, isIpv6));
         long repeated = Repeated();
         Assert.False(CanConnect(Shut, isIpv6));
-        Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1 + Repeated() - repeated)], Refusals());
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).Name, Client, "tcp", Shut, 1 + Repeated() - repeated)], Refusals());
 
         Admit(new AllowEntry(MacAddress.Zero, "tcp", Shut), new AllowEntry(MacAddress.Parse("02:42:0a:00:00:77"), "tcp", Open));
         Assert.Equal((false, true), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
@@ -59,7 +59,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         using Socket answering = OpenUdp(0, Open);
         Send(answering, ServerAddress, Open);
         Assert.True(Eventually.Holds(() => Refusals().Any(refusal => refusal.Protocol == "udp")));
-        Send(asking, TwoHosts.Local(0).Addresses[0].Address, Open);
+        Send(asking, TwoHosts.AddressOf(TwoHosts.Local(0)), Open);
         Assert.Equal(1, answering.Receive(new byte[9]));
         Send(answering, ServerAddress, Open);
         Assert.Equal(1, asking.Receive(new byte[9]));
@@ -101,11 +101,11 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     public async Task A_dry_run_counts_and_lets_in()
     {
         _lab.Attach();
-        Assert.Empty(_lab.Networks[1].Apply(Plan([]) with { CountsOnly = true }).Errors);
+        Assert.Empty(_lab.Networks[1].Apply(Plan([]) with { IsPolicyDryRun = true }).Faults);
         using Socket listener = Listen(Shut, isIpv6: false);
         using Socket connection = OpenTcp();
         await connection.ConnectAsync(ServerAddress, Shut).WaitAsync(TimeSpan.FromSeconds(10));
-        Assert.Equal<Refusal>([new(TwoHosts.Local(1).LinkName, Client, "tcp", Shut, 1)], Refusals());
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).Name, Client, "tcp", Shut, 1)], Refusals());
     }
 
     [PrivilegedFact]
@@ -116,9 +116,9 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Assert.False(CanConnect(Shut, isIpv6: false));
         Assert.True(_lab.Networks[1].Apply(Plan([new(Client, "tcp", Open)])).IsUnchanged);
         _lab.ExecuteHidden(1, "nft", "delete", "table", "bridge", "meshnet_policy");
-        Assert.Equal<string>(["wrote table bridge meshnet_policy"], _lab.Networks[1].Apply(Plan([new(Client, "tcp", Open)])).Repairs);
-        _lab.Networks[1].DeleteEndpointLinks([TwoHosts.Local(1).LinkName]);
-        Assert.DoesNotContain(TwoHosts.Local(1).LinkName, _lab.ExecuteHidden(1, "nft", "list", "table", "bridge", "meshnet_policy"), StringComparison.Ordinal);
+        Assert.Equal<string>(["wrote table bridge meshnet_policy"], _lab.Networks[1].Apply(Plan([new(Client, "tcp", Open)])).Edits);
+        _lab.Networks[1].DeleteLink(TwoHosts.Local(1).Name);
+        Assert.DoesNotContain(TwoHosts.Local(1).Name, _lab.ExecuteHidden(1, "nft", "list", "table", "bridge", "meshnet_policy"), StringComparison.Ordinal);
     }
 
     [PrivilegedFact]
@@ -126,10 +126,10 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     {
         _lab.Attach();
         Admit(new AllowEntry(Client, "tcp", Open));
-        OverlayPlan empty = _lab.Plan(1) with { EndpointPorts = [TwoHosts.Local(1)] };
-        Assert.True(_lab.Networks[1].Apply(empty with { KeepUnknownEntries = true }).IsUnchanged);
+        OverlayPlan empty = _lab.Plan(1) with { Locals = [TwoHosts.Local(1)] };
+        Assert.True(_lab.Networks[1].Apply(empty with { KeepsUnknown = true }).IsUnchanged);
         Assert.Equal((true, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
-        Assert.Empty(_lab.Networks[1].Apply(empty).Errors);
+        Assert.Empty(_lab.Networks[1].Apply(empty).Faults);
         Assert.True(CanConnect(Shut, isIpv6: false));
     }
 
@@ -141,29 +141,29 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Apply(Plan([new(Client, "tcp", Open), new(Client, "tcp", Shut)]));
         Apply(Plan([]));
         Assert.Equal((false, false), (CanConnect(Open, isIpv6: false), CanConnect(Shut, isIpv6: false)));
-        Apply(_lab.Plan(1) with { EndpointPorts = [TwoHosts.Local(1)] });
+        Apply(_lab.Plan(1) with { Locals = [TwoHosts.Local(1)] });
         Assert.True(CanConnect(Shut, isIpv6: false));
 
-        void Apply(OverlayPlan plan) => Assert.Empty(_lab.Networks[1].Apply(plan with { KeepUnknownEntries = true }).Errors);
+        void Apply(OverlayPlan plan) => Assert.Empty(_lab.Networks[1].Apply(plan with { KeepsUnknown = true }).Faults);
     }
 
     [PrivilegedFact]
     public void A_container_is_closed_before_it_has_its_interface()
     {
-        EndpointVeth server = TwoHosts.Local(1) with { AllowEntries = [] };
-        _lab.Networks[0].EnsureCreated(_lab.Plan(0));
+        OverlayLink server = TwoHosts.Local(1) with { AllowEntries = [] };
+        _lab.Networks[0].Apply(_lab.Plan(0));
         _lab.Networks[0].CreateContainerLink(TwoHosts.Local(0), _lab.Containers[0].Namespace, "eth0");
         _lab.Networks[0].Apply(_lab.Plan(0));
-        _lab.Networks[1].EnsureCreated(_lab.Plan(1) with { Veths = [] });
+        _lab.Networks[1].Apply(_lab.Plan(1));
         _lab.Networks[1].CreateContainerLink(server, _lab.Containers[1].Namespace, "eth0");
         Assert.False(CanConnect(Open, isIpv6: false));
         Assert.NotEmpty(Refusals());
     }
 
     private OverlayPlan Plan(ImmutableArray<AllowEntry> allowEntries) =>
-        _lab.Plan(1) with { EndpointPorts = [TwoHosts.Local(1) with { AllowEntries = allowEntries }] };
+        _lab.Plan(1) with { Locals = [TwoHosts.Local(1) with { AllowEntries = allowEntries }] };
 
-    private void Admit(params ImmutableArray<AllowEntry> allowEntries) => Assert.Empty(_lab.Networks[1].Apply(Plan(allowEntries)).Errors);
+    private void Admit(params ImmutableArray<AllowEntry> allowEntries) => Assert.Empty(_lab.Networks[1].Apply(Plan(allowEntries)).Faults);
 
     private ImmutableArray<Refusal> Refusals() => _lab.Networks[1].Refusals();
 

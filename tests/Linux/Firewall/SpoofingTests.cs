@@ -44,19 +44,19 @@ public sealed class SpoofingTests
 
         lab.ExecuteHidden(0, "nft", "flush", "ruleset");
 
-        Assert.Equal<string>(["wrote table bridge meshnet_stations"], lab.Networks[0].Apply(Plan(lab)).Repairs);
+        Assert.Equal<string>(["wrote table bridge meshnet_stations"], lab.Networks[0].Apply(Plan(lab)).Edits);
         Assert.Equal(0, Delivered(lab, Forged().Values.First()));
         lab.ExecuteHidden(0, "nft", "insert", "rule", "bridge", "meshnet_stations", "prerouting", "accept");
-        Assert.Equal<string>(["restored table bridge meshnet_stations"], lab.Networks[0].Apply(Plan(lab)).Repairs);
+        Assert.Equal<string>(["restored table bridge meshnet_stations"], lab.Networks[0].Apply(Plan(lab)).Edits);
         lab.ExecuteHidden(0, "nft", "flush", "set", "bridge", "meshnet_stations", "ports");
-        Assert.Equal<string>(["changed 1 element of table bridge meshnet_stations"], lab.Networks[0].Apply(Plan(lab)).Repairs);
+        Assert.Equal<string>(["changed 1 element of table bridge meshnet_stations"], lab.Networks[0].Apply(Plan(lab)).Edits);
     }
 
     [PrivilegedFact]
     public void A_container_that_cannot_be_kept_to_its_address_is_refused_in_one_sentence()
     {
         using TwoHosts lab = new();
-        lab.Networks[0].EnsureCreated(Plan(lab));
+        lab.Networks[0].Apply(Plan(lab));
         lab.ExecuteHidden(0, "nft", "flush", "ruleset");
         NftablesException refusal = Assert.Throws<NftablesException>(
             () => lab.Networks[0].CreateContainerLink(TwoHosts.Local(0), lab.Containers[0].Namespace, "eth0"));
@@ -69,18 +69,18 @@ public sealed class SpoofingTests
         using TwoHosts lab = new();
         lab.Attach();
         Apply(lab, allowsSpoofing: false);
-        lab.Networks[0].DeleteEndpointLinks([TwoHosts.Local(0).LinkName]);
+        lab.Networks[0].DeleteLink(TwoHosts.Local(0).Name);
         Assert.DoesNotContain("mn", lab.ExecuteHidden(0, "nft", "list", "set", "bridge", "meshnet_stations", "macs").Replace("meshnet", "", StringComparison.Ordinal));
     }
 
     private static OverlayPlan Plan(TwoHosts lab, int side = 0) =>
-        lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)], FloodVteps = [lab.Vtep(1 - side)] };
+        lab.Plan(side) with { Locals = [TwoHosts.Local(side)], FloodVteps = [lab.Vtep(1 - side)] };
 
     private static void Apply(TwoHosts lab, bool allowsSpoofing)
     {
         for (int side = 0; side < 2; side++)
         {
-            Assert.Empty(lab.Networks[side].Apply(Plan(lab, side) with { AllowsSpoofing = allowsSpoofing, HasFastPath = !allowsSpoofing && lab.Plan(side).HasFastPath }).Errors);
+            Assert.Empty(lab.Networks[side].Apply(Plan(lab, side) with { AllowsSpoofing = allowsSpoofing, HasFastPath = !allowsSpoofing && lab.Plan(side).HasFastPath }).Faults);
         }
     }
 

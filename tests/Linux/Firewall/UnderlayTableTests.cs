@@ -62,7 +62,7 @@ public sealed class UnderlayTableTests
         UnderlayTable table = Table(lab, 1);
         table.Ensure(lab.Vtep(1), [lab.Vtep(0)], keepsUnknown: false);
         int said = 0;
-        using IDisposable watch = table.Watch(() => Interlocked.Increment(ref said));
+        using Watching watch = new(table, () => Interlocked.Increment(ref said));
         lab.Hosts[1].Execute("nft", "add", "table", "inet", "other");
         Assert.Equal(0, Volatile.Read(ref said));
 
@@ -79,7 +79,7 @@ public sealed class UnderlayTableTests
         UnderlayTable table = Table(lab, 1);
         table.Ensure(lab.Vtep(1), [], keepsUnknown: false);
         int said = 0;
-        using IDisposable watch = table.Watch(() => Interlocked.Increment(ref said));
+        using Watching watch = new(table, () => Interlocked.Increment(ref said));
 
         ForgedEvents.Send(lab.Hosts[1], ForgedEvents.Netfilter);
 
@@ -132,5 +132,14 @@ public sealed class UnderlayTableTests
         // A round trip later everything has arrived that was sent.
         lab.Hosts[0].Execute("ping", "-c", "1", "-W", "2", lab.Vtep(1).ToString());
         return receiver.CountReceived(mark, mark).First;
+    }
+
+    private sealed class Watching : IDisposable
+    {
+        private readonly UnderlayTable _table;
+
+        public Watching(UnderlayTable table, Action removed) => (_table = table).Watch(removed);
+
+        public void Dispose() => _table.Watch(null);
     }
 }

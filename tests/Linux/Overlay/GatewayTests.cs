@@ -5,8 +5,7 @@ namespace MeshNet.Linux.Tests.Overlay;
 /// <summary>A network's gateway, for which every host answers to its own containers.</summary>
 public sealed class GatewayTests
 {
-    private static readonly OverlayGateway s_gateway = new(
-        MacAddress.Parse("02:42:0a:00:00:fe"), SubnetAddress.Parse("10.0.0.254/24"), SubnetAddress.Parse("fd00::fe/64"));
+    private static readonly MacAddress s_mac = MacAddress.Parse("02:42:0a:00:00:fe");
 
     [PrivilegedFact]
     public void The_own_host_answers_in_both_families_and_routes_nothing()
@@ -16,18 +15,18 @@ public sealed class GatewayTests
         Assert.False(lab.CanPing("10.0.0.254"));
         // Namespaces begin with the host's settings, and Docker's hosts forward.
         lab.ExecuteHidden(0, "sysctl", "-qw", "net.ipv4.ip_forward=1");
-        Assert.Empty(Apply(lab).Errors);
+        Assert.Empty(Apply(lab).Faults);
         // A container that has asked in vain repeats its question after a second.
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.254")));
         Assert.True(lab.CanPing("fd00::fe"));
         Assert.Contains("02:42:0a:00:00:fe", lab.Containers[0].Execute("ip", "neigh", "show", "10.0.0.254"));
 
         // A second host's answer would be another one's than the own one's.
-        lab.Networks[1].Apply(lab.Plan(1) with { Gateway = s_gateway });
+        lab.Networks[1].Apply(lab.Plan(1) with { Gateways = [TwoHosts.Address(254)], GatewayMac = s_mac });
         lab.ExecuteHidden(0, "ip", "address", "flush", "dev", "mnbr0");
         lab.Containers[0].Execute("ip", "neigh", "flush", "dev", "eth0");
         Assert.False(lab.CanPing("10.0.0.254"));
-        Assert.Contains("gave mnbr0 the address 10.0.0.254/24", Apply(lab).Repairs);
+        Assert.Contains("gave mnbr0 the address 10.0.0.254/24", Apply(lab).Edits);
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.254")));
         Assert.True(Apply(lab).IsUnchanged);
 
@@ -42,8 +41,8 @@ public sealed class GatewayTests
         lab.Attach();
         for (int side = 0; side < 2; side++)
         {
-            OverlayPlan plan = lab.Plan(side) with { Gateway = s_gateway, IsRouted = true };
-            Assert.Empty(lab.Networks[side].Apply(plan).Errors);
+            OverlayPlan plan = lab.Plan(side) with { Gateways = [TwoHosts.Address(254)], GatewayMac = s_mac, IsRouted = true };
+            Assert.Empty(lab.Networks[side].Apply(plan).Faults);
             Assert.True(lab.Networks[side].Apply(plan).IsUnchanged);
         }
 
@@ -57,5 +56,5 @@ public sealed class GatewayTests
         Assert.DoesNotContain("10.0.0.0/24", lab.Hosts[0].Execute("ip", "route"), StringComparison.Ordinal);
     }
 
-    private static OverlayOutcome Apply(TwoHosts lab) => lab.Networks[0].Apply(lab.Plan(0) with { Gateway = s_gateway });
+    private static KernelResult Apply(TwoHosts lab) => lab.Networks[0].Apply(lab.Plan(0) with { Gateways = [TwoHosts.Address(254)], GatewayMac = s_mac });
 }

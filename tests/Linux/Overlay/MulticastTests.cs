@@ -104,8 +104,8 @@ public sealed class MulticastTests : IDisposable
         Attach();
         MacAddress group = MacAddress.Parse("01:00:5e:01:02:03");
         Apply(0, _lab.Vtep(1), group);
-        OverlayOutcome again = _lab.Networks[0].Apply(Plan(0, _lab.Vtep(1), group));
-        Assert.Empty(again.Repairs);
+        KernelResult again = _lab.Networks[0].Apply(Plan(0, _lab.Vtep(1), group));
+        Assert.Empty(again.Edits);
         Assert.Equal((0, 0), (again.Programmed, again.Removed));
     }
 
@@ -118,11 +118,11 @@ public sealed class MulticastTests : IDisposable
         Apply(1, _lab.Vtep(0));
     }
 
-    private void Apply(int side, IPAddress other, params MacAddress[] groups) => Assert.Empty(_lab.Networks[side].Apply(Plan(side, other, groups)).Errors);
+    private void Apply(int side, IPAddress other, params MacAddress[] groups) => Assert.Empty(_lab.Networks[side].Apply(Plan(side, other, groups)).Faults);
 
     private OverlayPlan Plan(int side, IPAddress other, params MacAddress[] groups) => _lab.Plan(side) with
     {
-        EndpointPorts = [TwoHosts.Local(side)],
+        Locals = [TwoHosts.Local(side)],
         Snoops = true,
         FloodVteps = [other],
         Groups = groups.ToImmutableSortedDictionary(group => group, _ => ImmutableArray.Create(other)),

@@ -6,8 +6,6 @@ namespace MeshNet.Linux.Tests.Overlay;
 /// <summary>Tables of (what is, what shall be, edits), each written as text, one word for each of the three parts of a line.</summary>
 public sealed class OverlayDiffTests
 {
-    private static readonly IPAddress Own = IPAddress.Parse("192.0.2.1");
-
     public static TheoryData<string, string[], string[], string[]> Cases => new()
     {
         { "nothing is wanted and nothing is there", [], [], [] },
@@ -47,12 +45,6 @@ public sealed class OverlayDiffTests
             ["10.0.0.2 02 .2"],
             ["delete fdb 02", "replace fdb 02 dst .2"]
         },
-        {
-            "an endpoint has two addresses",
-            [],
-            ["10.0.0.2,fd00::2 02 .2"],
-            ["replace neighbour 10.0.0.2 02", "replace neighbour fd00::2 02", "replace fdb 02 dst .2"]
-        },
         { "a host joins the flooding", ["00 .2"], ["flood .2", "flood .3"], ["append fdb 00 dst .3"] },
         { "a host leaves the flooding", ["00 .2", "00 .3"], ["flood .3"], ["delete fdb 00 dst .2"] },
         {
@@ -62,24 +54,10 @@ public sealed class OverlayDiffTests
             ["delete fdb 00", "append fdb 00 dst .2", "append fdb 00 dst .3"]
         },
         {
-            "an address is a local container's: the kernel must not answer in its place",
-            [],
-            ["local 10.0.0.2 0a", "10.0.0.2 02 .2"],
-            ["replace fdb 02 dst .2", "conflict: address 10.0.0.2"]
-        },
-        { "a remote endpoint has a local one's MAC", [], ["local 10.0.0.7 02", "10.0.0.2 02 .2"], ["conflict: remote endpoint 10.0.0.2"] },
-        { "a remote endpoint is on this host", [], ["10.0.0.2 02 .1"], ["conflict: remote endpoint 10.0.0.2"] },
-        {
-            "two endpoints claim one address: the first is followed",
-            [],
-            ["10.0.0.2 02 .2", "10.0.0.2 03 .3"],
-            ["replace neighbour 10.0.0.2 02", "replace fdb 02 dst .2", "replace fdb 03 dst .3", "conflict: address 10.0.0.2"]
-        },
-        {
             "two endpoints claim one MAC: the first is followed",
             [],
             ["10.0.0.2 02 .2", "10.0.0.3 02 .3"],
-            ["replace neighbour 10.0.0.2 02", "replace fdb 02 dst .2", "conflict: remote endpoint 10.0.0.3"]
+            ["replace neighbour 10.0.0.2 02", "replace neighbour 10.0.0.3 02", "replace fdb 02 dst .2"]
         },
         {
             "one endpoint is named twice",
@@ -95,7 +73,6 @@ public sealed class OverlayDiffTests
     {
         OverlayEdits found = OverlayDiff.Full(ParseTables(actual), ParsePlan(wanted));
         Assert.True(edits.SequenceEqual(Render(found)), $"{situation}: {string.Join("; ", Render(found))}");
-        Assert.Equal(edits.All(edit => edit.StartsWith("conflict", StringComparison.Ordinal)), found.IsEmpty);
     }
 
     [Fact]
@@ -108,7 +85,7 @@ public sealed class OverlayDiffTests
             OverlayPlan plan = ParsePlan(RandomWishes(random));
             OverlayTables after = FakeTables.Apply(tables, OverlayDiff.Full(tables, plan));
             OverlayEdits rest = OverlayDiff.Full(after, plan);
-            Assert.True(rest.IsEmpty, $"round {round}: {string.Join("; ", Render(rest))}");
+            Assert.True(Render(rest).Length == 0, $"round {round}: {string.Join("; ", Render(rest))}");
         }
     }
 
@@ -118,14 +95,14 @@ public sealed class OverlayDiffTests
         Random random = new(11);
         OverlayPlan empty = ParsePlan([]);
         OverlayTables tables = new([], []);
-        Dictionary<int, RemotePort> present = [];
+        Dictionary<int, RemoteEndpoint> present = [];
         for (int round = 0; round < 500; round++)
         {
             // Every endpoint has its own address and MAC; it comes, goes, or moves to another host.
             int key = random.Next(2, 30);
-            RemotePort? before = present.GetValueOrDefault(key);
-            RemotePort? after = random.Next(3) == 0 ? null : ParseRemote($"10.0.0.{key} {key:x2} .{random.Next(2, 9)}");
-            OverlayEdits edits = OverlayDiff.Incremental(empty, after is null ? [] : [after], before is null ? [] : [before]);
+            RemoteEndpoint? before = present.GetValueOrDefault(key);
+            RemoteEndpoint? after = random.Next(3) == 0 ? null : ParseRemote($"10.0.0.{key} {key:x2} .{random.Next(2, 9)}");
+            OverlayEdits edits = OverlayDiff.Incremental(empty, new(after is null ? [] : [after], before is null ? [] : [before]));
             tables = FakeTables.Apply(tables, edits);
             present.Remove(key);
             if (after is not null)
@@ -133,23 +110,30 @@ public sealed class OverlayDiffTests
                 present.Add(key, after);
             }
 
-            OverlayEdits rest = OverlayDiff.Full(tables, empty with { Remotes = [.. present.Values] });
-            Assert.True(rest.IsEmpty, $"round {round}: {string.Join("; ", Render(rest))}");
+            OverlayEdits rest = OverlayDiff.Full(tables, empty with { Remotes = present.Values.Aggregate(RemoteEndpoint.None, (all, one) => all.Put(one)) });
+            Assert.True(Render(rest).Length == 0, $"round {round}: {string.Join("; ", Render(rest))}");
         }
+    }
+
+    [Fact]
+    public void An_endpoint_with_two_addresses_has_two_neighbours_and_one_fdb_entry()
+    {
+        OverlayEdits edits = OverlayDiff.Full(ParseTables([]), ParsePlan(["10.0.0.2 02 .2"]) with { Ipv6 = TwoHosts.Empty.Ipv6 });
+        Assert.Equal(["replace neighbour 10.0.0.2 02", "replace neighbour fd00::2 02", "replace fdb 02 dst .2"], Render(edits));
     }
 
     [Fact]
     public void What_nobody_knows_stays_where_the_plan_says_so()
     {
         OverlayEdits edits = OverlayDiff.Full(
-            ParseTables(["10.0.0.2 02", "02 .2", "00 .2"]), ParsePlan(["10.0.0.3 03 .3"]) with { KeepUnknownEntries = true });
+            ParseTables(["10.0.0.2 02", "02 .2", "00 .2"]), ParsePlan(["10.0.0.3 03 .3"]) with { KeepsUnknown = true });
         Assert.Equal(["replace neighbour 10.0.0.3 03", "replace fdb 03 dst .3"], Render(edits));
     }
 
     [Fact]
     public void An_address_that_goes_and_comes_in_one_change_is_overwritten_and_never_removed()
     {
-        OverlayEdits edits = OverlayDiff.Incremental(ParsePlan([]), [ParseRemote("10.0.0.2 03 .3")], [ParseRemote("10.0.0.2 02 .2")]);
+        OverlayEdits edits = OverlayDiff.Incremental(ParsePlan([]), new([ParseRemote("10.0.0.2 03 .3")], [ParseRemote("10.0.0.2 02 .2")]));
         Assert.Equal(["replace neighbour 10.0.0.2 03", "replace fdb 03 dst .3", "delete fdb 02 dst .2"], Render(edits));
     }
 
@@ -163,16 +147,8 @@ public sealed class OverlayDiffTests
             .. edits.FdbRemovals.Select(edit => edit.ToString()),
             .. edits.NeighbourRemovals.Select(edit => edit.ToString()),
         ];
-        return
-        [
-            .. lines.Select(line => line.Replace("00:00:00:00:00:", "").Replace("192.0.2.", ".")),
-            .. edits.Conflicts.Select(conflict => "conflict: " + BeginningOf(conflict)),
-        ];
+        return [.. lines.Select(line => line.Replace("00:00:00:00:00:", "").Replace("192.0.2.", "."))];
     }
-
-    /// <summary>As far as it names the address or endpoint.</summary>
-    private static string BeginningOf(string conflict) =>
-        string.Join(' ', conflict.Split(' ').Take(conflict.StartsWith("address", StringComparison.Ordinal) ? 2 : 3));
 
     private static MacAddress Mac(string lastByte) => MacAddress.Parse($"00:00:00:00:00:{lastByte}");
 
@@ -198,34 +174,26 @@ public sealed class OverlayDiffTests
         return new OverlayTables(neighbours, fdb);
     }
 
-    /// <summary>"10.0.0.2,fd00::2 02 .2" is a remote endpoint, "local 10.0.0.2 02" a local one, "flood .2" a flooded host.</summary>
+    /// <summary>"10.0.0.2 02 .2" is a remote endpoint, "flood .2" a flooded host.</summary>
     private static OverlayPlan ParsePlan(string[] lines)
     {
-        OverlayPlan plan = new() { Vni = 7, LocalVtep = Own, Mtu = 1450 };
+        OverlayPlan plan = TwoHosts.Empty with { Ipv6 = null };
         foreach (string line in lines)
         {
             string[] words = line.Split(' ');
             plan = words[0] switch
             {
                 "flood" => plan with { FloodVteps = plan.FloodVteps.Add(Vtep(words[1])) },
-                "local" => plan with { Veths = plan.Veths.Add(ParseLocal(words)) },
-                _ => plan with { Remotes = plan.Remotes.Add(ParseRemote(line)) },
+                _ => plan with { Remotes = plan.Remotes.Put(ParseRemote(line)) },
             };
         }
         return plan;
     }
 
-    private static EndpointVeth ParseLocal(string[] words) => new()
-    {
-        LinkName = "mn" + words[2],
-        Mac = Mac(words[2]),
-        Addresses = [SubnetAddress.Parse(words[1] + "/24")],
-    };
-
-    private static RemotePort ParseRemote(string line)
+    private static RemoteEndpoint ParseRemote(string line)
     {
         string[] words = line.Split(' ');
-        return new RemotePort(Mac(words[1]), Vtep(words[2]), [.. words[0].Split(',').Select(IPAddress.Parse)]);
+        return new(Ipv4.ToUnit(IPAddress.Parse(words[0])), default, Mac(words[1]), Vtep(words[2]));
     }
 
     private static OverlayTables RandomTables(Random random)
@@ -244,6 +212,6 @@ public sealed class OverlayDiffTests
         IEnumerable<string> remote = Enumerable.Range(0, random.Next(20))
             .Select(_ => $"10.0.0.{random.Next(2, 20)} {random.Next(1, 20):x2} .{random.Next(1, 6)}");
         IEnumerable<string> flood = Enumerable.Range(2, 5).Where(_ => random.Next(2) == 0).Select(number => $"flood .{number}");
-        return [$"local 10.0.0.{random.Next(2, 20)} {random.Next(1, 20):x2}", .. remote, .. flood];
+        return [.. remote, .. flood];
     }
 }

@@ -46,11 +46,11 @@ public sealed class OverlayNetworkTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        OverlayOutcome report = lab.Networks[0].ApplyRemoteChanges([], [lab.Remote(1)]);
+        KernelResult report = lab.Networks[0].ApplyRemoteChanges([], [lab.Remote(1)]);
         Assert.Equal((0, 3), (report.Programmed, report.Removed));
         Assert.False(lab.CanPing("10.0.0.2"));
         // A second removal finds nothing, which is as it should be.
-        Assert.Empty(lab.Networks[0].ApplyRemoteChanges([], [lab.Remote(1)]).Errors);
+        Assert.Empty(lab.Networks[0].ApplyRemoteChanges([], [lab.Remote(1)]).Faults);
         report = lab.Networks[0].ApplyRemoteChanges([lab.Remote(1)], []);
         Assert.Equal((3, 0), (report.Programmed, report.Removed));
         Assert.True(lab.CanPing("10.0.0.2"));
@@ -61,11 +61,10 @@ public sealed class OverlayNetworkTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        RemotePort bad = lab.Remote(1) with { Vtep = System.Net.IPAddress.Parse("2001:db8::2"), Mac = TwoHosts.Local(1).Mac };
-        RemotePort good = new(
-            Messages.MacAddress.Parse("02:42:0a:00:00:09"), lab.Vtep(1), System.Net.IPAddress.Parse("10.0.0.9"));
-        OverlayOutcome report = lab.Networks[0].ApplyRemoteChanges([bad, good], []);
-        string error = Assert.Single(report.Errors);
+        RemoteEndpoint bad = lab.Remote(1) with { Vtep = System.Net.IPAddress.Parse("2001:db8::2"), Mac = TwoHosts.Local(1).Mac };
+        RemoteEndpoint good = new(TwoHosts.Address(9), default, MacAddress.Parse("02:42:0a:00:00:09"), lab.Vtep(1));
+        KernelResult report = lab.Networks[0].ApplyRemoteChanges([bad, good], []);
+        string error = Assert.Single(report.Faults).Message;
         Assert.StartsWith("replace fdb 02:42:0a:00:00:02 dst 2001:db8::2: ", error);
         Assert.Contains(lab.Networks[0].ReadTables()!.Fdb, entry => entry.Mac == good.Mac);
     }
@@ -76,7 +75,7 @@ public sealed class OverlayNetworkTests
         using TwoHosts lab = new();
         lab.Attach();
         Assert.False(CanPingBroadcast(lab));
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0) with { FloodVteps = [lab.Vtep(1)] });
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0) with { FloodVteps = [lab.Vtep(1)] });
         Assert.Equal(1, report.Programmed);
         Assert.True(CanPingBroadcast(lab));
         report = lab.Networks[0].Apply(lab.Plan(0));
@@ -89,14 +88,9 @@ public sealed class OverlayNetworkTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        EndpointVeth endpoint = TwoHosts.Local(0) with
-        {
-            LinkName = "mnfeedbeef0",
-            Mac = Messages.MacAddress.Parse("02:42:0a:00:00:55"),
-            Addresses = [SubnetAddress.Parse("10.0.0.55/24")],
-        };
-        OverlayPlan plan = lab.Plan(0) with { Veths = [TwoHosts.Local(0), endpoint] };
-        Assert.Equal<string>(["mnfeedbeef0"], lab.Networks[0].Apply(plan).MissingVeths);
+        OverlayLink endpoint = new(TwoHosts.Id("feedbeef0"), TwoHosts.Address(55), MacAddress.Parse("02:42:0a:00:00:55"));
+        OverlayPlan plan = lab.Plan(0);
+        Assert.DoesNotContain(lab.Networks[0].Ports(), port => port.Name == "mnfeedbeef0");
         lab.Networks[0].CreateHostLink(endpoint);
         lab.Networks[0].CreateHostLink(endpoint);
         Assert.True(lab.Networks[0].Apply(plan).IsUnchanged);
@@ -108,7 +102,7 @@ public sealed class OverlayNetworkTests
         container.Execute("ip", "link", "set", "eth0", "up");
         Assert.Equal("02:42:0a:00:00:55", container.Netlink.Links.Get("eth0").Mac.ToString());
         lab.Networks[1].ApplyRemoteChanges(
-            [new RemotePort(endpoint.Mac, lab.Vtep(0), endpoint.Addresses[0].Address)], []);
+            [new(endpoint.Address, endpoint.Endpoint, endpoint.Mac, lab.Vtep(0))], []);
         Assert.True(Eventually.Holds(() => container.TryExecute("ping", "-c", "1", "-W", "1", "10.0.0.2").IsSuccess));
 
         // Docker gives the link back to the host when the container ends: still ours, still the endpoint's. It sets it down first, because Linux
@@ -118,7 +112,7 @@ public sealed class OverlayNetworkTests
         container.Execute("ip", "link", "set", "mnfeedbeef0", "netns", lab.Hosts[0].Path);
         Assert.True(lab.Networks[0].Apply(plan).IsUnchanged);
         Assert.Equal(OverlayNames.LinkGroup, lab.Hosts[0].Netlink.Links.Get("mnfeedbeef0").Group);
-        lab.Networks[0].DeleteEndpointLinks([endpoint.LinkName, "mnabsent"]);
+        Assert.Equal((true, false), (lab.Networks[0].DeleteLink(endpoint.Name), lab.Networks[0].DeleteLink("mnabsent")));
         Assert.Null(lab.Hosts[0].Netlink.Links.Find("mnfeedbeef0"));
     }
 
@@ -132,9 +126,10 @@ public sealed class OverlayNetworkTests
         Assert.True(lab.CanPing("10.0.0.2"));
 
         IPNetwork further = IPNetwork.Parse("10.0.9.0/24");
+        lab.Networks[0].Apply(lab.Plan(0) with { Subnets = new(TwoHosts.Empty.Subnets.First, [new(Block.Of(further), 0)]) });
         for (int time = 0; time < 2; time++)
         {
-            lab.Networks[0].CreateContainerLink(TwoHosts.Local(0) with { OtherSubnets = [further] }, lab.Containers[0].Namespace, "eth0");
+            lab.Networks[0].CreateContainerLink(TwoHosts.Local(0), lab.Containers[0].Namespace, "eth0");
             Assert.Single(lab.Containers[0].Netlink.Routes.List(), route => route.Destination.Equals(further) && route.Gateway is null);
         }
 
@@ -155,7 +150,7 @@ public sealed class OverlayNetworkTests
             Assert.False(File.Exists(lab.Networks[0].NamespacePath));
             Assert.Null(lab.Containers[0].Netlink.Links.Find("eth0"));
             Assert.Null(lab.Networks[0].ReadTables());
-            lab.Networks[0].EnsureCreated(lab.Plan(0));
+            lab.Networks[0].Apply(lab.Plan(0));
         }
     }
 
@@ -164,16 +159,16 @@ public sealed class OverlayNetworkTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        lab.Networks[0].CreateHostLink(TwoHosts.Local(0) with { LinkName = "mnwaiting1" });
+        lab.Networks[0].CreateHostLink(TwoHosts.Local(0) with { Endpoint = TwoHosts.Id("aaaaaaaa1") });
         // Somebody else's: one with a name like ours, one with our mark and another prefix.
         lab.Hosts[0].Execute("ip", "link", "add", "mntheirs", "type", "bridge");
         lab.Hosts[0].Execute("ip", "link", "add", "br-lab", "group", $"{OverlayNames.LinkGroup}", "type", "bridge");
         string before = lab.Hosts[0].Execute("ip", "-br", "link", "show", "under");
 
         using OverlayHost host = lab.OpenHost(0);
-        OverlayOutcome report = OverlayCleanup.RemoveAll(host);
-        Assert.Empty(report.Errors);
-        Assert.Contains($"removed overlay {TwoHosts.NetworkName}", report.Repairs);
+        KernelResult report = OverlayCleanup.RemoveAll(host);
+        Assert.Empty(report.Faults);
+        Assert.Contains($"removed overlay {TwoHosts.NetworkName}", report.Edits);
         Assert.False(Directory.Exists(host.NamespaceDirectory));
         Assert.Null(lab.Containers[0].Netlink.Links.Find("eth0"));
         IEnumerable<string> names = host.Netlink.Links.List().Select(link => link.Name);

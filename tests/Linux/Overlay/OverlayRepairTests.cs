@@ -11,8 +11,8 @@ public sealed class OverlayRepairTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0));
-        Assert.True(report.IsUnchanged, string.Join("; ", [.. report.Repairs, .. report.Errors]));
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0));
+        Assert.True(report.IsUnchanged, string.Join("; ", [.. report.Edits, .. report.Faults.Select(fault => fault.Message)]));
     }
 
     [PrivilegedFact]
@@ -26,10 +26,10 @@ public sealed class OverlayRepairTests
         lab.ExecuteHidden(0, "bridge", "fdb", "append", "00:00:00:00:00:00", "dev", "mnvx0", "dst", "192.0.2.77", "port", "9999");
         Assert.False(lab.CanPing("10.0.0.2"));
 
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0));
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0));
         Assert.Equal((2, 2), (report.Programmed, report.Removed));
-        Assert.Empty(report.Repairs);
-        Assert.Empty(report.Errors);
+        Assert.Empty(report.Edits);
+        Assert.Empty(report.Faults);
         Assert.True(lab.CanPing("10.0.0.2"));
         Assert.True(lab.Networks[0].Apply(lab.Plan(0)).IsUnchanged);
     }
@@ -41,9 +41,9 @@ public sealed class OverlayRepairTests
         lab.Attach();
         lab.ExecuteHidden(0, "ip", "link", "del", "mnbr0");
         Assert.False(lab.CanPing("10.0.0.2"));
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0) with { EndpointPorts = [TwoHosts.Local(0)] });
-        Assert.Contains("created mnbr0", report.Repairs);
-        Assert.Empty(report.Errors);
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0) with { Locals = [TwoHosts.Local(0)] });
+        Assert.Contains("created mnbr0", report.Edits);
+        Assert.Empty(report.Faults);
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.2")));
         Assert.True(lab.Networks[0].Apply(lab.Plan(0)).IsUnchanged);
     }
@@ -54,8 +54,8 @@ public sealed class OverlayRepairTests
         using TwoHosts lab = new();
         lab.Attach();
         lab.ExecuteHidden(0, "ip", "link", "del", "mnvx0");
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0));
-        Assert.Equal<string>(["created mnvx0"], report.Repairs);
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0));
+        Assert.Equal<string>(["created mnvx0"], report.Edits);
         Assert.Equal(3, report.Programmed);
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.2")));
     }
@@ -65,14 +65,14 @@ public sealed class OverlayRepairTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        string veth = TwoHosts.Local(0).LinkName;
+        string veth = TwoHosts.Local(0).Name;
         lab.ExecuteHidden(0, "ip", "link", "set", "mnvx0", "down", "mtu", "1300");
         lab.ExecuteHidden(0, "ip", "link", "set", "mnbr0", "down");
         lab.ExecuteHidden(0, "ip", "link", "set", veth, "nomaster", "down");
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0));
-        Assert.Contains(report.Repairs, repair => repair.StartsWith("set mnbr0 up", StringComparison.Ordinal));
-        Assert.Contains("set mnvx0 up, mtu 1500", report.Repairs);
-        Assert.Contains(report.Repairs, repair => repair.StartsWith($"set {veth} up, master ", StringComparison.Ordinal));
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0));
+        Assert.Contains(report.Edits, repair => repair.StartsWith("set mnbr0 up", StringComparison.Ordinal));
+        Assert.Contains("set mnvx0 up, mtu 1500", report.Edits);
+        Assert.Contains(report.Edits, repair => repair.StartsWith($"set {veth} up, master ", StringComparison.Ordinal));
         Assert.True(Eventually.Holds(() => lab.CanPing("10.0.0.2")));
         Assert.True(lab.Networks[0].Apply(lab.Plan(0)).IsUnchanged);
     }
@@ -85,9 +85,9 @@ public sealed class OverlayRepairTests
         int before = IndexOfVxlan(lab);
         lab.Hosts[0].Execute("ip", "address", "add", "192.0.2.77/24", "dev", "under");
 
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0) with { LocalVtep = IPAddress.Parse("192.0.2.77") });
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0) with { Vtep = IPAddress.Parse("192.0.2.77") });
 
-        Assert.Equal<string>(["moved mnvx0 from 192.0.2.1 to 192.0.2.77"], report.Repairs);
+        Assert.Equal<string>(["moved mnvx0 from 192.0.2.1 to 192.0.2.77"], report.Edits);
         Assert.Equal((0, 0), (report.Programmed, report.Removed));
         Assert.Equal(before, IndexOfVxlan(lab));
     }
@@ -114,20 +114,20 @@ public sealed class OverlayRepairTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        EndpointVeth local = TwoHosts.Local(0);
+        OverlayLink local = TwoHosts.Local(0);
         lab.Networks[0].Apply(lab.Plan(0) with { Mtu = 1350 });
         lab.Networks[0].FitContainerLink(local, lab.Containers[0].Namespace);
         Assert.Contains("10.0.0.0/24 proto kernel scope link src 10.0.0.1 mtu 1350", lab.Containers[0].Execute("ip", "route", "show", "dev", "eth0"));
         Assert.Contains("mtu 1450", lab.Containers[0].Execute("ip", "link", "show", "dev", "eth0"));
-        Assert.Contains("mtu 1450", lab.ExecuteHidden(0, "ip", "link", "show", "dev", local.LinkName));
-        Assert.Contains("alias mtu 1350", lab.ExecuteHidden(0, "ip", "link", "show", "dev", local.LinkName));
+        Assert.Contains("mtu 1450", lab.ExecuteHidden(0, "ip", "link", "show", "dev", local.Name));
+        Assert.Contains("alias mtu 1350", lab.ExecuteHidden(0, "ip", "link", "show", "dev", local.Name));
         Assert.False(lab.Containers[0].TryExecute("ping", "-c", "1", "-W", "1", "-M", "do", "-s", "1400", "10.0.0.2").IsSuccess);
         Assert.True(lab.CanPing("10.0.0.2"));
 
         lab.Networks[0].Apply(lab.Plan(0));
         lab.Networks[0].FitContainerLink(local, lab.Containers[0].Namespace);
         Assert.DoesNotContain("mtu", lab.Containers[0].Execute("ip", "route", "show", "dev", "eth0"));
-        Assert.DoesNotContain("alias mtu", lab.ExecuteHidden(0, "ip", "link", "show", "dev", local.LinkName));
+        Assert.DoesNotContain("alias mtu", lab.ExecuteHidden(0, "ip", "link", "show", "dev", local.Name));
         lab.Containers[0].Execute("ping", "-c", "1", "-W", "2", "-M", "do", "-s", "1422", "10.0.0.2");
     }
 
@@ -170,8 +170,8 @@ public sealed class OverlayRepairTests
     {
         using TwoHosts lab = new();
         lab.Attach();
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0) with { Vni = 43 });
-        Assert.Equal<string>(["recreated mnvx0: its VNI was 42, not 43"], report.Repairs);
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0) with { Vni = 43 });
+        Assert.Equal<string>(["recreated mnvx0: its VNI was 42, not 43"], report.Edits);
         Assert.Equal(3, report.Programmed);
     }
 
@@ -184,7 +184,7 @@ public sealed class OverlayRepairTests
         Assert.Equal("create vxlan mnvx0: File exists (EEXIST): A VXLAN device with the specified VNI already exists", refusal.Message);
         // Nothing of another owner was touched, and the plan can be applied once it is gone.
         lab.Hosts[0].Execute("ip", "link", "del", "theirs");
-        Assert.Empty(lab.Networks[0].Apply(lab.Plan(0)).Errors);
+        Assert.Empty(lab.Networks[0].Apply(lab.Plan(0)).Faults);
     }
 
     [PrivilegedFact]
@@ -195,8 +195,8 @@ public sealed class OverlayRepairTests
         int before = VxlanIndex(lab);
         using OverlayHost host = lab.OpenHost(0);
         using OverlayNetwork adopted = host.Open(TwoHosts.NetworkName);
-        OverlayOutcome report = adopted.Apply(lab.Plan(0));
-        Assert.True(report.IsUnchanged, string.Join("; ", report.Repairs));
+        KernelResult report = adopted.Apply(lab.Plan(0));
+        Assert.True(report.IsUnchanged, string.Join("; ", report.Edits));
         Assert.Equal(before, VxlanIndex(lab));
         Assert.Equal([TwoHosts.NetworkName], host.ListNetworks());
     }
@@ -208,20 +208,19 @@ public sealed class OverlayRepairTests
         lab.Attach();
         NamespaceFile.Delete(lab.Networks[0].NamespacePath);
         Assert.True(lab.CanPing("10.0.0.2"));
-        OverlayOutcome report = lab.Networks[0].Apply(lab.Plan(0));
-        Assert.Equal<string>([$"mounted namespace {lab.Networks[0].NamespacePath} again"], report.Repairs);
+        KernelResult report = lab.Networks[0].Apply(lab.Plan(0));
+        Assert.Equal<string>([$"mounted namespace {lab.Networks[0].NamespacePath} again"], report.Edits);
         Assert.Contains("mnvx0", lab.ExecuteHidden(0, "ip", "link"));
     }
 
     [PrivilegedFact]
-    public void A_link_of_no_endpoint_is_removed_unless_the_plan_is_still_in_doubt()
+    public void A_link_of_no_endpoint_stays_until_it_is_deleted_by_name()
     {
         using TwoHosts lab = new();
         lab.Attach();
-        OverlayPlan plan = lab.Plan(0) with { Veths = [] };
-        Assert.True(lab.Networks[0].Apply(plan with { KeepUnknownLinks = true }).IsUnchanged);
+        Assert.True(lab.Networks[0].Apply(lab.Plan(0) with { Locals = [] }).IsUnchanged);
         Assert.True(lab.CanPing("10.0.0.2"));
-        Assert.Equal<string>([$"removed {TwoHosts.Local(0).LinkName}: it belongs to no endpoint"], lab.Networks[0].Apply(plan).Repairs);
+        Assert.True(lab.Networks[0].DeleteLink(TwoHosts.Local(0).Name));
         Assert.Null(lab.Containers[0].Netlink.Links.Find("eth0"));
     }
 

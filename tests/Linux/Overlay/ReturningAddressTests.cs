@@ -16,10 +16,10 @@ public sealed class ReturningAddressTests
         using TwoHosts lab = new();
         lab.Attach();
         AssertReached(lab.Containers[0], address, TimeSpan.FromSeconds(10));
-        EndpointVeth other = TwoHosts.Local(1) with { LinkName = "mn987654321", Mac = MacAddress.Parse("02:42:0a:00:00:77") };
-        lab.Networks[1].DeleteEndpointLinks([TwoHosts.Local(1).LinkName]);
+        OverlayLink other = TwoHosts.Local(1) with { Endpoint = TwoHosts.Id("987654321"), Mac = MacAddress.Parse("02:42:0a:00:00:77") };
+        lab.Networks[1].DeleteLink(TwoHosts.Local(1).Name);
         lab.Networks[1].CreateContainerLink(other, lab.Containers[1].Namespace, "eth0");
-        RemotePort before = lab.Remote(1);
+        RemoteEndpoint before = lab.Remote(1);
 
         lab.Networks[0].ApplyRemoteChanges([before with { Mac = other.Mac }], [before]);
 
@@ -34,8 +34,8 @@ public sealed class ReturningAddressTests
         lab.Attach();
         using TestNamespace moved = new("moved");
         moved.Execute("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1", "net.ipv6.conf.default.disable_ipv6=1");
-        EndpointVeth station = TwoHosts.Local(1) with { Addresses = [SubnetAddress.Parse("10.0.0.2/24")] };
-        lab.Networks[1].DeleteEndpointLinks([station.LinkName]);
+        OverlayLink station = TwoHosts.Local(1);
+        lab.Networks[1].DeleteLink(station.Name);
         lab.Networks[0].ApplyRemoteChanges([], [lab.Remote(1)]);
 
         lab.Networks[0].CreateContainerLink(station, moved.Namespace, "eth0");
@@ -50,13 +50,13 @@ public sealed class ReturningAddressTests
         lab.Attach();
         using TestNamespace first = new("first");
         using TestNamespace second = new("second");
-        EndpointVeth station = TwoHosts.Local(0) with { LinkName = "mn333333333", Mac = MacAddress.Parse("02:42:0a:00:00:03"), Addresses = [SubnetAddress.Parse("10.0.0.3/24")] };
+        OverlayLink station = TwoHosts.Local(0) with { Endpoint = TwoHosts.Id("333333333"), Mac = MacAddress.Parse("02:42:0a:00:00:03"), Address = TwoHosts.Address(3) };
         lab.Networks[0].CreateContainerLink(station, first.Namespace, "eth0");
         AssertReached(lab.Containers[0], "10.0.0.3", TimeSpan.FromSeconds(10));
-        lab.Networks[0].DeleteEndpointLinks([station.LinkName]);
+        lab.Networks[0].DeleteLink(station.Name);
 
         lab.Networks[0].CreateContainerLink(
-            station with { LinkName = "mn444444444", Mac = MacAddress.Parse("02:42:0a:00:00:33") }, second.Namespace, "eth0");
+            station with { Endpoint = TwoHosts.Id("444444444"), Mac = MacAddress.Parse("02:42:0a:00:00:33") }, second.Namespace, "eth0");
 
         AssertReached(lab.Containers[0], "10.0.0.3");
     }

@@ -49,29 +49,31 @@ internal sealed class TwoHosts : IDisposable
 
     public ImmutableArray<OverlayNetwork> Networks { get; }
 
-    public static EndpointVeth Local(int side) => new()
+    /// <summary>The subnets 10.0.0.0/24 and fd00::/64, and no endpoint.</summary>
+    public static OverlayPlan Empty { get; } = new(NetworkId.Parse(NetworkName), "demo", new(new(Address(0), 24), []), 42, IPAddress.Parse("192.0.2.1"), 1450)
     {
-        LinkName = $"mn{side + 1}23456789"[..11],
-        Mac = MacAddress.Parse($"02:42:0a:00:00:0{side + 1}"),
-        Addresses = [SubnetAddress.Parse($"10.0.0.{side + 1}/24"), SubnetAddress.Parse($"fd00::{side + 1}/64")],
+        Ipv6 = new((UInt128)0xfd << 120, 64),
     };
+
+    public static uint Address(int number) => (10u << 24) + (uint)number;
+
+    public static OverlayLink Local(int side) => new(Id($"{side + 1}23456789"), Address(side + 1), MacAddress.Parse($"02:42:0a:00:00:0{side + 1}"));
+
+    /// <summary>The endpoint whose link is named by these nine digits.</summary>
+    public static EndpointId Id(string digits) => EndpointId.Parse(digits.PadRight(32, '0'));
+
+    public static IPAddress AddressOf(OverlayLink link, bool isIPv6 = false) => Empty.AddressesOf(link.Address).Single(own => own.IsIpv6 == isIPv6).Address;
 
     public IPAddress Vtep(int side) => IPAddress.Parse(_isIPv6 ? $"2001:db8::{side + 1}" : $"192.0.2.{side + 1}");
 
-    public RemotePort Remote(int side)
-    {
-        EndpointVeth local = Local(side);
-        return new RemotePort(local.Mac, Vtep(side), [.. local.Addresses.Select(address => address.Address)]);
-    }
+    public RemoteEndpoint Remote(int side) => new(Local(side).Address, Local(side).Endpoint, Local(side).Mac, Vtep(side));
 
-    public OverlayPlan Plan(int side) => new()
+    public OverlayPlan Plan(int side) => Empty with
     {
-        Vni = 42,
-        LocalVtep = Vtep(side),
+        Vtep = Vtep(side),
         IsEncrypted = _wireGuard is not null,
         Mtu = (_isIPv6 ? 1430 : 1450) - (_wireGuard is null ? 0 : 80),
-        Veths = [Local(side)],
-        Remotes = [Remote(1 - side)],
+        Remotes = RemoteEndpoint.None.Put(Remote(1 - side)),
         HasFastPath = _hasFastPath,
     };
 
@@ -92,10 +94,10 @@ internal sealed class TwoHosts : IDisposable
     {
         for (int side = 0; side < 2; side++)
         {
-            Networks[side].EnsureCreated(Plan(side));
+            Networks[side].Apply(Plan(side));
             Networks[side].CreateContainerLink(Local(side), Containers[side].Namespace, "eth0");
-            OverlayOutcome report = Networks[side].Apply(Plan(side));
-            Assert.Empty(report.Errors);
+            KernelResult report = Networks[side].Apply(Plan(side));
+            Assert.Empty(report.Faults);
         }
         // A bridge's port forwards once the kernel has looked after its carrier, which it does in its own time.
         Assert.True(Eventually.Holds(() => CanPing("10.0.0.2")), "the containers do not hear each other");
@@ -127,4 +129,13 @@ internal sealed class TwoHosts : IDisposable
             Directory.Delete(_directory, recursive: true);
         }
     }
+}
+
+/// <summary>The changes that the driver makes one at a time.</summary>
+internal static class OverlayChanges
+{
+    public static KernelResult ApplyRemoteChanges(this OverlayNetwork network, ImmutableArray<RemoteEndpoint> added, ImmutableArray<RemoteEndpoint> removed) =>
+        network.Change(network.Plan!, new(added, removed));
+
+    public static KernelResult ApplyPolicy(this OverlayNetwork network, OverlayPlan plan) => network.Change(plan, new([], []) { IsPolicyNew = true });
 }

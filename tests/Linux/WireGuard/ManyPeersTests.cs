@@ -38,10 +38,10 @@ public sealed class ManyPeersTests(ITestOutputHelper output)
         }
     }
 
-    private ImmutableArray<string> Ensure(OverlayHost host, string what, TunnelPeers plan)
+    private List<string> Ensure(OverlayHost host, string what, TunnelPeers plan)
     {
         Stopwatch clock = Stopwatch.StartNew();
-        ImmutableArray<string> edits = host.Tunnel.Ensure(plan).Edits;
+        List<string> edits = host.Tunnel.Ensure(plan).Edits;
         output.WriteLine($"{what}: {clock.Elapsed.TotalMilliseconds:0} ms");
         return edits;
     }

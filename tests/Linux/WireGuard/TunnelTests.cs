@@ -31,8 +31,8 @@ public sealed class TunnelTests
         // The same pings of an overlay in clear, so that it is known what the reader would have seen.
         for (int side = 0; side < 2; side++)
         {
-            OverlayOutcome outcome = lab.Networks[side].Apply(lab.Plan(side) with { IsEncrypted = false });
-            Assert.Contains("recreated mnvx0: its packets were encrypted", outcome.Repairs);
+            KernelResult outcome = lab.Networks[side].Apply(lab.Plan(side) with { IsEncrypted = false });
+            Assert.Contains("recreated mnvx0: its packets were encrypted", outcome.Edits);
         }
 
         Assert.True(Eventually.Holds(() => Ping(lab).IsSuccess));
@@ -153,7 +153,7 @@ public sealed class TunnelTests
         WireGuardKey key = Join(lab)[0];
         using OverlayHost restarted = lab.OpenHost(0);
         TunnelPeers plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, lab.Overlays[1].Tunnel.Read()!.Private!.ToPublic())] };
-        TunnelOutcome found = restarted.Tunnel.Ensure(plan);
+        (WireGuardKey Key, List<string> Edits) found = restarted.Tunnel.Ensure(plan);
         Assert.Equal(key, found.Key);
         Assert.Empty(found.Edits);
 
@@ -237,4 +237,13 @@ public sealed class TunnelTests
 
     private static void Inside(TwoHosts lab, params string[] command) =>
         lab.Hosts[0].Execute("nsenter", [$"--net={lab.HiddenDirectory(0)}/{TunnelEnd.Device}", .. command]);
+}
+
+internal static class TunnelEnds
+{
+    public static (WireGuardKey Key, List<string> Edits) Ensure(this TunnelEnd tunnel, TunnelPeers plan)
+    {
+        KernelResult result = new();
+        return (tunnel.Ensure(plan, result), result.Edits);
+    }
 }

@@ -2,8 +2,6 @@ using MeshNet.Actors.Driver;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Driver;
-using OverlayLinks = MeshNet.Actors.Driver.OverlayLinks;
-using RemoteEndpoint = MeshNet.Actors.Driver.RemoteEndpoint;
 
 namespace MeshNet.Node.Tests.Driver;
 
@@ -14,17 +12,8 @@ public sealed class OverlayKernelTests : IDisposable
     private static readonly OverlayLink Link = new(EndpointId.Parse("0123456789abcdef0123456789abcdef"), Address(2), Mac(2));
     private static readonly string Name = OverlayLinks.NameOf(Link.Endpoint);
 
-    private static readonly NetworkPlan Plan = new(
-        Network,
-        "demo",
-        new Block(Address(0), 24),
-        4097,
-        IPAddress.Parse("192.0.2.1"),
-        1450,
-        [Link.Endpoint],
-        Remotes(3, 4),
-        [],
-        ImmutableSortedDictionary<EndpointId, string>.Empty);
+    private static readonly OverlayPlan Plan =
+        new(Network, "demo", new(new(Address(0), 24), []), 4097, IPAddress.Parse("192.0.2.1"), 1450) { Remotes = Remotes(3, 4) };
 
     private readonly string _directory = $"/run/mn-t-{Guid.NewGuid():N}";
     private readonly TestNamespace _host;
@@ -55,7 +44,7 @@ public sealed class OverlayKernelTests : IDisposable
     [PrivilegedFact]
     public void A_link_that_is_too_narrow_for_IPv6_is_refused_in_words()
     {
-        NetworkPlan narrow = Plan with { Mtu = 1270, Ipv6 = new((UInt128)0xfd << 120, 64) };
+        OverlayPlan narrow = Plan with { Mtu = 1270, Ipv6 = new((UInt128)0xfd << 120, 64) };
         _kernel.Reconcile(narrow);
         Assert.Contains("raise the hosts' MTU by 10", Assert.Single(_kernel.PrepareLink(narrow, Link).Faults).Message, StringComparison.Ordinal);
     }
@@ -81,9 +70,9 @@ public sealed class OverlayKernelTests : IDisposable
     public void A_change_touches_the_entries_it_names()
     {
         _kernel.Reconcile(Plan);
-        NetworkPlan next = Plan with { Remotes = Remotes(4, 5) };
+        OverlayPlan next = Plan with { Remotes = Remotes(4, 5) };
 
-        KernelResult report = _kernel.Change(next, NetworkChange.Between(Plan, next));
+        KernelResult report = _kernel.Change(next, OverlayChange.Between(Plan, next));
 
         Assert.Empty(report.Faults);
         Assert.Equal(4, report.Count);
@@ -128,7 +117,7 @@ public sealed class OverlayKernelTests : IDisposable
     public void A_container_keeps_its_ipv6_address_when_docker_switches_ipv6_off(bool isBefore)
     {
         using Sandbox sandbox = new("cont");
-        NetworkPlan both = Plan with { Ipv6 = Ipv6Subnet.TryParse("fd00:1::/64", out Ipv6Subnet ipv6) ? ipv6 : null };
+        OverlayPlan both = Plan with { Ipv6 = Ipv6Subnet.TryParse("fd00:1::/64", out Ipv6Subnet ipv6) ? ipv6 : null };
         _kernel.Reconcile(both);
         string[] switchOff = ["sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1"];
         if (isBefore)

@@ -215,7 +215,7 @@ public sealed class GatewayKernelTests
         using OverlayHost overlays = new(Linux.Namespaces.NetworkNamespace.Open(world.Host.Path), $"{directory}/netns");
         using (OverlayNetwork overlay = overlays.Open("d"))
         {
-            overlay.EnsureCreated(new OverlayPlan { Vni = 4097, LocalVtep = HostAddress, Mtu = 1450 });
+            overlay.Apply(new(default, "d", new(new(10u << 24, 24), []), 4097, HostAddress, 1450));
         }
 
         using GatewayHost host = world.OpenHost();

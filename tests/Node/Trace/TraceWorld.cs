@@ -43,7 +43,7 @@ internal sealed class TraceWorld : IDisposable
     /// <summary>What a daemon does when it is started again.</summary>
     public void RestartDaemon(int side)
     {
-        Assert.Empty(_lab.Networks[side].Apply(_lab.Plan(side) with { EndpointPorts = [TwoHosts.Local(side)] }).Errors);
+        Assert.Empty(_lab.Networks[side].Apply(_lab.Plan(side) with { Locals = [TwoHosts.Local(side)] }).Faults);
         Guard(side, _lab.Vtep(1 - side));
     }
 
@@ -75,18 +75,8 @@ internal sealed class TraceWorld : IDisposable
 
     private TracePath Path(int side)
     {
-        NetworkPlan plan = new(
-            NetworkId.Parse(TwoHosts.NetworkName),
-            "demo",
-            new Block(Ipv4.ToUnit(IPAddress.Parse("10.0.0.0")), 24),
-            42,
-            _lab.Vtep(side),
-            1450,
-            [Link(side).Endpoint],
-            RemoteEndpoint.None,
-            [],
-            ImmutableSortedDictionary<EndpointId, string>.Empty);
-        return new($"host{side + 1}", plan, new string('c', 64), Link(side), Link(1 - side), new NodeId((UInt128)(2 - side)))
+        OverlayPlan plan = TwoHosts.Empty with { Vtep = _lab.Vtep(side), Ipv6 = null };
+        return new($"host{side + 1}", plan, new string('c', 64), TwoHosts.Local(side), TwoHosts.Local(1 - side), new NodeId((UInt128)(2 - side)))
         {
             OwnTraceEndpoint = Endpoint(side),
             PeerTraceEndpoint = Endpoint(1 - side),
@@ -94,15 +84,9 @@ internal sealed class TraceWorld : IDisposable
         };
     }
 
-    private static OverlayLink Link(int side)
-    {
-        EndpointVeth veth = TwoHosts.Local(side);
-        return new(EndpointId.Parse(veth.LinkName[2..].PadRight(32, '0')), Ipv4.ToUnit(veth.Addresses[0].Address), veth.Mac);
-    }
-
     private TraceStation Endpoint(int side)
     {
-        OverlayLink link = Link(side);
+        OverlayLink link = TwoHosts.Local(side);
         string name = side == 0 ? "web" : "redis";
         return new(name, $"host{side + 1}", _lab.Vtep(side).ToString(), Ipv4.ToText(link.Address), link.Mac.ToString(), [name], "");
     }

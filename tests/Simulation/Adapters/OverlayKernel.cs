@@ -14,7 +14,7 @@ internal sealed class OverlayKernel : IOverlayKernel
 
     public ImmutableSortedSet<NetworkId> List() => [.. Overlays.Keys];
 
-    public KernelResult Reconcile(NetworkPlan plan)
+    public KernelResult Reconcile(OverlayPlan plan)
     {
         ArgumentOutOfRangeException.ThrowIfZero(plan.Vni);
         int edits = 0;
@@ -33,17 +33,17 @@ internal sealed class OverlayKernel : IOverlayKernel
             CheckVni(plan);
         }
 
-        uint[] unknown = plan.KeepsUnknownRemotes ? [] : [.. overlay.Entries.Keys.Where(address => !plan.Remotes.ContainsKey(address))];
+        uint[] unknown = plan.KeepsUnknown ? [] : [.. overlay.Entries.Keys.Where(address => !plan.Remotes.ContainsKey(address))];
         foreach (uint address in unknown)
         {
             overlay.Entries.Remove(address);
             edits++;
         }
 
-        return Report(edits + Program(overlay, plan.Remotes));
+        return Report(edits + Program(overlay, plan.Remotes.Values));
     }
 
-    public KernelResult Change(NetworkPlan plan, NetworkChange change)
+    public KernelResult Change(OverlayPlan plan, OverlayChange change)
     {
         if (!Overlays.TryGetValue(plan.Network, out Overlay? overlay))
         {
@@ -51,12 +51,12 @@ internal sealed class OverlayKernel : IOverlayKernel
         }
 
         int edits = 0;
-        foreach (uint address in change.Went.Keys.Where(address => !change.Came.ContainsKey(address)))
+        foreach (uint address in change.Removed.Select(remote => remote.Address).Except(change.Added.Select(remote => remote.Address)))
         {
             edits += overlay.Entries.Remove(address) ? 1 : 0;
         }
 
-        return Report(edits + Program(overlay, change.Came));
+        return Report(edits + Program(overlay, change.Added));
     }
 
     /// <summary>All simulated hosts are on one segment.</summary>
@@ -65,12 +65,12 @@ internal sealed class OverlayKernel : IOverlayKernel
 
     public OverlayState Inspect(NetworkId network) => new(Overlays.TryGetValue(network, out Overlay? overlay) ? PortsOf(overlay) : []);
 
-    public KernelResult PrepareLink(NetworkPlan plan, OverlayLink link) => Make(plan, link, isWaiting: true);
+    public KernelResult PrepareLink(OverlayPlan plan, OverlayLink link) => Make(plan, link, isWaiting: true);
 
-    public KernelResult AttachLink(NetworkPlan plan, OverlayLink link, int processId) => Make(plan, link, isWaiting: false);
+    public KernelResult AttachLink(OverlayPlan plan, OverlayLink link, int processId) => Make(plan, link, isWaiting: false);
 
     /// <summary>No link of a simulated host changes what it carries.</summary>
-    public KernelResult FitLink(NetworkPlan plan, OverlayLink link, int processId) => Report(0);
+    public KernelResult FitLink(OverlayPlan plan, OverlayLink link, int processId) => Report(0);
 
     public KernelResult RemoveLink(NetworkId network, string name) =>
         Report(Overlays.TryGetValue(network, out Overlay? overlay) && overlay.Veths.Remove(name) ? 1 : 0);
@@ -159,7 +159,7 @@ internal sealed class OverlayKernel : IOverlayKernel
         }
     }
 
-    private void CheckVni(NetworkPlan plan)
+    private void CheckVni(OverlayPlan plan)
     {
         foreach ((NetworkId network, Overlay other) in Overlays)
         {
@@ -170,7 +170,7 @@ internal sealed class OverlayKernel : IOverlayKernel
         }
     }
 
-    private KernelResult Make(NetworkPlan plan, OverlayLink link, bool isWaiting)
+    private KernelResult Make(OverlayPlan plan, OverlayLink link, bool isWaiting)
     {
         if (!Overlays.TryGetValue(plan.Network, out Overlay? overlay))
         {
@@ -180,11 +180,12 @@ internal sealed class OverlayKernel : IOverlayKernel
         return Report(overlay.Veths.TryAdd(OverlayLinks.NameOf(link.Endpoint), new(link, isWaiting)) ? 1 : 0);
     }
 
-    private static int Program(Overlay overlay, IEnumerable<KeyValuePair<uint, RemoteEndpoint>> entries)
+    private static int Program(Overlay overlay, IEnumerable<RemoteEndpoint> entries)
     {
         int edits = 0;
-        foreach ((uint address, RemoteEndpoint entry) in entries)
+        foreach (RemoteEndpoint entry in entries)
         {
+            uint address = entry.Address;
             if (!overlay.Entries.TryGetValue(address, out RemoteEndpoint? present) || present != entry)
             {
                 overlay.Entries[address] = entry;

@@ -1,4 +1,4 @@
-namespace MeshNet.Actors.Driver;
+namespace MeshNet.Messages;
 
 /// <summary>Which hosts a network in direct mode reaches without VXLAN. The rest fall back to VXLAN.</summary>
 /// <param name="LinkName">This host's interface on the L2 segment; null if it has none.</param>
@@ -20,6 +20,9 @@ public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray
             : host.Mac is null ? "it has not announced its MAC: it runs an earlier version, or its underlay is not Ethernet"
             : own;
     }
+
+    /// <summary>The MACs of the peers that have one, by underlay address. Their direct packets are accepted, whichever path we use to them.</summary>
+    public Dictionary<IPAddress, MacAddress> PeerMacs() => Peers.Where(peer => peer.Mac is not null).ToDictionary(peer => peer.Vtep, peer => peer.Mac!.Value);
 
     public bool Equals(DirectMode? other) =>
         other is not null && LinkName == other.LinkName && Mac == other.Mac && Peers.AsSpan().SequenceEqual(other.Peers.AsSpan());
