@@ -8,7 +8,9 @@ public static class ReconcilerProblems
     public static readonly ProblemType KernelError = new("kernel-error", Severity.Critical, "{part}: {error}", "meshnet doctor")
     {
         Delay = TimeSpan.FromSeconds(2),
-        Help = "A link, route, table entry or firewall rule could not be set up. The daemon retries until the cause, which the message names, is gone.",
+        Help = "A link, route, table entry or firewall rule could not be set up. The daemon retries until the cause, which the message names, is gone. "
+            + "If nftables refuses rules, check `libnftables1`; without the VXLAN port's firewall, non-members can inject packets. If an overlay fails, another "
+            + "program often holds the VXLAN port: `ss -lun sport = :7948`. If WireGuard fails, nothing is sent in clear. Direct mode needs `CONFIG_NFT_FWD_NETDEV`.",
     };
 
     public static readonly ProblemType Stalled = new("reconciler-stalled", Severity.Critical, "{part}: a kernel operation hangs", "systemctl restart meshnet")

@@ -12,7 +12,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
         "/usr/lib/systemd/system/meshnet.socket", "/usr/share/bash-completion/completions/meshnet", "/usr/share/doc/meshnet/changelog.gz",
         "/usr/share/doc/meshnet/copyright", "/usr/share/doc/meshnet/reference.conf", "/usr/share/fish/vendor_completions.d/meshnet.fish",
         "/usr/share/man/man8/meshnet.8.gz", "/usr/share/zsh/vendor-completions/_meshnet", "/usr/share/doc/meshnet/grafana.json",
-        "/usr/share/doc/meshnet/docs/README.md", "/usr/share/doc/meshnet/docs/reference/problems.md",
+        "/usr/share/doc/meshnet/alerts.yml", "/usr/share/doc/meshnet/docs/README.md", "/usr/share/doc/meshnet/docs/reference/problems.md",
     ];
 
     private string Directory => Path.GetDirectoryName(packages.Deb)!;

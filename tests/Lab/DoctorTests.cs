@@ -60,7 +60,7 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         {
             CommandResult said = await Node1.MeshNet("doctor");
             Assert.Equal(1, said.ExitCode);
-            Assert.Contains($"no TCP connection to {Node2.Name}", said.Stdout);
+            Assert.Matches($@"no TCP connection to {Node2.Name}|{Node2.Name} \(.*neither pings nor TCP", said.Stdout);
         }
         finally
         {

@@ -53,13 +53,18 @@ public sealed class MetricsTests(DockerLab lab) : LabTest(lab)
         (await Node1.CreateNetwork("refused", "-o", "nonsense=1")).Complains("nonsense");
         await Node1.RunIdle("server", "--network", "demo");
         _ = (await Node1.In("server", "getent", "ahostsv4", "server")).Output;
+        // A host without problems has no samples by code.
+        _ = (await Node1.Docker("network", "create", "taken")).Output;
+        _ = (await Node2.CreateNetwork("taken")).Output;
         _ = (await Node2.Exec("bash", "-c", $"printf short >/dev/udp/{Node1.Address}/7947")).Output;
         // One change in ten seconds is followed on its way to all hosts.
         (string page, _) = await Eventually.Becomes("a change has been followed", async () =>
         {
             _ = (await Node1.Docker("run", "--rm", "--network", "demo", "lab", "true")).Output;
             return await Page();
-        }, page => page.Contains("meshnet_convergence_seconds_count", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
+        }, page => page.Contains("meshnet_convergence_seconds_count", StringComparison.Ordinal) && page.Contains("_by_code{", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
+        _ = (await Node1.Docker("network", "rm", "taken")).Output;
+        await Eventually.Becomes("the mesh's network has taken its place", Node1.Networks, networks => networks.Contains("taken"));
         return page;
     }
 

@@ -1,6 +1,6 @@
 namespace MeshNet.Lab.Tests;
 
-/// <summary>A test that needs Prometheus' own tool, which is too large to be installed for it.</summary>
+/// <summary>A test that needs Prometheus' own tool, which tests/run installs.</summary>
 public sealed class PromtoolFactAttribute : FactAttribute
 {
     public PromtoolFactAttribute() => Skip = IsThere ? null : "promtool is not installed: apt-get install prometheus";

@@ -28,18 +28,20 @@ public sealed class PathActor : TransportReceiver, IWithTimers
     private PathRun? _run;
     private IDisposable? _listening;
 
-    private PathActor(IActorRef transport, IPortProbe probe)
+    private PathActor(IActorRef transport, IPortProbe probe, IActorRef dataPaths)
     {
         _transport = transport;
         _probe = probe;
         Receive<TryPaths>(Begin);
+        Receive<Received>(dataPaths.Tell, received => received.Message is PathAsk { Stage: >= PathStage.Offer });
         Receive<Received>(OnReceived);
         Receive<PacketHeard>(OnHeard);
         Receive<ReportDue>(Report);
         Receive<RunEnds>(_ => End());
     }
 
-    public static Props Props(IActorRef transport, IPortProbe probe) => BackOffSupervisor.Create(() => new PathActor(transport, probe));
+    /// <param name="dataPaths">The <see cref="DataPathActor"/>. Its messages have the same wire type, so that earlier versions ignore them without counting a drop.</param>
+    public static Props Props(IActorRef transport, IPortProbe probe, IActorRef dataPaths) => BackOffSupervisor.Create(() => new PathActor(transport, probe, dataPaths));
 
     public ITimerScheduler Timers { get; set; } = null!;
 

@@ -30,7 +30,9 @@ public static class DriverProblems
     public static readonly ProblemType EndpointWithheld = new(
         "endpoint-not-programmed", Severity.Critical, "network {network}: endpoint {endpoint}: {reason}", "meshnet network inspect {network}")
     {
-        Help = "This host sends no packets to the container, because of a conflict over its address or MAC, or because its host's address is unusable.",
+        Delay = TimeSpan.FromSeconds(2),
+        Help = "This host sends no packets to the container, because of a conflict over its address or MAC, or because its host's address is unusable. "
+            + "Restart a container that lost a conflict. If hosts mix IPv4 and IPv6 or share an address, set `advertise`.",
     };
 
     public static readonly ProblemType InterfaceMissing = new(
@@ -49,5 +51,11 @@ public static class DriverProblems
         Delay = TimeSpan.FromSeconds(5),
         MessageHasAdvice = true,
         Help = "The host's state was lost or rolled back while the container ran. Other hosts cannot reach it.",
+    };
+
+    public static readonly ProblemType Ipv6Lost = new(
+        "container-lost-ipv6", Severity.Notice, "{container} lost {what} while starting: {reason}; restart it", "")
+    {
+        Help = "Docker disables IPv6 in a container that it sees on no IPv6 network, and the daemon could not enable it again.",
     };
 }

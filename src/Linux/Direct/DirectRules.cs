@@ -1,3 +1,4 @@
+using MeshNet.Linux.Diagnosis;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 
@@ -74,6 +75,8 @@ internal static class DirectRules
             meta pkttype != host accept
             ether saddr . ip saddr @{{Senders}}4 ether daddr set ip daddr map @{{Own}}4 ether saddr set ip saddr map @{{Peers}}4 fwd to "{{overlay}}"
             ether saddr . ip6 saddr @{{Senders}}6 ether daddr set ip6 daddr map @{{Own}}6 ether saddr set ip6 saddr map @{{Peers}}6 fwd to "{{overlay}}"
+            # A probe of this path has been seen by now, and must not be routed.
+            udp sport {{ProbePackets.DirectPort}} udp dport {{ProbePackets.DirectPort}} drop
         }
 
         """;

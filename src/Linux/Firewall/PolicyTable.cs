@@ -50,7 +50,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     }
 
     /// <summary>Called after the link is gone.</summary>
-    public void Remove(string linkName) => _enforcing.RemoveWhere(element => UnplannedPorts.PortOf(element) == linkName);
+    public void Remove(string linkName) => _enforcing.RemoveWhere((_, element) => UnplannedPorts.PortOf(element) == linkName);
 
     /// <summary>The packets denied within the last hour, or that would have been in a dry run.</summary>
     public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];

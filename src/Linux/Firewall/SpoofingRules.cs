@@ -12,6 +12,9 @@ internal static class SpoofingRules
     public const string Table = $"bridge {OverlayNames.SpoofingTable}";
     public const string Spoofed = "spoofed";
 
+    /// <summary>The ports that had a frame dropped within the last minute. The kernel maintains it.</summary>
+    public const string Spoofers = "spoofers";
+
     private const string Ports = "ports";
     private const string Macs = "macs";
     private const string IPv4 = "stations";
@@ -31,7 +34,14 @@ internal static class SpoofingRules
         set {{IPv6}} {
             type ifname . ipv6_addr
         }
+        set {{Spoofers}} {
+            type ifname
+            size 2048
+            flags dynamic,timeout
+            timeout 1m
+        }
         chain refuse {
+            update @{{Spoofers}} { iifname }
             counter name {{Spoofed}} drop
         }
         # The target of a neighbour advertisement must be the sender's own address. nftables before 1.0.9 has no name for that field, and before

@@ -30,6 +30,9 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     public bool Passes(OverlayPlan plan, OverlayLink endpoint) =>
         _table.Read() is not { } rules || SpoofingRules.Elements(plan, [endpoint]).All(set => set.Value.IsSubsetOf(rules.ElementsOf(set.Key)));
 
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public ImmutableSortedSet<string> Spoofers() => _table.Read()?.ElementsOf(SpoofingRules.Spoofers) ?? [];
+
     private string? Write(OverlayPlan plan)
     {
         TableContents? contents = _table.Read();
@@ -42,8 +45,8 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
         return _table.Ensure(contents, SpoofingRules.Elements(plan, plan.Locals), new UnplannedPorts(plan, links).Keep);
     }
 
-    /// <summary>Called after the link is gone.</summary>
-    public void Remove(string linkName) => _table.RemoveWhere(element => UnplannedPorts.PortOf(element) == linkName);
+    /// <summary>Called after the link is gone. Entries that expire are left, since deleting one that just did would fail.</summary>
+    public void Remove(string linkName) => _table.RemoveWhere((set, element) => set != SpoofingRules.Spoofers && UnplannedPorts.PortOf(element) == linkName);
 
     /// <summary>Adds context to an nftables error, which is shown in the status and when a container fails to start.</summary>
     private static T Explained<T>(Func<T> edit)

@@ -84,14 +84,15 @@ public sealed class NftablesTable(
     /// <exception cref="NftablesException">There is no such table, or nftables rejected the change.</exception>
     public void Add(IReadOnlyDictionary<string, ImmutableSortedSet<string>> elements) => Run("add", elements);
 
-    /// <summary>Removes elements from all sets, if there is such a table.</summary>
+    /// <summary>Removes elements, chosen by set and element, if there is such a table.</summary>
     /// <exception cref="NftablesException">nftables rejected the change.</exception>
-    public void RemoveWhere(Func<string, bool> isGone)
+    public void RemoveWhere(Func<string, string, bool> isGone)
     {
         ArgumentNullException.ThrowIfNull(isGone);
         if (Read() is { } present)
         {
-            Run("delete", present.Sets.ToDictionary(set => set.Key, set => set.Value.Where(isGone).ToImmutableSortedSet(StringComparer.Ordinal)));
+            Run("delete", present.Sets.ToDictionary(
+                set => set.Key, set => set.Value.Where(element => isGone(set.Key, element)).ToImmutableSortedSet(StringComparer.Ordinal)));
         }
     }
 

@@ -132,6 +132,10 @@ public sealed class OverlayNetwork : IDisposable
     /// <exception cref="IOException">nftables cannot be queried.</exception>
     public ImmutableArray<Refusal> Refusals() => Read(hidden => hidden.Policy.Refusals(), absent: []);
 
+    /// <summary>The ports on which the anti-spoofing filter has dropped a frame within the last minute.</summary>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
+    public ImmutableSortedSet<string> SpoofingPorts() => Read(hidden => hidden.Spoofing.Spoofers(), absent: []);
+
     /// <summary>The MACs of the multicast groups that containers of this host listen to; none where the network has no multicast.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public ImmutableSortedSet<MacAddress> Groups() => Read(hidden => Plan is { Snoops: true } ? hidden.Netlink.Groups.List(_bridgeIndex) : [], absent: []);

@@ -7,14 +7,25 @@ public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) :
 {
     public WireType Type => WireType.PathAsk;
 
+    /// <summary>What is probed, in the stages from <see cref="PathStage.Offer"/> on. Earlier versions ignore those stages, and leave this unread.</summary>
+    public DataPath Path { get; init; }
+
     public void Write(WireWriter writer)
     {
         writer.UInt64(ProbeId);
         writer.Byte((byte)Stage);
         writer.Bytes(new byte[PaddingBytes]);
+        if (Stage >= PathStage.Offer)
+        {
+            writer.Byte((byte)Path);
+        }
     }
 
-    public static PathAsk Read(ref WireReader reader) => new(reader.UInt64(), (PathStage)reader.Byte(), reader.Bytes().Length);
+    public static PathAsk Read(ref WireReader reader)
+    {
+        PathAsk ask = new(reader.UInt64(), (PathStage)reader.Byte(), reader.Bytes().Length);
+        return ask.Stage >= PathStage.Offer ? ask with { Path = (DataPath)reader.Byte() } : ask;
+    }
 }
 
 /// <summary>The reply to the probing node.</summary>
@@ -75,4 +86,25 @@ public enum PathStage : byte
 
     /// <summary>What the peer received.</summary>
     Report = 3,
+
+    /// <summary>The first stage of a continuous probe of one data path: the sender asks the peer to listen.</summary>
+    Offer = 4,
+    Listening = 5,
+
+    /// <summary>The probe packets have been sent.</summary>
+    Sent = 6,
+    Arrived = 7,
+    Lost = 8,
+}
+
+/// <summary>How containers' packets travel between two hosts.</summary>
+public enum DataPath : byte
+{
+    Vxlan = 0,
+
+    /// <summary>VXLAN inside WireGuard.</summary>
+    WireGuard = 1,
+
+    /// <summary>Unencapsulated, on a shared L2 segment.</summary>
+    Direct = 2,
 }

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Diagnosis;
 using MeshNet.Node.Contracts;
 using MeshNet.Protocol.Membership;
 
@@ -33,7 +34,10 @@ public static class PathCheck
         {
             yield return new(
                 $"{peer.Name} does not answer through WireGuard, which carries the packets of encrypted networks",
-                $"allow UDP {ports.Tunnel} in and out on both hosts, and in any firewall between them");
+                $"allow UDP {ports.Tunnel} in and out on both hosts, and in any firewall between them")
+            {
+                Code = DataPathProblems.WireGuardBlocked.Code,
+            };
         }
 
         if (peer.PacketBytesMax == 0)
@@ -87,7 +91,8 @@ public static class PathCheck
             yield return Lost(
                 $"UDP {ports.Vxlan} from {peer.Name}, which carries the containers' packets,",
                 "here",
-                $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT", isHere: true);
+                $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT",
+                isHere: true) with { Code = DataPathProblems.VxlanBlocked.Code };
         }
 
         if (paths.VxlanOut == false)
@@ -95,7 +100,8 @@ public static class PathCheck
             yield return Lost(
                 $"UDP {ports.Vxlan} from this host, which carries the containers' packets,",
                 $"at {peer.Name}",
-                $"iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT", isHere: false);
+                $"iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT",
+                isHere: false) with { Code = DataPathProblems.VxlanBlocked.Code };
         }
     }
 

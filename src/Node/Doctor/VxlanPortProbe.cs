@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using MeshNet.Actors.Diagnosis;
+using MeshNet.Linux.Diagnosis;
 using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Doctor;
@@ -43,12 +44,9 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
     /// <summary>Sends a probe packet on a UDP socket and returns the socket error.</summary>
     public static SocketError Send(Socket socket, IPEndPoint to, ulong trial)
     {
-        Span<byte> payload = stackalloc byte[PayloadBytes];
-        payload.Clear();
-        BinaryPrimitives.WriteUInt64BigEndian(payload[VxlanHeaderBytes..], trial);
         try
         {
-            socket.SendTo(payload, to);
+            socket.SendTo(ProbePackets.Payload(trial), to);
             return SocketError.Success;
         }
         catch (SocketException refusal)

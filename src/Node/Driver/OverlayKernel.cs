@@ -14,14 +14,16 @@ namespace MeshNet.Node.Driver;
 /// <param name="host">Owned and disposed by this object.</param>
 /// <param name="settings">Settings shared by all overlays.</param>
 /// <param name="warn">Called, from any thread, with errors that occur after an operation has returned.</param>
-public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Action<string> warn) : IOverlayKernel, IDisposable
+public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Action<Problem> warn) : IOverlayKernel, IDisposable
 {
     private readonly UnderlayTable _guard = new(host, settings.UdpPort, Path.Combine(Path.GetDirectoryName(host.NamespaceDirectory)!, "vxlan-table"));
     private readonly ConcurrentDictionary<NetworkId, OverlayNetwork> _networks = new();
     private Action<NetworkId>? _changed;
     private DirectWatch? _direct;
 
-    public ImmutableSortedSet<NetworkId> List() => [.. host.ListNetworks().Where(IsNetworkId).Select(NetworkId.Parse)];
+    public ImmutableSortedSet<NetworkId> List() => List(host);
+
+    internal static ImmutableSortedSet<NetworkId> List(OverlayHost overlays) => [.. overlays.ListNetworks().Where(IsNetworkId).Select(NetworkId.Parse)];
 
     public KernelResult Reconcile(OverlayPlan plan) => Try(KernelObject.Overlay, plan.Name, result =>
     {
@@ -63,7 +65,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         else
         {
             _ = Ipv6Enabler.Run(processId, Attach, reason => warn(
-                $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name} lost IPv6 while starting: {reason}; restart it"));
+                DriverProblems.Ipv6Lost.Raise(plan.Name, $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name}", "IPv6", reason)));
         }
 
         void Attach()

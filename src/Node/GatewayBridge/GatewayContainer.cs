@@ -1,3 +1,4 @@
+using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
@@ -54,7 +55,7 @@ internal static class GatewayContainer
             _ = Ipv6Enabler.Run(
                 lease.ProcessId,
                 () => ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName),
-                reason => devices.Warn($"container {ShortId(lease)} lost IPv6 egress while starting: {reason}; restart it"));
+                reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(ShortId(lease), $"container {ShortId(lease)}", "IPv6 egress", reason)));
         }
         else if (ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName))
         {

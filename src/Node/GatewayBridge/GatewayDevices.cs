@@ -9,7 +9,7 @@ namespace MeshNet.Node.GatewayBridge;
 internal sealed class GatewayDevices(GatewayHost host)
 {
     /// <inheritdoc cref="GatewayHost.Warn"/>
-    public Action<string> Warn => host.Warn;
+    public Action<Problem> Warn => host.Warn;
 
     private LinkOperations Links => host.Netlink.Links;
 

@@ -19,7 +19,7 @@ public sealed class GatewayHost(NetworkNamespace hostNamespace, IptablesCommand 
     public string Directory { get; } = directory;
 
     /// <summary>Called, from any thread, with errors that occur after an operation has returned.</summary>
-    public Action<string> Warn { get; init; } = _ => { };
+    public Action<Problem> Warn { get; init; } = _ => { };
 
     /// <summary>Opens the calling thread's network namespace as the host.</summary>
     /// <param name="runDirectory">Such as /run/meshnet.</param>

@@ -1,5 +1,6 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
+using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
@@ -50,8 +51,9 @@ public static class ProblemRegistry
             DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),
         new("Network options", [OptionProblems.Unchecked]),
+        new("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.WireGuardBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
-        new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink]),
+        new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
         new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
         new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict]),
         new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),

@@ -17,6 +17,7 @@ using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
 using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.Health;
 using MeshNet.Node.HostSubnets;
 using MeshNet.Node.Ingress;
 using MeshNet.Node.Trace;
@@ -65,7 +66,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         return new UnderlayRegistration(this, events);
     }
 
-    public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, DisposeStack opened)
+    public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened)
     {
         IPEndPoint listen = Listen(underlay.Address);
         int inboundMax = Math.Min(_current.Packets.InboundMax, DescriptorBudget.Current.GossipConnections);
@@ -107,6 +108,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);
+
+    public IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened) => opened.Add(new DataPathProbe(OverlayHosts.Open(_current), own, _current.VxlanPort));
 
     public async Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation)
     {

@@ -30,10 +30,13 @@ public interface IMeshAdapters
     /// <param name="warn">Receives warnings for the operator, on any thread.</param>
     /// <exception cref="Transport.PortException">A port is in use.</exception>
     /// <exception cref="IOException">A kernel call failed; the message says which.</exception>
-    MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, DisposeStack opened);
+    MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened);
 
     /// <summary>Probes the VXLAN port of other hosts.</summary>
     IPortProbe Probe(Func<IPAddress> own);
+
+    /// <summary>Opens the adapter of the continuous probes, and registers it for disposal.</summary>
+    IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened);
 
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>

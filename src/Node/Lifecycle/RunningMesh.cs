@@ -141,7 +141,7 @@ public sealed class RunningMesh : IAsyncDisposable
             underlay = underlay.Narrowed(narrow);
         }
 
-        MeshNodeAdapters adapters = context.Adapters.Open(underlay, context.Store, text => context.System.EventStream.Publish(new Notice(text)), opened);
+        MeshNodeAdapters adapters = context.Adapters.Open(underlay, context.Store, notice => context.System.EventStream.Publish(new Notice(notice)), opened);
         cancellation.ThrowIfCancellationRequested();
         StartedIdentity identity = context.Identities.Start(
             context.Machine, 1 + (uint)RandomNumberGenerator.GetInt32(NodeIdentityStore.StepMax));
@@ -156,7 +156,11 @@ public sealed class RunningMesh : IAsyncDisposable
         UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.System));
         Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
         IPortProbe probe = context.Adapters.Probe(() => watch.Current.Own);
-        IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe), $"paths-{life}", opened);
+        IDataPathProbe dataPath = context.Adapters.OpenDataPathProbe(() => watch.Current.Own, opened);
+        DataPathSetup probing = new(identity.Node.Id, parts, dataPath, context.Settings.VxlanPort, context.Settings.Tunnel.Port, new CryptoRandom().NextUInt64());
+        IActorRef dataPaths = Start(context, DataPathActor.Props(probing), $"data-paths-{life}", opened);
+        Start(context, SpoofingActor.Props(parts.Actors.Mesh, dataPath), $"spoofing-{life}", opened);
+        IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe, dataPaths), $"paths-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {

@@ -25,7 +25,7 @@ public sealed class PathActorTests : ActorTestKit
         {
             IActorRef transport = system.ActorOf(PropsFactory.Create(() => new Carrier(_wire, self, address)), $"transport-{address}");
             FakePort port = new(_wire, address);
-            _wire.Nodes[self] = system.ActorOf(PathActor.Props(transport, port), $"paths-{address}");
+            _wire.Nodes[self] = system.ActorOf(PathActor.Props(transport, port, ActorRefs.Nobody), $"paths-{address}");
         }
 
         RunUntilIdle();

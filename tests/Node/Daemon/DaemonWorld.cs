@@ -156,7 +156,7 @@ internal sealed class FakeDisk : IDurableStore
 }
 
 /// <summary>Edges that count what stands open, and fail where the test says.</summary>
-internal sealed class FakeEdges : IMeshAdapters, IPortProbe
+internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
 {
     public static readonly IPEndPoint Own = new(IPAddress.Parse("192.0.2.10"), 7946);
 
@@ -191,7 +191,7 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe
         return new MemoryStream();
     }
 
-    public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<string> warn, DisposeStack opened)
+    public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened)
     {
         foreach (string name in new[] { "sockets", "overlays", "names" })
         {
@@ -215,6 +215,16 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => this;
+
+    public IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened) => this;
+
+    public IProbeListener Listen(ProbeTarget from, ulong probeId) => throw new InvalidOperationException("no network is shared here");
+
+    public void Send(ProbeTarget to, ulong probeId) => throw new InvalidOperationException("no network is shared here");
+
+    public ImmutableArray<NetworkId> Overlays() => [];
+
+    public ImmutableSortedSet<string> SpoofingPorts(NetworkId network) => [];
 
     /// <summary>The hosts that accept connections.</summary>
     public List<IPEndPoint> Answering { get; } = [];

@@ -23,7 +23,7 @@ internal static partial class ProblemsReference
     private static string PageOf(ProblemFeature feature, ProblemType type) => type.Severity == Severity.Notice ? NoticePage : feature.Title switch
     {
         "Host and mesh" or "Keys" or "Daemon" => HostPage,
-        "Conflicts" or "Docker" or "DNS" or "Labels" => ContainerPage,
+        "Conflicts" or "Docker" or "DNS and virtual IPs" or "Labels" or "Containers" => ContainerPage,
         _ => KernelPage,
     };
 
@@ -33,7 +33,7 @@ internal static partial class ProblemsReference
         string severity = type.Severity == Severity.Notice ? "" : $" ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})";
         string message = Placeholder().Replace(type.Message, "…");
         string beginning = Beginning().Match(message).Value;
-        string quoted = message == "…" ? "" : $" `{beginning}{(beginning.Length < message.Length && !beginning.EndsWith('…') ? " …" : "")}`.";
+        string quoted = !message.Any(char.IsLetter) ? "" : $" `{beginning}{(beginning.Length < message.Length && !beginning.EndsWith('…') ? " …" : "")}`.";
         string remedy = type.Remedy.Length == 0 ? "" : $" Command: `{Placeholder().Replace(type.Remedy, name => name.Groups["name"].Value.ToUpperInvariant())}`";
         return $"**{type.Code}**{severity}:{quoted} {InstalledPage().Replace(type.Help, page => $"[{page.Groups["name"].Value}](../{page.Groups["path"]})")}{remedy}";
     }
