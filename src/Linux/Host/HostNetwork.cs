@@ -17,6 +17,7 @@ public sealed class HostNetwork(RoutingNetlink netlink)
     public IReadOnlyList<HostAddress> ListAddresses()
     {
         Dictionary<int, Link> links = netlink.Links.List().Where(link => link.IsUp).ToDictionary(link => link.Index);
+        bool hasBond = links.Values.Any(link => link.BondMode is not null);
         return
         [
             .. from address in netlink.Addresses.List()
@@ -25,7 +26,7 @@ public sealed class HostNetwork(RoutingNetlink netlink)
                orderby link.IsLoopback
                select new HostAddress(address.Address, address.PrefixLength, link.Name, link.IsLoopback ? UplinkMtu(address.Address.AddressFamily, links) : link.Mtu)
                {
-                   Mac = link.IsLoopback ? null : link.Mac,
+                   Mac = link.IsLoopback || (hasBond && new LinkStack(link, links.Values).MacRewritingBond is not null) ? null : link.Mac,
                    IsDynamic = address.IsDynamic,
                    IsBridge = link.Kind == "bridge",
                },
@@ -104,7 +105,7 @@ public sealed class HostNetwork(RoutingNetlink netlink)
 /// <param name="Mtu">The interface's MTU, in bytes.</param>
 public sealed record HostAddress(IPAddress Address, int PrefixLength, string LinkName, int Mtu)
 {
-    /// <summary>The interface's MAC; null if it is not Ethernet.</summary>
+    /// <summary>The source MAC of the interface's frames; null if it is not Ethernet, or uses several.</summary>
     public MacAddress? Mac { get; init; }
 
     /// <summary>The address has a lifetime, like those from DHCP and router advertisements.</summary>

@@ -37,6 +37,9 @@ public sealed record Link
     /// <summary>Set for a VXLAN.</summary>
     public VxlanSettings? Vxlan { get; init; }
 
+    /// <summary>Set for a bond: BOND_MODE_* of linux/if_bonding.h.</summary>
+    public byte? BondMode { get; init; }
+
     /// <summary>Set for a bridge port: whether it is blocked from other isolated ports.</summary>
     public bool? IsIsolated { get; init; }
 

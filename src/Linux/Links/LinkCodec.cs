@@ -50,6 +50,10 @@ internal static class LinkCodec
             {
                 link = link with { Vxlan = VxlanCodec.Read(attribute.Nested) };
             }
+            else if (attribute.Type == IFLA_INFO_DATA && link.Kind == "bond")
+            {
+                link = link with { BondMode = ReadBondMode(attribute.Nested) };
+            }
             else if (attribute.Type == IFLA_INFO_SLAVE_KIND)
             {
                 isBridgePort = attribute.AsText() == "bridge";
@@ -60,6 +64,18 @@ internal static class LinkCodec
             }
         }
         return link;
+    }
+
+    private static byte? ReadBondMode(AttributeReader attributes)
+    {
+        foreach (NetlinkAttribute attribute in attributes)
+        {
+            if (attribute.Type == IFLA_BOND_MODE)
+            {
+                return attribute.As<byte>();
+            }
+        }
+        return null;
     }
 
     private static bool? ReadIsolation(AttributeReader attributes)

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Driver;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Routes;
@@ -16,6 +17,12 @@ internal static class SegmentReader
             if (index is null || netlink.Links.Find(index.Value) is not { Mac: { } mac, IsLoopback: false } link)
             {
                 return Segment.None($"this host's underlay address {self.Vtep} is not on an Ethernet interface", hosts.Length);
+            }
+
+            // A host on such a bond announces no MAC, so the links need not be listed otherwise.
+            if (self.Mac is null && new LinkStack(link, netlink.Links.List()).MacRewritingBond is { } bond)
+            {
+                return Segment.None($"{bond.Name} is a balance-tlb or balance-alb bond, which sends from several MACs", hosts.Length);
             }
 
             Dictionary<IPAddress, MacAddress> seen = netlink.Neighbours.List(link.Index)

@@ -46,7 +46,7 @@ public sealed class NetlinkFuzzTests
             writer.Attribute((ushort)random.Next(40), random.Next());
             using (writer.Nested(LinkConstants.IFLA_LINKINFO))
             {
-                writer.Attribute(LinkConstants.IFLA_INFO_KIND, random.Next(2) == 0 ? "vxlan" : "bridge");
+                writer.Attribute(LinkConstants.IFLA_INFO_KIND, random.GetItems(["vxlan", "bridge", "bond"], 1)[0]);
                 using (writer.Nested(LinkConstants.IFLA_INFO_DATA))
                 {
                     writer.Attribute((ushort)random.Next(30), IPAddress.Loopback);
