@@ -5,7 +5,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class InstallationTests : IAsyncLifetime
 {
     private const string Settings = """
-        {"exec-root": "/var/run/elsewhere", "runtimes": {"sandboxed": {"path": "/run/lab/bin/runsc"}}}
+        {"exec-root": "/var/run/elsewhere", "default-address-pools": [{"base": "10.200.0.0/16", "size": 24}], "runtimes": {"sandboxed": {"path": "/run/lab/bin/runsc"}}}
         """;
 
     /// <summary>The lab starts whichever dockerd comes first in the PATH. gVisor is played by runc under its name.</summary>
@@ -23,12 +23,16 @@ public sealed class InstallationTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task A_dockerd_with_its_own_mounts_and_exec_root_gets_mesh_names_and_a_foreign_runtime_is_reported()
+    public async Task A_dockerd_with_its_own_mounts_exec_root_and_address_pools_works_and_a_foreign_runtime_is_reported()
     {
         (LabHost plain, LabHost snap) = (_lab.Hosts[0], _lab.Hosts[1]);
+        _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
         _ = (await _lab.Script("stop", ["2", LabHost.DockerDaemon])).Output;
         _ = (await snap.Exec("sh", "-ec", Install)).Output;
+        _ = (await _lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
         _ = (await _lab.Script("start", ["2", LabHost.DockerDaemon])).Output;
+        await Eventually.Prints("docker_gwbridge moves into the pool", () => snap.Exec("ip", "address", "show", "docker_gwbridge"),
+            text => text.Contains("inet 10.200.", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
         _ = (await plain.CreateNetwork("demo")).Output;
         await plain.RunIdle("far", "--network", "demo");
         await Eventually.Becomes("demo is there", snap.Networks, networks => networks.Contains("demo"));
@@ -38,7 +42,10 @@ public sealed class InstallationTests : IAsyncLifetime
         Assert.StartsWith("/var/run/elsewhere/", sandbox, StringComparison.Ordinal);
         Assert.False((await snap.Exec("nsenter", $"--net={sandbox}", "true")).Ok, "the host is not meant to see the sandbox");
         await Eventually.Prints("a container resolves one on another host", () => snap.In("near", "ping", "-c", "1", "-W", "1", "far"), _ => true);
-        _ = (await snap.Docker("run", "--rm", "--network", "none", "--label", "meshnet.network=demo", "lab", "ping", "-c", "1", "-W", "5", "far")).Output;
+        string labelled = (await snap.Docker(
+            "run", "--rm", "--network", "none", "--label", "meshnet.network=demo", "lab", "sh", "-c", "ping -c 1 -W 5 far && ip address show eth1")).Output;
+        Assert.Contains("inet 10.200.255.2/24", labelled, StringComparison.Ordinal);
+        Assert.Matches(@"inet 10\.200\.\d+\.\d+/24", (await snap.In("near", "ip", "address", "show", "eth1")).Output);
 
         _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
         _ = (await _lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;

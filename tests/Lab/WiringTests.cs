@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace MeshNet.Lab.Tests;
 
 /// <summary>Two hosts that their tests rewire and do not restore.</summary>
@@ -72,8 +74,8 @@ public sealed class WiringTests(RewiredLab rewired) : IClassFixture<RewiredLab>,
         _ = (await Lab.Router("ip", "link", "set", port, "mtu", "1400")).Output;
         try
         {
-            // A veth takes four bytes more than its MTU, for a VLAN tag.
-            await Eventually.Prints("the path is measured", () => Node1.MeshNet("status"), text => text.Contains("1354 in containers", StringComparison.Ordinal), Probed);
+            // In one direction a veth takes four bytes more than its MTU, for a VLAN tag.
+            await Eventually.Prints("the path is measured", () => Node1.MeshNet("status"), text => Regex.IsMatch(text, "135[04] in containers"), Probed);
         }
         finally
         {

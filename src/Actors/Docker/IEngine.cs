@@ -1,3 +1,5 @@
+using MeshNet.Actors.GatewayBridge;
+
 namespace MeshNet.Actors.Docker;
 
 /// <summary>The local Docker Engine: its socket in the daemon, a model in the simulator. All calls except the watch have a timeout.</summary>
@@ -54,6 +56,9 @@ public sealed record EngineDescription(string Version, string RootDirectory)
 
     /// <summary>The program of each configured OCI runtime, by the runtime's name.</summary>
     public ImmutableSortedDictionary<string, string> Runtimes { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <inheritdoc cref="IEngineGateway.ListPoolsAsync"/>
+    public ImmutableArray<AddressPool> AddressPools { get; init; } = [];
 
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 

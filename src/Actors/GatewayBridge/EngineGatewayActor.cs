@@ -18,7 +18,7 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
         : base(settings.Reconciler, mesh: null)
     {
         (_engine, _kernel, _settings) = (engine, kernel, settings);
-        Receive<Found>(found => OnFound(found.Gateway));
+        Receive<Found>(found => OnFound(found.Gateway, found.Pools));
         Receive<Changed>(_ => Find());
         Receive<Failed>(failed => Fail(failed.Object, failed.Reason));
     }
@@ -45,15 +45,17 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
         }
     }
 
-    private void Find() => Await(_engine.FindAsync(), gateway => new Found(gateway), exception => new Failed(KernelObject.Engine, exception.Message));
+    private void Find() => Await(FindAsync(), found => found, exception => new Failed(KernelObject.Engine, exception.Message));
 
-    private void OnFound(EngineGateway? gateway)
+    private async Task<Found> FindAsync() => new(await _engine.FindAsync(), new(await _engine.ListPoolsAsync(), _settings.AutomaticPool));
+
+    private void OnFound(EngineGateway? gateway, GatewayPools pools)
     {
-        string[] flaws = gateway is { IsUnsupportedByEngine: false } ? [.. Flaws(gateway)] : [];
+        string[] flaws = gateway is { IsUnsupportedByEngine: false } ? [.. Flaws(gateway, pools)] : [];
         (_found, _flaws) = (gateway, []);
         if (gateway is null)
         {
-            Create();
+            Create(pools);
         }
         else if (flaws.Length > 0 && gateway is { IsOurs: true, Containers: 0 })
         {
@@ -68,10 +70,10 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
         }
     }
 
-    private void Create()
+    private void Create(GatewayPools pools)
     {
         Block[] taken = [.. Taken(), .. _kernel.Routes()];
-        if (GatewaySubnets.Choose(_settings.EngineSubnet, SubnetKey, GatewaySubnets.ForEngine(), taken, out string refusal) is not { } subnet)
+        if (GatewaySubnets.Choose(_settings.EngineSubnet, SubnetKey, pools.ForEngine(), taken, out string refusal, pools.Kind) is not { } subnet)
         {
             Fail(KernelObject.Bridge, refusal);
             return;
@@ -99,7 +101,7 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
         Context.Parent.Tell(new EngineGatewayChanging(IsInProgress: false));
     }
 
-    private IEnumerable<string> Flaws(EngineGateway gateway)
+    private IEnumerable<string> Flaws(EngineGateway gateway, GatewayPools pools)
     {
         if (!gateway.IsolatesContainers)
         {
@@ -121,21 +123,21 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
             yield return $"its IPv6 subnet is {gateway.Ipv6?.ToString() ?? "missing"}, but {Ipv6SubnetKey} is {ipv6}";
         }
 
-        if (gateway.Subnet is { } subnet && Overlapping(subnet) is { } rival)
+        if (gateway.Subnet is { } subnet && (Overlap(subnet) ?? pools.Flaw(subnet, wasChosen: gateway.IsOurs && _settings.EngineSubnet is null)) is { } flaw)
         {
-            yield return $"its subnet {subnet} overlaps {rival}";
+            yield return flaw;
         }
     }
 
-    private string? Overlapping(Block subnet) =>
+    private string? Overlap(Block subnet) =>
         View!.Networks.Values.FirstOrDefault(network => network.Record.Overlaps(subnet)) is { } network
-            ? $"{string.Join(", ", network.Record.Ipv4Texts)} of network {network.Record.Name}"
-            : _settings.AutomaticPool.Overlaps(subnet) ? $"the pool of automatic subnets, {_settings.AutomaticPool}" : null;
+            ? $"its subnet {subnet} overlaps {string.Join(", ", network.Record.Ipv4Texts)} of network {network.Record.Name}"
+            : null;
 
     private IEnumerable<Block> Taken() =>
-        View!.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All).Append(_settings.AutomaticPool);
+        View!.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All);
 
-    private sealed record Found(EngineGateway? Gateway);
+    private sealed record Found(EngineGateway? Gateway, GatewayPools Pools);
 
     private sealed record Changed;
 

@@ -20,7 +20,7 @@ public sealed class GatewayBridgeActor : ReceiveActor
     {
         _mesh = mesh;
         IActorRef docker = Context.ActorOf(PropsFactory.Create(() => new EngineGatewayActor(engine, kernel, settings)), "engine");
-        _own = Context.ActorOf(PropsFactory.Create(() => new OwnGatewayActor(kernel, settings)), "own");
+        _own = Context.ActorOf(PropsFactory.Create(() => new OwnGatewayActor(engine, kernel, settings)), "own");
 
         Receive<MeshView>(view =>
         {

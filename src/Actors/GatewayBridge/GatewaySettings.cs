@@ -15,7 +15,7 @@ public sealed record GatewaySettings
     /// <summary>Also bounds how long a restarted engine waits for its gateway bridge.</summary>
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Where automatic subnets come from: no gateway bridge may be in it.</summary>
+    /// <summary>Where automatic subnets come from: no gateway bridge may be in it, unless Docker's address pools are.</summary>
     public Block AutomaticPool { get; init; } = new(10u << 24, 8);
 
     /// <summary>The configured subnet of Docker's gateway bridge; null to choose one.</summary>

@@ -37,13 +37,14 @@ internal static class GatewaySubnets
 
     /// <summary>The configured subnet, or the first free candidate; null with a reason if there is none.</summary>
     /// <param name="key">The setting's name, for error messages.</param>
+    /// <param name="kind">What the candidates are, for error messages.</param>
     public static Block? Choose(
-        Block? configured, string key, IEnumerable<Block> candidates, IReadOnlyCollection<Block> taken, out string refusal)
+        Block? configured, string key, IEnumerable<Block> candidates, IReadOnlyCollection<Block> taken, out string refusal, string kind = "private subnet")
     {
         refusal = "";
         if (configured is not { } wanted)
         {
-            refusal = $"this host has no free private subnet: set {key} to a subnet that is free";
+            refusal = $"this host has no free {kind}: set {key} to a subnet that is free";
             return Choose(candidates, taken);
         }
 

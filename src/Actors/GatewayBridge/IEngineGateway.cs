@@ -5,6 +5,9 @@ public interface IEngineGateway
 {
     Task<EngineGateway?> FindAsync();
 
+    /// <summary>The IPv4 entries of <c>default-address-pools</c>; empty if the operator has set none.</summary>
+    Task<ImmutableArray<AddressPool>> ListPoolsAsync();
+
     /// <summary>Makes it: no traffic between its containers, masquerade to the outside.</summary>
     /// <param name="ipv6">Its IPv6 subnet; null: it carries only IPv4.</param>
     Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6);

@@ -15,17 +15,25 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private const string SubnetKey = "meshnet.egress.meshnet-gwbridge-subnet";
     private const string Ipv6SubnetKey = "meshnet.egress.meshnet-gwbridge-ipv6-subnet";
 
+    private readonly IEngineGateway _engine;
     private readonly IGatewayKernel _kernel;
     private readonly GatewaySettings _settings;
     private readonly GatewayLeases _leases = new();
 
     /// <summary>Null while there should be no bridge.</summary>
     private Block? _subnet;
+    private GatewayPools _pools;
 
-    public OwnGatewayActor(IGatewayKernel kernel, GatewaySettings settings)
+    public OwnGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings)
         : base(settings.Reconciler, mesh: null)
     {
-        (_kernel, _settings) = (kernel, settings);
+        (_engine, _kernel, _settings) = (engine, kernel, settings);
+        _pools = new([], settings.AutomaticPool);
+        Receive<PoolsListed>(listed =>
+        {
+            _pools = listed.Pools is { } pools ? new(pools, settings.AutomaticPool) : _pools;
+            Answer(listed.Request, listed.IsBeside, listed.Asker);
+        });
         Receive<ConnectGatewayBridge>(Connect);
         Receive<DisconnectGatewayBridge>(Disconnect);
         Receive<Lingered>(_ => OnLingered());
@@ -88,8 +96,21 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             return;
         }
 
+        IActorRef asker = Sender;
+        if (_subnet is null && _settings.OwnSubnet is null)
+        {
+            // Asked each time the bridge is created, because dockerd may have restarted with other pools. If it does not answer, the last ones apply.
+            Await(_engine.ListPoolsAsync(), pools => new PoolsListed(pools, request, isBeside, asker), _ => new PoolsListed(null, request, isBeside, asker));
+            return;
+        }
+
+        Answer(request, isBeside, asker);
+    }
+
+    private void Answer(ConnectGatewayBridge request, bool isBeside, IActorRef asker)
+    {
         string? refusal = Lease(request, isBeside);
-        Sender.Tell(refusal is null ? Acknowledged.Instance : new Refused(NoEgress + refusal));
+        asker.Tell(refusal is null ? Acknowledged.Instance : new Refused(NoEgress + refusal));
     }
 
     private string? Lease(ConnectGatewayBridge request, bool isBeside)
@@ -159,9 +180,11 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private Block? ChooseSubnet(out string refusal)
     {
         IEnumerable<Block> mesh = View?.Networks.Values.SelectMany(network => network.Record.Ipv4Subnets.All) ?? [];
-        Block[] taken = [.. mesh, _settings.AutomaticPool, .. _kernel.Routes()];
-        return GatewaySubnets.Choose(_settings.OwnSubnet, SubnetKey, GatewaySubnets.ForOurs(), taken, out refusal);
+        Block[] taken = [.. mesh, .. _kernel.Routes()];
+        return GatewaySubnets.Choose(_settings.OwnSubnet, SubnetKey, _pools.ForOurs(), taken, out refusal, _pools.Kind);
     }
 
     private sealed record Lingered;
+
+    private sealed record PoolsListed(ImmutableArray<AddressPool>? Pools, ConnectGatewayBridge Request, bool IsBeside, IActorRef Asker);
 }

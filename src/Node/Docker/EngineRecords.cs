@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.GatewayBridge;
 using ContainerHealth = Docker.DotNet.Models.Health;
 using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
 
@@ -20,6 +21,11 @@ internal static class EngineRecords
     public static EngineDescription From(SystemInfoResponse info) => new(info.ServerVersion ?? "", info.DockerRootDir ?? "")
     {
         Runtimes = Sorted(info.Runtimes?.ToDictionary(runtime => runtime.Key, runtime => runtime.Value?.Path ?? "")),
+        AddressPools =
+        [
+            .. Present(info.DefaultAddressPools)
+                .Select(pool => Block.TryParse(AddressText.Subnet(pool.Base ?? ""), out Block whole) ? new AddressPool(whole, (int)pool.Size) : null).OfType<AddressPool>(),
+        ],
     };
 
     /// <summary>Null for an event that no actor handles.</summary>

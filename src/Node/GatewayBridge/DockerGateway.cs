@@ -27,6 +27,8 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
         return isUnsupportedByEngine ? new(null, true, true, false, 0) { IsUnsupportedByEngine = true } : null;
     }
 
+    public async Task<ImmutableArray<AddressPool>> ListPoolsAsync() => (await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)).AddressPools;
+
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6) => engine.CreateNetworkAsync(
         new NetworksCreateParameters
         {

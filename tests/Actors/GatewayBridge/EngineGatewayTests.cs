@@ -40,6 +40,37 @@ public sealed class EngineGatewayTests : ActorTestKit
         Assert.Empty(Problems);
     }
 
+    [Theory]
+    [InlineData(true, 0, "10.200.1.0/24")]
+    [InlineData(true, 1, "172.18.0.0/16")]
+    [InlineData(false, 0, "172.18.0.0/16")]
+    public void It_moves_into_dockers_address_pools_if_it_is_ours_and_unused(bool isOurs, int containers, string expected)
+    {
+        _engine.Pools.Add(new(Cidr("10.200.0.0/16"), 24));
+        _kernel.HostRoutes.Add(Cidr("10.200.0.0/24"));
+        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, true, isOurs, containers);
+
+        Publish(Mesh);
+        Advance(Settings.ReconcileInterval * 3);
+
+        Assert.Equal(Cidr(expected), _engine.Gateway.Subnet);
+        Assert.Equal(containers, Problems.Count(problem => $"{problem}".Contains("outside of Docker's default-address-pools", StringComparison.Ordinal)));
+        Assert.InRange(_engine.Created.Count, 0, 1);
+    }
+
+    [Fact]
+    public void Full_address_pools_are_named_and_not_left()
+    {
+        _engine.Pools.Add(new(Cidr("192.168.77.0/24"), 25));
+        _kernel.HostRoutes.Add(Cidr("192.168.77.0/24"));
+
+        Publish(Mesh);
+        Advance(Settings.ReconcileInterval * 3);
+
+        Assert.Empty(_engine.Created);
+        Assert.Contains("no free subnet in Docker's default-address-pools (192.168.77.0/24)", $"{Assert.Single(Problems)}", StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Who_needs_it_waits_while_it_is_being_made()
     {

@@ -24,6 +24,12 @@ internal sealed class FakeEngineGateway : IEngineGateway
             : Task.FromResult(Gateway);
     }
 
+    public List<AddressPool> Pools { get; } = [];
+
+    public Task<ImmutableArray<AddressPool>> ListPoolsAsync() => IsAbsent
+        ? Task.FromException<ImmutableArray<AddressPool>>(new InvalidOperationException("no daemon answers on /run/docker.sock"))
+        : Task.FromResult(Pools.ToImmutableArray());
+
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6)
     {
         Created.Add(subnet);

@@ -152,6 +152,7 @@ public sealed class OwnGatewayTests : ActorTestKit
         RunUntilIdle();
         _kernel.Defect = new InvalidOperationException("a defect");
         _actor.Tell(new ConnectGatewayBridge(Mesh.Endpoint(2), Container(2), 102, []), TestActor);
+        RunUntilIdle();
 
         Connect(1, 101);
 

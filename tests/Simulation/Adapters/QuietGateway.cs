@@ -27,6 +27,8 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public Task<EngineGateway?> FindAsync() => Task.FromResult(_gateway);
 
+    public Task<ImmutableArray<AddressPool>> ListPoolsAsync() => Task.FromResult(ImmutableArray<AddressPool>.Empty);
+
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6)
     {
         _gateway = new(subnet, IsolatesContainers: true, Masquerades: true, IsOurs: true, Containers: 0) { Ipv6 = ipv6 };
