@@ -30,7 +30,9 @@ internal sealed class DirectFastPath(OverlayHost host, string name)
 
         Link? overlay = links.FirstOrDefault(link => link.Name == name);
         Link? segment = links.FirstOrDefault(link => link.Name == plan.Direct!.LinkName);
-        Link[] wanted = !isOn || overlay is null || segment is null || IsFiltered(segment) ? [] : [overlay, segment];
+        Link[] wanted = !isOn || overlay is null || segment is null || IsFiltered(segment) || !host.PeerRedirect.IsSafeFrom(segment, host.Netlink.Links)
+            ? []
+            : [overlay, segment];
         if (wanted.Length > 0)
         {
             using DirectTables tables = Fill(plan, overlay!.Index, segment!.Index, result);

@@ -177,7 +177,7 @@ internal static class FastPathProgram
         code.Set(R2, 0);
         code.Call(BpfFunction.ChangeType);
         code.Copy(R1, R7);
-        Redirect(code, BpfFunction.RedirectPeer);
+        Redirect(code, uplinks.UsesVeth ? BpfFunction.Redirect : BpfFunction.RedirectPeer);
         code.Mark("VXLAN");
         flowCache?.Send();
         code.Copy(R1, R7);

@@ -70,6 +70,9 @@ internal readonly record struct FastTarget(int LinkIndex, bool IsClosed = false)
 /// <param name="FlowCache">Null if the VXLAN device does all encapsulation and decapsulation.</param>
 internal readonly record struct FastPathUplinks(int Vxlan, int Direct, FlowCacheLink? FlowCache = null)
 {
+    /// <summary>Delivers by sending on the container's veth, for kernels that do not count what skips it.</summary>
+    public bool UsesVeth { get; init; }
+
     public bool Has(int linkIndex) => linkIndex == Vxlan || linkIndex == Direct || linkIndex == FlowCache?.Port;
 }
 

@@ -112,6 +112,7 @@ internal sealed class FlowCache(OverlayHost host, string network)
         host.Netlink.Addresses.List().FirstOrDefault(own => own.Address.Equals(plan.Source)) is { } address
         && host.Netlink.Links.Find(address.LinkIndex) is { Mac: not null, IsLoopback: false, Kind: not "dummy" } link
         && host.Namespace.Run(() => TcxHook.IsUsable(link.Index)) && !host.Netlink.Clsact.HasFilters(link.Index)
+        && host.PeerRedirect.IsSafeFrom(link, host.Netlink.Links)
             ? link
             : null;
 

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.Direct;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
@@ -11,7 +12,7 @@ namespace MeshNet.Linux.FastPath;
 /// The eBPF fast path: programs on an overlay's bridge ports that forward known traffic without the bridge. The links hold them, so they outlive the daemon and
 /// are removed with the overlay. Without a program or an entry a packet takes the bridge, so a failure here drops nothing.
 /// </summary>
-internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink netlink, ILinkHook? hook = null) : IDisposable
+internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink netlink, ILinkHook? hook = null, PeerRedirect? redirect = null) : IDisposable
 {
     private ILinkHook? _hook = hook;
     private FastPathTables? _tables;
@@ -181,13 +182,16 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the overlay's namespace.</summary>
     private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink, link.Index);
 
-    private static FastPathUplinks Uplinks(Link[] ends)
+    private FastPathUplinks Uplinks(Link[] ends)
     {
         Link vxlan = ends.First(link => link.Name == OverlayNames.Vxlan);
         return new(
             vxlan.Index,
             ends.FirstOrDefault(link => link.Name == OverlayNames.DirectPort)?.Index ?? 0,
-            ends[0] is { Name: OverlayNames.FlowCachePort, PeerIndex: { } hostEnd } && vxlan.Vxlan is { } settings ? new(ends[0].Index, hostEnd, settings.Vni) : null);
+            ends[0] is { Name: OverlayNames.FlowCachePort, PeerIndex: { } hostEnd } && vxlan.Vxlan is { } settings ? new(ends[0].Index, hostEnd, settings.Vni) : null)
+        {
+            UsesVeth = !(redirect ?? PeerRedirect.OfThisKernel).IsCounted,
+        };
     }
 
     /// <summary>The uplinks and the containers' links. What the host sends as a gateway takes the bridge.</summary>

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.WireGuard;
 
@@ -31,6 +32,8 @@ public sealed class OverlayHost : IDisposable
 
     /// <summary>The underlay of encrypted overlays.</summary>
     public TunnelEnd Tunnel { get; }
+
+    internal PeerRedirect PeerRedirect { get; set; } = PeerRedirect.OfThisKernel;
 
     /// <summary>The host that the calling thread is on.</summary>
     public static OverlayHost OpenCurrent() => new(NetworkNamespace.OpenCurrent());

@@ -25,6 +25,8 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     private readonly Lock _lock = new();
     private OverlayNamespace? _inside;
 
+    internal TimeProvider Clock { get; set; } = TimeProvider.System;
+
     /// <summary>Why this host can have no encrypted overlay, with what to do about it; null when it can.</summary>
     /// <remarks>An existing device keeps working even if the program that created it is uninstalled.</remarks>
     public string? FindError()
@@ -68,7 +70,15 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
 
             try
             {
-                WireGuardSecret own = Configure(inside, plan, result);
+                Link device = inside.Netlink.Links.Get(deviceName);
+                ClockWatch clock = new(device.Alias, Clock.GetUtcNow(), Clock.GetElapsedTime(0));
+                WireGuardSecret own = Configure(inside, plan with { RotatesKey = plan.RotatesKey || clock.WasSteppedBack }, result);
+                if (clock.NewAlias is { } alias)
+                {
+                    inside.Netlink.Links.Set(device.Index, new LinkChange { Alias = alias });
+                    result.Edited(clock.WasSteppedBack ? "replaced the key, because peers refuse its handshakes after the clock was stepped back" : null);
+                }
+
                 Address(inside, plan, result);
                 return own.ToPublic();
             }
@@ -156,7 +166,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
         WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
-        for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, TimeProvider.System.GetUtcNow()) is { IsEmpty: false } change; attempt++)
+        for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, Clock.GetUtcNow()) is { IsEmpty: false } change; attempt++)
         {
             // A change is not atomic, and a half-configured peer would black-hole traffic, so verify it. A peer may also roam meanwhile.
             if (attempt > AttemptsMax)

@@ -17,7 +17,7 @@ public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray
 
         string Error(NodeRecord host, int index) =>
             segment.Detours[index].Length > 0 ? segment.Detours[index]
-            : host.Mac is null ? "it has not announced its MAC: it runs an earlier version, or its underlay is not Ethernet"
+            : host.Mac is null ? "it has not announced its MAC: it runs an earlier version, or its underlay is not Ethernet or is a balance-tlb or -alb bond"
             : own;
     }
 

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.FastPath;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
@@ -72,6 +73,54 @@ public sealed class FastPathTests : IDisposable
         using OverlayFastPath last = new(receiver, links, links.Clsact);
         Assert.Equal<string>(["took 2 links off the fast path"], last.Ensure(Plan(1) with { HasFastPath = false }).Edits);
         Assert.Equal(Pings, PacketsOverBridge());
+    }
+
+    /// <summary>Older kernels derive what a veth has received from what its peer has sent.</summary>
+    [PrivilegedFact]
+    public void The_statistics_of_a_container_count_what_it_delivers_on_older_kernels_too()
+    {
+        Attach();
+        long received = Packets(_lab.Containers[1].Execute("ip", "-j", "-s", "link", "show", "eth0"), "rx");
+        Assert.Equal(0, PacketsOverBridge());
+        Assert.InRange(Packets(_lab.Containers[1].Execute("ip", "-j", "-s", "link", "show", "eth0"), "rx") - received, Pings, 2 * Pings);
+
+        Apply(1, Plan(1) with { HasFastPath = false });
+        using NetworkNamespace hidden = Hidden(1);
+        using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
+        using OverlayFastPath old = new(hidden, netlink, netlink.Clsact, new PeerRedirect(new(6, 1, 0)));
+        old.Ensure(Plan(1));
+        long sent = Packets(_lab.ExecuteHidden(1, "ip", "-j", "-s", "link", "show", TwoHosts.Local(1).Name), "tx");
+
+        Assert.Equal(0, PacketsOverBridge());
+        Assert.InRange(Packets(_lab.ExecuteHidden(1, "ip", "-j", "-s", "link", "show", TwoHosts.Local(1).Name), "tx") - sent, Pings, 2 * Pings);
+
+        static long Packets(string link, string direction) => (long)System.Text.Json.Nodes.JsonNode.Parse(link)![0]!["stats64"]![direction]!["packets"]!;
+    }
+
+    [TcxFact]
+    public void Before_linux_6_15_it_stays_off_a_bridged_underlay()
+    {
+        _lab.Hosts[1].Execute("sh", "-ec", $"""
+            ip link add br-ex up type bridge; ip link set under master br-ex
+            ip address del {_lab.Vtep(1)}/24 dev under; ip address add {_lab.Vtep(1)}/24 dev br-ex
+            """);
+        Array.ForEach([0, 1], side => _lab.Overlays[side].PeerRedirect = new(new(6, 15)));
+        Attach();
+        Assert.True(HasProgram(1, "br-ex"));
+
+        Array.ForEach([0, 1], side => _lab.Overlays[side].PeerRedirect = new(new(6, 14, 9)));
+        Array.ForEach([0, 1], side => Apply(side, Plan(side)));
+
+        Assert.False(HasProgram(1, "br-ex"));
+        Assert.True(HasProgram(0, "under"));
+        Assert.Equal(0, PacketsOverBridge());
+
+        bool HasProgram(int side, string link)
+        {
+            OverlayHost host = _lab.Overlays[side];
+            using BpfProgram? program = host.Namespace.Run(() => TcxHook.Ingress.Find(host.Netlink.Links.Get(link).Index, _ => true));
+            return program is not null;
+        }
     }
 
     [PrivilegedFact]
@@ -175,7 +224,7 @@ public sealed class FastPathTests : IDisposable
         int vxlan = Port(side, OverlayNames.Vxlan);
         FlowCacheLink? flowCache = _lab.Hosts[side].Netlink.Links.Find("mnx00000000000d") is { } end ? new(end.PeerIndex!.Value, end.Index, Plan(side).Vni) : null;
         FastPathTables? tables = null;
-        AtHook(side, hook => tables = FastPathTables.Adopt(hook, new(vxlan, Direct: 0, flowCache)));
+        AtHook(side, hook => tables = FastPathTables.Adopt(hook, new(vxlan, Direct: 0, flowCache) { UsesVeth = !PeerRedirect.OfThisKernel.IsCounted }));
         return tables!;
     }
 

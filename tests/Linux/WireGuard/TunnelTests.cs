@@ -77,6 +77,28 @@ public sealed class TunnelTests
 
     [WireGuardTheory]
     [ClassData(typeof(Backends))]
+    public void A_clock_that_is_stepped_back_gives_one_new_key_even_if_no_daemon_ran(string backend)
+    {
+        using TwoHosts lab = new(wireGuard: Backends.Open(backend));
+        WireGuardKey first = Join(lab)[0];
+        Assert.Equal(first, KeyAt(TimeSpan.FromSeconds(-2)));
+        Assert.Equal(first, KeyAt(TimeSpan.FromHours(2)));
+
+        WireGuardKey second = KeyAt(TimeSpan.FromHours(1));
+
+        Assert.NotEqual(first, second);
+        Assert.Equal(second, KeyAt(TimeSpan.FromHours(1)));
+
+        WireGuardKey KeyAt(TimeSpan ahead)
+        {
+            using OverlayHost restarted = lab.OpenHost(0);
+            restarted.Tunnel.Clock = new ShiftedClock(ahead);
+            return restarted.Tunnel.Ensure(Plan(lab, 0) with { KeepsUnknown = true }).Key;
+        }
+    }
+
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
     public void What_comes_in_clear_reaches_no_container(string backend)
     {
         using TwoHosts lab = new(wireGuard: Backends.Open(backend));
@@ -237,6 +259,11 @@ public sealed class TunnelTests
 
     private static void Inside(TwoHosts lab, params string[] command) =>
         lab.Hosts[0].Execute("nsenter", [$"--net={lab.HiddenDirectory(0)}/{TunnelEnd.Device}", .. command]);
+}
+
+internal sealed class ShiftedClock(TimeSpan ahead) : TimeProvider
+{
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + ahead;
 }
 
 internal static class TunnelEnds
