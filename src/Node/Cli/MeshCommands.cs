@@ -10,7 +10,7 @@ public static class MeshCommands
 
     private static Option<string> Advertise() => new("--advertise")
     {
-        Description = "The address at which other hosts reach this one; default: the source address of the default route",
+        Description = "The address at which other hosts reach this one, or its interface or subnet; default: the source address of the default route",
         DefaultValueFactory = _ => "",
     };
 

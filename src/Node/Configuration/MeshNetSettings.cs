@@ -3,6 +3,7 @@ using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Node.Logging;
 using MeshNet.Node.Transport;
+using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 
@@ -13,6 +14,12 @@ public sealed record MeshNetSettings
 {
     /// <summary>Where other nodes reach this one; null: chosen by route.</summary>
     public required IPAddress? Advertise { get; init; }
+
+    /// <summary>Set instead of <see cref="Advertise"/> if the setting is an interface or a subnet.</summary>
+    public AddressPattern? AdvertisePattern { get; init; }
+
+    /// <summary>Null if this host does not look for its mesh by itself.</summary>
+    public BootstrapSettings? Bootstrap { get; init; }
 
     /// <summary>The public address of a host behind 1:1 NAT; else null.</summary>
     public required IPAddress? AdvertiseExternal { get; init; }

@@ -1,5 +1,6 @@
 using MeshNet.Hocon;
 using MeshNet.Node.Logging;
+using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 
@@ -76,10 +77,12 @@ public static class SettingsLoader
             throw root.RefuseBeside("vxlan-port", "different from", "gossip-port");
         }
 
-        IPAddress? advertise = root.Address("advertise");
+        (IPAddress? advertise, AddressPattern? pattern) = ReadAdvertise(root);
         return new()
         {
             Advertise = advertise,
+            AdvertisePattern = pattern,
+            Bootstrap = BootstrapSection.Read(root.Section("bootstrap")),
             AdvertiseExternal = ReadExternal(root),
             GossipPort = gossipPort,
             VxlanPort = vxlanPort,
@@ -102,6 +105,14 @@ public static class SettingsLoader
             Admin = root.Section("admin").Flag("enabled"),
         };
     }
+
+    private static (IPAddress? Address, AddressPattern? Pattern) ReadAdvertise(SettingsReader root) => root.Text("advertise").Trim() switch
+    {
+        "" => (null, null),
+        string text when AddressText.Address(text) is { } address => (address, null),
+        string text when AddressPattern.Parse(text) is { } pattern => (null, pattern with { Origin = root.OriginOf("advertise").ToString() }),
+        string text => throw root.Refuse("advertise", $"an IPv4 or IPv6 address, an interface, a subnet in CIDR notation, or nothing{AddressText.Hint(text)}"),
+    };
 
     private static IPAddress? ReadExternal(SettingsReader root) =>
         root.Address("advertise-external") is not { } external ? null

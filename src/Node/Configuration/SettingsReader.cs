@@ -47,6 +47,8 @@ internal sealed class SettingsReader
     public string Renamed(string key, string former) =>
         (SettingsLoader.IsDefault(_config.GetValue(Path(key))!), SettingsLoader.IsDefault(_config.GetValue(Path(former))!)) is (true, false) ? former : key;
 
+    public IEnumerable<string> Texts(string key) => _config.GetStringList(Path(key));
+
     public bool Flag(string key) => _config.GetBoolean(Path(key));
 
     public int Number(string key, int min, int max)

@@ -6,7 +6,7 @@ namespace MeshNet.Node.Contracts;
 public sealed record InitRequest(string Advertise = "");
 
 /// <param name="Token">From <c>meshnet token</c> on a host of the mesh.</param>
-/// <param name="Address">Any member's address, with or without a port.</param>
+/// <param name="Address">Names or addresses of members, with or without a port, separated by white space or commas.</param>
 /// <param name="Replace">The name or id of this machine's former member, which is removed and asserted off; or empty.</param>
 public sealed record JoinCommand(string Token, string Address, string Advertise = "", string Replace = "");
 

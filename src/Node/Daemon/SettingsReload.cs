@@ -91,6 +91,7 @@ public sealed class SettingsReload(
         {
             LogLevel = loaded.Settings.LogLevel,
             Advertise = waiting.Contains(Advertise) ? started.Settings.Advertise : loaded.Settings.Advertise,
+            AdvertisePattern = waiting.Contains(Advertise) ? started.Settings.AdvertisePattern : loaded.Settings.AdvertisePattern,
             UnderlayMtu = loaded.Settings.UnderlayMtu,
             Dns = started.Settings.Dns with { Upstreams = loaded.Settings.Dns.Upstreams },
         };

@@ -7,6 +7,7 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
 using MeshNet.Node.Underlay;
+using MeshNet.Protocol.Bootstrap;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
@@ -26,6 +27,7 @@ public static class ProblemRegistry
             MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
             EpochProblems.AssertedOff,
         ]),
+        new("Bootstrap", [.. BootstrapProblems.Waiting, BootstrapProblems.NoSeedInMesh, BootstrapProblems.SecretExposed]),
         new("Underlay",
         [
             UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing, UnderlayProblems.Unreadable, UnderlayProblems.NotStored, UnderlayProblems.Unwatched,
@@ -66,6 +68,8 @@ public static class ProblemRegistry
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, KeyProblems.LeftOut]),
         new(MeshProblems.StoreUnwritable, RefusedByMesh),
         new(KeyProblems.LeftOut, [MemberProblems.Unreachable]),
+        // Its remedy, init, would found the second mesh that the bootstrap waits to avoid.
+        .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
         // After a boot the containers are gone, which only Docker can confirm.
         new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing]),
     ];

@@ -68,7 +68,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
 
     public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened)
     {
-        IPEndPoint listen = Listen(underlay.Address);
+        IPEndPoint listen = Listen(_current, underlay.Address);
         int inboundMax = Math.Min(_current.Packets.InboundMax, DescriptorBudget.Current.GossipConnections);
         SocketPacketNetwork network = opened.Add(new SocketPacketNetwork(_current.Packets with { Listen = listen, InboundMax = inboundMax }));
         _listen = listen;
@@ -196,9 +196,9 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     }
 
     /// <summary>The wildcard address of the advertised address's family, unless the settings name an address.</summary>
-    private IPEndPoint Listen(IPEndPoint reached)
+    public static IPEndPoint Listen(MeshNetSettings current, IPEndPoint reached)
     {
-        IPAddress listen = _current.Packets.Listen.Address;
+        IPAddress listen = current.Packets.Listen.Address;
         if (listen.AddressFamily != reached.AddressFamily)
         {
             bool isAny = listen.Equals(IPAddress.Any) || listen.Equals(IPAddress.IPv6Any);

@@ -1,8 +1,10 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Akka.Event;
 using MeshNet.Actors.Identity;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Api;
+using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Transport;
@@ -14,6 +16,9 @@ namespace MeshNet.Node.Lifecycle;
 /// <summary>Creates or joins a mesh. A failed or interrupted attempt is rolled back completely.</summary>
 internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 {
+    /// <summary>A join tries no further contact after this long, so that it ends before the command line's timeout.</summary>
+    private static readonly TimeSpan s_furtherContacts = TimeSpan.FromSeconds(45);
+
     private readonly ILoggingAdapter _log = context.System.Log;
 
     private volatile bool _isEntering;
@@ -28,21 +33,55 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     {
         RefuseInside();
         UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact: null);
-        await BecomeAsync(NewToken(), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
+        ClusterSecret? secret = await BootstrapSecretAsync(interrupted).ConfigureAwait(false);
+        await BecomeAsync(NewToken(secret), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
         return underlay.ChoiceNote;
     }
 
-    /// <returns>This host's former id, if the mesh had removed it; otherwise empty.</returns>
-    public async Task<string> JoinAsync(JoinCommand command, CancellationToken interrupted)
+    /// <summary>Founds the mesh that the seeds have agreed on.</summary>
+    /// <param name="route">A seed's address, whose route decides which address this host advertises.</param>
+    public Task FoundAsync(ClusterSecret secret, IPAddress? route, CancellationToken interrupted) =>
+        BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), founds: true, () => SettleAsync(interrupted), interrupted);
+
+    /// <returns>This host's former id, if the mesh had removed it; otherwise empty. Null if it is in that mesh already.</returns>
+    public async Task<string?> JoinAsync(JoinCommand command, CancellationToken interrupted)
     {
         JoinToken token = ParseToken(command.Token);
-        IPEndPoint contact = ParseContact(command.Address);
-        UnderlayLink underlay = context.Adapters.FindUnderlay(command.Advertise, contact.Address);
-        string former = await ForgetIfRemovedAsync(interrupted).ConfigureAwait(false);
-        RefuseInside();
-        await BecomeAsync(token, command.Advertise, underlay, founds: false, () => MeetAsync(contact, interrupted), interrupted)
-            .ConfigureAwait(false);
-        return former;
+        ImmutableArray<SeedName> names = JoinContacts.Parse(command.Address);
+        if (presence.Inside is { } mesh && await presence.GossipAsync(interrupted).ConfigureAwait(false) is { Removed: false } gossip)
+        {
+            if (gossip.Quarantine is null && mesh.Identity.Node.Cluster == token.Cluster)
+            {
+                return null;
+            }
+
+            RefuseInside();
+        }
+
+        IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted).ConfigureAwait(false);
+        return await JoinAnyAsync(token, contacts, command.Advertise, interrupted).ConfigureAwait(false);
+    }
+
+    private async Task<string> JoinAnyAsync(JoinToken token, IPEndPoint[] contacts, string advertise, CancellationToken interrupted)
+    {
+        long began = Stopwatch.GetTimestamp();
+        string former = "";
+        for (int next = 0; ; next++)
+        {
+            IPEndPoint contact = contacts[next];
+            UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact.Address);
+            former += await ForgetIfRemovedAsync(interrupted).ConfigureAwait(false);
+            RefuseInside();
+            try
+            {
+                await BecomeAsync(token, advertise, underlay, founds: false, () => MeetAsync(contact, interrupted), interrupted).ConfigureAwait(false);
+                return former;
+            }
+            catch (ControlException failed) when (next + 1 < contacts.Length && Stopwatch.GetElapsedTime(began) < s_furtherContacts && !interrupted.IsCancellationRequested)
+            {
+                _log.Warning("the join through {0} failed, so {1} is tried: {2}", contact, contacts[next + 1], failed.Message);
+            }
+        }
     }
 
     private void RefuseInside()
@@ -79,7 +118,8 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
                 presence.Erase();
             }
 
-            presence.Rows.Begin(advertise, founds, underlay.Last);
+            // Earlier versions read only an address here.
+            presence.Rows.Begin(AddressPattern.Parse(advertise) is null ? advertise : underlay.Own.ToString(), founds, underlay.Last);
             NodeId id = new(new CryptoRandom().NextUInt128());
             context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));
             await presence.EnterAsync(interrupted).ConfigureAwait(false);
@@ -178,9 +218,23 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         }
     }
 
-    private static JoinToken NewToken() => new(
+    /// <summary>With bootstrap settings, an init uses their secret, so that the waiting hosts join it.</summary>
+    private async Task<ClusterSecret?> BootstrapSecretAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return context.Settings.Bootstrap is { } bootstrap ? (await SecretFile.ReadAsync(bootstrap, cancellation).ConfigureAwait(false)).Shared : null;
+        }
+        catch (FormatException unusable)
+        {
+            throw ControlException.Conflict($"{unusable.Message}; correct it, or remove the bootstrap settings and restart the daemon");
+        }
+    }
+
+    /// <summary>The id is always random, and every key derives from it, so two meshes with one secret cannot read each other.</summary>
+    private static JoinToken NewToken(ClusterSecret? secret) => new(
         new ClusterId(new CryptoRandom().NextUInt128()),
-        new ClusterSecret(RandomNumberGenerator.GetBytes(ClusterSecret.Length)));
+        secret ?? new ClusterSecret(RandomNumberGenerator.GetBytes(ClusterSecret.Length)));
 
     private static JoinToken ParseToken(string text)
     {
@@ -192,15 +246,5 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         {
             throw ControlException.BadRequest(error.Message);
         }
-    }
-
-    private IPEndPoint ParseContact(string text)
-    {
-        if (AddressText.EndPoint(text) is not { } contact)
-        {
-            throw ControlException.BadRequest($"'{text}' is not an IP address: give the address of a member, with or without a port{AddressText.Hint(text)}");
-        }
-
-        return contact.Port == 0 ? new IPEndPoint(contact.Address, context.Settings.GossipPort) : contact;
     }
 }

@@ -7,6 +7,7 @@ using MeshNet.Actors.Plugin;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
+using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Mesh;
 
@@ -50,7 +51,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
 
         if (context.Identities.Read() is null)
         {
-            _log.Info("this host is not in a mesh: run 'meshnet init' or 'meshnet join'");
+            _log.Info("this host is not in a mesh: {0}", context.Settings.Bootstrap is null ? "run 'meshnet init' or 'meshnet join'" : "it has seeds to look for one");
             plugin.Tell(MeshAbsent.Instance);
         }
         else
@@ -73,6 +74,11 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     /// <summary>Stops the actors and erases all state after a leave. Crash-safe: the next start finishes the job.</summary>
     public async Task ForgetAsync()
     {
+        if (context.Settings.Bootstrap is not null)
+        {
+            new BootstrapRows(context.Store).MarkLeft();
+        }
+
         Rows.MarkErasable();
         await StopAsync().ConfigureAwait(false);
         Erase();

@@ -8,6 +8,7 @@ using MeshNet.Actors.Tunnel;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
+using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
@@ -28,7 +29,7 @@ namespace MeshNet.Node.Lifecycle;
 /// Implements the management API's operations. Init, join and leave run one at a time; one that fails, is interrupted or times out is rolled back, so that the next
 /// starts from a clean host.
 /// </summary>
-public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
+public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 {
     private readonly DaemonContext _context;
     private readonly VitalSigns _vitals = new();
@@ -38,6 +39,7 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     private readonly NodeRemoval _removal;
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
+    private BootstrapService? _bootstrap;
 
     public NodeDaemon(DaemonContext context, IActorRef plugin)
     {
@@ -54,7 +56,11 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     public IMeshHosts Hosts { get; }
 
     /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
-    public Task ResumeAsync() => _presence.ResumeAsync(_ending.Token);
+    public async Task ResumeAsync()
+    {
+        await _presence.ResumeAsync(_ending.Token).ConfigureAwait(false);
+        _bootstrap = _context.Settings.Bootstrap is { } settings ? new(_context, settings, _presence, this, _removal) : null;
+    }
 
     public async Task<StatusReport> StatusAsync(CancellationToken cancellation) => (await FiguresAsync(cancellation).ConfigureAwait(false)).Status;
 
@@ -91,13 +97,19 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         return note.Length == 0 ? line : $"{line}\n# {note}";
     }, cancellation);
 
-    public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => ChangeAsync(async interrupted =>
+    public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => ChangeAsync(interrupted => JoinNowAsync(command, interrupted), cancellation);
+
+    private async Task<string> JoinNowAsync(JoinCommand command, CancellationToken interrupted)
     {
-        string former = await _entry.JoinAsync(command, interrupted).ConfigureAwait(false);
+        if (await _entry.JoinAsync(command, interrupted).ConfigureAwait(false) is not { } former)
+        {
+            return $"already joined: this host is in mesh {_presence.Mesh().Identity.Node.Cluster.ToShortString()}, and nothing was changed";
+        }
+
         string joined = await JoinedAsync().ConfigureAwait(false);
         ImmutableArray<string> replaced = [.. new[] { command.Replace, former }.Where(node => node.Length > 0)];
         return replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
-    }, cancellation);
+    }
 
     /// <summary>The join is committed by now, so the result reports success even if the member query fails.</summary>
     private async Task<string> JoinedAsync()
@@ -241,6 +253,11 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
     public async Task EndChangesAsync()
     {
         await _ending.CancelAsync().ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _bootstrap, null) is { } bootstrap)
+        {
+            await bootstrap.DisposeAsync().ConfigureAwait(false);
+        }
+
         await _changing.WaitAsync().ConfigureAwait(false);
         _changing.Release();
     }
@@ -253,6 +270,30 @@ public sealed class NodeDaemon : IMeshControl, IAsyncDisposable
         _changing.Dispose();
         _ending.Dispose();
     }
+
+    Task IBootstrapSteps.ListenAsync(Action listen, CancellationToken cancellation) => WhileOutsideAsync(
+        _ =>
+        {
+            listen();
+            return Task.CompletedTask;
+        },
+        cancellation);
+
+    Task IBootstrapSteps.FoundAsync(ClusterSecret secret, IPAddress? route, CancellationToken cancellation) =>
+        WhileOutsideAsync(interrupted => _entry.FoundAsync(secret, route, interrupted), cancellation);
+
+    Task IBootstrapSteps.EnterAsync(JoinCommand command, CancellationToken cancellation) =>
+        WhileOutsideAsync(interrupted => JoinNowAsync(command, interrupted), cancellation);
+
+    private Task<string> WhileOutsideAsync(Func<CancellationToken, Task> step, CancellationToken cancellation) => ChangeAsync(async interrupted =>
+    {
+        if (_presence.Inside is null && !new BootstrapRows(_context.Store).HasLeft)
+        {
+            await step(interrupted).ConfigureAwait(false);
+        }
+
+        return "";
+    }, cancellation);
 
     /// <summary>Runs changes one at a time.</summary>
     private async Task<string> ChangeAsync(Func<CancellationToken, Task<string>> change, CancellationToken cancellation)

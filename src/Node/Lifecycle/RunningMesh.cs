@@ -11,6 +11,7 @@ using MeshNet.Actors.Transport;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
+using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Events;
@@ -47,6 +48,9 @@ public sealed record DaemonContext(
     public required SettingsReload Reload { get; init; }
 
     public required ManagementPort Port { get; init; }
+
+    /// <summary>The gossip port, for hosts that are not members yet.</summary>
+    public SidePort SidePort { get; } = new();
 
     /// <summary>Null if failures are not collected.</summary>
     public BackgroundFailures? Failures { get; init; }
@@ -141,7 +145,9 @@ public sealed class RunningMesh : IAsyncDisposable
             underlay = underlay.Narrowed(narrow);
         }
 
+        context.SidePort.StopListening();
         MeshNodeAdapters adapters = context.Adapters.Open(underlay, context.Store, notice => context.System.EventStream.Publish(new Notice(notice)), opened);
+        adapters = adapters with { Network = context.SidePort.Share(adapters.Network) };
         cancellation.ThrowIfCancellationRequested();
         StartedIdentity identity = context.Identities.Start(
             context.Machine, 1 + (uint)RandomNumberGenerator.GetInt32(NodeIdentityStore.StepMax));

@@ -48,6 +48,9 @@ internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<
 
     public HostAddress? Find(IPAddress address) => addresses.FirstOrDefault(candidate => candidate.Address.Equals(address));
 
+    /// <inheritdoc cref="AddressPattern.Resume"/>
+    public IPAddress? Match(AddressPattern? pattern, LastUnderlay? last) => pattern?.Resume(addresses, last);
+
     /// <param name="given">The addresses that the operator gave, by priority.</param>
     /// <param name="last">The last underlay address; null if unknown.</param>
     public HostAddress? Resume(IReadOnlyList<IPAddress> given, LastUnderlay? last) =>

@@ -43,7 +43,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     public UnderlayLink Narrowed(int path) => IsMtuGiven ? this : this with { Mtu = Math.Min(LinkMtu, path) };
 
     /// <summary>Chooses the address for an init or join.</summary>
-    /// <param name="advertise">An address with or without a port; empty: the configured one, else the one that the routes choose.</param>
+    /// <param name="advertise">An address with or without a port, an interface or a subnet; empty: the configured one, else the one that the routes choose.</param>
     /// <param name="contact">The member to join, whose route determines the source address; null: use the default route.</param>
     /// <param name="settings">The settings.</param>
     /// <exception cref="ControlException">The address is not one of this host's, or there is none to choose.</exception>
@@ -56,6 +56,14 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         }
 
         using HostView host = new();
+        if ((advertise.Length == 0 ? settings.AdvertisePattern : AddressPattern.Parse(advertise)) is { } pattern)
+        {
+            string source = advertise.Length == 0 ? $"{pattern.Origin}: meshnet.advertise, {pattern.Text}," : $"--advertise {advertise}";
+            HostAddress match = pattern.Choose(host.Network.ListAddresses())
+                ?? throw ControlException.BadRequest($"{source} matches no address of this host: give an address, interface or subnet that 'ip address' shows");
+            return Of(match, PortOf(null, settings), settings);
+        }
+
         IPEndPoint? given = Parse(advertise);
         ushort port = PortOf(given, settings);
         if ((given?.Address ?? settings.Advertise) is not { } wanted)
@@ -102,19 +110,19 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     internal static UnderlayLink? Resume(string advertise, LastUnderlay? last, MeshNetSettings settings, UnderlayChoice choice)
     {
         IPEndPoint? given = Parse(advertise);
-        HostAddress? chosen = choice.Resume([.. new[] { given?.Address, settings.Advertise }.OfType<IPAddress>()], last);
+        HostAddress? chosen = choice.Resume([.. new[] { given?.Address, settings.Advertise, choice.Match(settings.AdvertisePattern, last) }.OfType<IPAddress>()], last);
         if (chosen is null)
         {
             return null;
         }
 
-        bool isWrong = settings.Advertise is { } configured && choice.Find(configured) is null;
+        bool isWrong = settings.Advertise is { } configured ? choice.Find(configured) is null : settings.AdvertisePattern is { } pattern && choice.Match(pattern, null) is null;
         IPAddress? joined = last?.Joined ?? last?.Address;
         return Of(chosen, PortOf(given, settings), settings) with
         {
             Joined = chosen.Address.Equals(joined) || chosen.Address.AddressFamily != joined?.AddressFamily ? null : joined,
             Secondaries = choice.Secondaries(chosen),
-            Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", $"{settings.Advertise}", $"{chosen.Address}") : null,
+            Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", settings.AdvertisePattern?.Text ?? $"{settings.Advertise}", $"{chosen.Address}") : null,
         };
     }
 
@@ -135,7 +143,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     private static IPEndPoint? Parse(string advertise) =>
         advertise.Length == 0 ? null
         : IPEndPoint.TryParse(advertise, out IPEndPoint? given) ? given
-        : throw ControlException.BadRequest($"--advertise {advertise} is not an IP address, with or without a port");
+        : throw ControlException.BadRequest($"--advertise {advertise} is not an IP address, with or without a port, nor an interface or a subnet");
 
     private static ushort PortOf(IPEndPoint? given, MeshNetSettings settings) =>
         given is { Port: not 0 } ? (ushort)given.Port : (ushort)settings.GossipPort;

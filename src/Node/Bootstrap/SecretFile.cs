@@ -1,0 +1,63 @@
+using System.Security.Cryptography;
+using System.Text;
+using MeshNet.Node.Configuration;
+
+namespace MeshNet.Node.Bootstrap;
+
+/// <summary>The content of <c>meshnet.bootstrap.secret-file</c>: a shared secret, or a credential for a mesh that exists.</summary>
+/// <param name="Text">Never logged.</param>
+/// <param name="IsExposed">Every user can read the file.</param>
+internal sealed record SecretFile(string Text, bool IsExposed)
+{
+    private const int CharactersMin = 32;
+    private const int CharactersMax = 4096;
+
+    /// <summary>The first key of a mesh that is founded with this secret; null if the file holds a credential, with which a host only joins.</summary>
+    public ClusterSecret? Shared { get; private init; }
+
+    public JoinToken? Token { get; private init; }
+
+    public static string Generate() => RandomNumberGenerator.GetHexString(2 * ClusterSecret.Length, lowercase: true);
+
+    /// <exception cref="FormatException">The file cannot be used; the message names it, and the file and line of the setting.</exception>
+    public static async Task<SecretFile> ReadAsync(BootstrapSettings settings, CancellationToken cancellation)
+    {
+        try
+        {
+            // On another thread: opening a named pipe, or a file on a dead NFS mount, blocks and cannot be cancelled.
+            return await Task.Run(() => Read(settings.SecretFile), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
+        {
+            throw new FormatException($"{settings.SecretFileOrigin}: the secret file {settings.SecretFile} cannot be used: {error.Message.TrimEnd('.')}", error);
+        }
+    }
+
+    /// <exception cref="FormatException">The text is neither a secret nor a credential.</exception>
+    internal static SecretFile Parse(string content, bool isExposed)
+    {
+        string text = content.Trim();
+        if (text.Contains("MNET1-", StringComparison.OrdinalIgnoreCase))
+        {
+            return new(text, isExposed) { Token = JoinToken.Parse(text) };
+        }
+
+        // An error message or a template's placeholder in the file would otherwise become a key that anyone can guess.
+        return text.Length is < CharactersMin or > CharactersMax || text.Any(character => character is <= ' ' or > '~')
+            ? throw new FormatException($"it must hold one random word of {CharactersMin} to {CharactersMax} ASCII characters, or a token")
+            : new(text, isExposed)
+            {
+                Shared = new(HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.ASCII.GetBytes(text), ClusterSecret.Length, info: "meshnet bootstrap secret 1"u8.ToArray())),
+            };
+    }
+
+    public override string ToString() => "(secret)";
+
+    private static SecretFile Read(string path)
+    {
+        using FileStream file = File.OpenRead(path);
+        using StreamReader reader = new(file);
+        char[] text = new char[CharactersMax + 2];
+        return Parse(new(text, 0, reader.ReadBlock(text)), File.GetUnixFileMode(file.SafeFileHandle).HasFlag(UnixFileMode.OtherRead));
+    }
+}

@@ -1,0 +1,48 @@
+using MeshNet.Node.Lifecycle;
+using MeshNet.Node.Tests.Daemon;
+
+namespace MeshNet.Node.Tests.Lifecycle;
+
+/// <summary>A join that a script runs on every host, any number of times.</summary>
+public sealed class RepeatedJoinTests : DaemonTest
+{
+    [Fact]
+    public async Task A_join_to_the_mesh_that_the_host_is_in_changes_nothing()
+    {
+        await using NodeDaemon daemon = _world.Start();
+        await daemon.JoinAsync(Join, default);
+        _world.Disk.Refuses = _ => true;
+
+        Assert.StartsWith("already joined", await daemon.JoinAsync(Join with { Address = "192.0.2.99", Replace = "former" }, default), StringComparison.Ordinal);
+
+        Assert.Single(_world.Node.Asked.OfType<JoinCluster>());
+        Assert.Empty(_world.Node.Asked.OfType<RemoveNodes>());
+    }
+
+    [Fact]
+    public async Task Of_several_hosts_those_that_listen_are_tried_until_one_lets_this_host_in()
+    {
+        IPEndPoint[] listening = [IPEndPoint.Parse("192.0.2.21:7947"), IPEndPoint.Parse("192.0.2.22:8000")];
+        _world.Adapters.Answering.AddRange(listening);
+        Queue<MembershipEvent> outcomes = new([new MembershipEvent.JoinFailed(listening[0], "is joining too"), new MembershipEvent.JoinSucceeded(listening[1], 2)]);
+        _world.Node.Answers[typeof(JoinCluster)] = outcomes.Dequeue;
+        await using NodeDaemon daemon = _world.Start();
+
+        await daemon.JoinAsync(Join with { Address = "192.0.2.20 192.0.2.21,192.0.2.22:8000" }, default);
+
+        Assert.Equal(listening, _world.Node.Asked.OfType<JoinCluster>().Select(join => join.Contact));
+    }
+
+    [Theory]
+    [InlineData("192.0.2.20 192.0.2.21", 409, "no answer from 192.0.2.20:7947, 192.0.2.21:7947")]
+    [InlineData("192.0.2.20 10.1", 400, "'10.1' is not a host name or an IP address")]
+    [InlineData("", 400, "no host is given")]
+    public async Task Without_a_usable_host_nothing_is_started(string hosts, int status, string says)
+    {
+        await using NodeDaemon daemon = _world.Start();
+
+        Assert.Equal(status, (await Fails(daemon.JoinAsync(Join with { Address = hosts }, default), says)).Status);
+
+        await _world.AssertNothingIsLeftAsync(daemon);
+    }
+}
