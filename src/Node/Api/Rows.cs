@@ -71,6 +71,11 @@ public static class Rows
         {
             FurtherSubnets = [.. network.Record.Ipv4Texts.Skip(1)],
             IPv6Subnet = network.Record.Ipv6?.ToString() ?? "",
+            IPRange = string.Join(',', network.Record.Parts.Where(part => network.Record.HasIpv4 && part.Range is not null).Select(part => part.Range)),
+            Gateway = string.Join(',', network.Record.Parts.Where(_ => network.Record.HasIpv4).Select(part => Ipv4.ToText(part.Gateway))),
+            Labels = network.Record.Labels,
+            Options = network.Record.Options,
+            AuxiliaryAddresses = network.Record.Auxiliary,
         }),
     ];
 

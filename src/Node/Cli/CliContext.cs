@@ -80,4 +80,8 @@ public sealed class CliContext
 }
 
 /// <summary>A command failed; the message is what its user reads.</summary>
-public sealed class CliException(string message) : Exception(message);
+public sealed class CliException(string message) : Exception(message)
+{
+    /// <summary>The same command may succeed later, when the daemon or another host is up.</summary>
+    public bool IsTransient { get; init; }
+}

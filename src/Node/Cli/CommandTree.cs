@@ -8,7 +8,7 @@ public static class CommandTree
     public static RootCommand Create()
     {
         CliContext context = new();
-        Command node = NodeCommand.Create();
+        Command node = NodeCommand.Create(context);
         node.Add(NodeListCommand.Create(context));
         node.Add(NodeRemoveCommand.Create(context));
         node.Add(FallbackCommand.Create());

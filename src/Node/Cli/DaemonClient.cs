@@ -66,7 +66,10 @@ public sealed class DaemonClient : IDisposable
         }
         catch (HttpRequestException error)
         {
-            throw new CliException(DescribeFailure(error));
+            throw new CliException(DescribeFailure(error))
+            {
+                IsTransient = error.InnerException is not (ArgumentException or SocketException { SocketErrorCode: SocketError.AccessDenied }),
+            };
         }
         catch (JsonException error)
         {
@@ -96,7 +99,10 @@ public sealed class DaemonClient : IDisposable
     {
         if (!response.IsSuccessStatusCode)
         {
-            throw new CliException(await ReasonAsync(response, cancellation).ConfigureAwait(false));
+            throw new CliException(await ReasonAsync(response, cancellation).ConfigureAwait(false))
+            {
+                IsTransient = response.StatusCode is HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout,
+            };
         }
     }
 

@@ -4,7 +4,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet network ls|inspect|create|rm</c>.</summary>
+/// <summary><c>meshnet network ls|inspect|create|apply|rm</c>.</summary>
 public static class NetworkCommands
 {
     public static Command Create(CliContext context) => new("network", "Manage the networks of the mesh")
@@ -12,6 +12,7 @@ public static class NetworkCommands
         List(context),
         Inspect(context),
         Make(context),
+        NetworkApplyCommand.Create(context),
         Remove(context),
     };
 
@@ -72,7 +73,8 @@ public static class NetworkCommands
         Option<bool> isInternal = new("--internal") { Description = "Containers cannot reach the outside" };
         Option<string[]> labels = new("--label") { Description = "key=value, repeatable", AllowMultipleArgumentsPerToken = false };
         Option<string[]> options = new("--opt", "-o") { Description = "key=value, repeatable", AllowMultipleArgumentsPerToken = false };
-        Command command = new("create", "Create a network on all hosts") { name, subnets, range, auxiliary, ipv6, ipv4, isInternal, labels, options };
+        Option<bool> ifNotExists = new("--if-not-exists") { Description = "If a network has this name, change nothing and print its id" };
+        Command command = new("create", "Create a network on all hosts") { name, subnets, range, auxiliary, ipv6, ipv4, isInternal, labels, options, ifNotExists };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
@@ -96,10 +98,24 @@ public static class NetworkCommands
             {
                 FurtherSubnets = [.. given[false].Skip(1)],
             };
-            Answer answer = await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation).ConfigureAwait(false);
-            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            parsed.InvocationConfiguration.Output.WriteLine(parsed.GetValue(ifNotExists)
+                ? await EnsureAsync(daemon, request, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false)
+                : (await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation).ConfigureAwait(false)).Message);
         }));
         return command;
+    }
+
+    /// <returns>The network's id.</returns>
+    private static async Task<string> EnsureAsync(DaemonClient daemon, NetworkRequest request, TextWriter error, CancellationToken cancellation)
+    {
+        NetworkRow[] known = await NetworkApplyCommand.ListAsync(daemon, cancellation).ConfigureAwait(false);
+        (NetworkRow network, bool isNew) = await NetworkApplyCommand.EnsureAsync(daemon, request, known, cancellation).ConfigureAwait(false);
+        if (!isNew && string.Join("; ", NetworkFile.Differences(NetworkFile.Spec(request), network)) is { Length: > 0 } differences)
+        {
+            await error.WriteLineAsync($"meshnet: network {network.Name} exists and was not changed, but differs: {differences}").ConfigureAwait(false);
+        }
+
+        return network.Id;
     }
 
     private static Command Remove(CliContext context)

@@ -28,6 +28,7 @@ namespace MeshNet.Node.Contracts;
 [JsonSerializable(typeof(IngressRow[]))]
 [JsonSerializable(typeof(BridgeRow[]))]
 [JsonSerializable(typeof(ProblemRow[]))]
+[JsonSerializable(typeof(JoinLine))]
 [JsonSerializable(typeof(Answer))]
 [JsonSerializable(typeof(Failure))]
 public sealed partial class ModelJson : JsonSerializerContext

@@ -5,11 +5,25 @@ namespace MeshNet.Node.Contracts;
 /// <summary>One line of <c>meshnet network ls</c>.</summary>
 public sealed record NetworkRow(string Id, string Name, string Subnet, uint Vni, int Endpoints, bool Internal, string State, string CreatedOn)
 {
+    private static readonly ImmutableSortedDictionary<string, string> s_none = ImmutableSortedDictionary<string, string>.Empty;
+
     /// <summary>Its other IPv4 subnets, if it has several.</summary>
     public ImmutableArray<string> FurtherSubnets { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Empty for an IPv4-only network.</summary>
     public string IPv6Subnet { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The ranges for automatic addresses, separated by commas; empty if that is all of each subnet.</summary>
+    public string IPRange { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The gateway of each IPv4 subnet, separated by commas.</summary>
+    public string Gateway { get; init => field = value ?? ""; } = "";
+
+    public ImmutableSortedDictionary<string, string> Labels { get; init => field = value ?? s_none; } = s_none;
+
+    public ImmutableSortedDictionary<string, string> Options { get; init => field = value ?? s_none; } = s_none;
+
+    public ImmutableSortedDictionary<string, string> AuxiliaryAddresses { get; init => field = value ?? s_none; } = s_none;
 }
 
 /// <summary>One line of <c>meshnet endpoint ls</c>.</summary>

@@ -162,10 +162,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         RunningMesh mesh = _presence.Mesh();
         JoinSecret secret = await AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false);
-        IPEndPoint address = mesh.Underlay.Address;
-        string contact = address.Port == _context.Settings.GossipPort ? address.Address.ToString() : address.ToString();
-        // echo is a shell builtin and the token goes over stdin, so it appears in no process list.
-        return $"echo {new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print()} | meshnet join --token - {contact}";
+        return mesh.JoinLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), _context.Settings.GossipPort);
     }
 
     public Task<MembershipView> MembersAsync(CancellationToken cancellation) => _presence.MembersAsync(cancellation);

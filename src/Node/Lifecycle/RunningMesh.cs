@@ -13,6 +13,7 @@ using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
@@ -121,6 +122,10 @@ public sealed class RunningMesh : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>The command with which another host joins through this one.</summary>
+    public string JoinLine(string credential, int gossipPort) =>
+        new JoinLine(credential, Underlay.Address.Port == gossipPort ? Underlay.Address.Address.ToString() : Underlay.Address.ToString()).Command;
 
     /// <summary>Stops the actors and closes the sockets. The data path stays (I3).</summary>
     public ValueTask DisposeAsync() => _opened.DisposeAsync();
