@@ -36,10 +36,10 @@ public sealed class Bans
 
     /// <summary>
     /// They compare clocks, show when something happened, tell Docker from when on it shall send events, or are Akka's clock. WireGuard tells by the
-    /// time of day when it last heard a peer; where that is misjudged, the peer's next packet puts it right.
+    /// time of day when it last heard a peer; where that is misjudged, the peer's next packet puts it right. An invitation's expiry must survive a restart of its issuer.
     /// </summary>
     private static readonly string[] ReadersOfTheTimeOfDay =
-        ["EngineAdapter.cs", "EventJournal.cs", "PathActor.cs", "PathRun.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs"];
+        ["EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "PathActor.cs", "PathRun.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs"];
 
     [Fact]
     public void Protocol_is_pure() =>

@@ -42,6 +42,25 @@ public sealed class BootstrapTests : IAsyncLifetime
 
         _ = (await third.MeshNet("leave")).Output;
         await Says(third, "left its mesh, so it ignores its seeds");
+        await Invite(second, third);
+        Assert.Equal(mesh, await OneMesh());
+    }
+
+    /// <summary>An invitation lets one host in, once; the repeated command changes nothing.</summary>
+    private static async Task Invite(LabHost issuer, LabHost guest)
+    {
+        string once = (await issuer.MeshNet("token", "create", "--uses", "1")).Output;
+        Assert.StartsWith("joined", await Shell(guest, once), StringComparison.Ordinal);
+        Assert.StartsWith("already joined", await Shell(guest, once), StringComparison.Ordinal);
+        _ = (await guest.MeshNet("leave")).Output;
+        (await guest.Exec("sh", "-c", once)).Complains("is used up");
+
+        JsonElement revoked = JsonElement.Parse((await issuer.MeshNet("token", "create", "--json")).Output);
+        string id = revoked.GetProperty("Id").GetString()!;
+        Assert.StartsWith(id, (await issuer.MeshNet("token", "ls")).Lines[1..].Single(), StringComparison.Ordinal);
+        _ = (await issuer.MeshNet("token", "revoke", id)).Output;
+        (await guest.Exec("sh", "-c", revoked.GetProperty("Command").GetString()!)).Complains("was revoked");
+        await Shell(guest, (await issuer.MeshNet("token")).Output);
     }
 
     private static async Task<string> Shell(LabHost host, string script) => (await host.Exec("sh", "-ec", script)).Output;

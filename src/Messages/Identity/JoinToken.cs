@@ -17,13 +17,13 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
     private const int TextLength = (((PayloadLength + ChecksumLength) * 8) + 4) / 5;
 
     /// <summary>Whether the text holds all characters of a token, so that a reader need not wait for a further line.</summary>
-    public static bool IsComplete(string text) => Body(text)?.Length >= TextLength;
+    public static bool IsComplete(string text) => Body(text, Prefix, TextLength)?.Length >= TextLength;
 
     /// <summary>Finds the token in a text as it was pasted: in quotes, wrapped over lines, or with the command around it.</summary>
     /// <exception cref="FormatException">The token is invalid; the message is for the user.</exception>
     public static JoinToken Parse(string text)
     {
-        if (Body(text) is not { } body)
+        if (Body(text, Prefix, TextLength) is not { } body)
         {
             string token = text.Trim();
             throw new FormatException(token.StartsWith(AnyPrefix, StringComparison.OrdinalIgnoreCase)
@@ -60,22 +60,22 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
     }
 
     /// <summary>The word after the prefix, joined across line breaks until it is long enough; null without the prefix.</summary>
-    private static string? Body(string text)
+    internal static string? Body(string text, string prefix, int length)
     {
         // UTF-16 on standard input arrives with NULs, and word processors add invisible characters and change hyphens.
         string plain = string.Concat(text.Where(character => character != '\0' && char.GetUnicodeCategory(character) != UnicodeCategory.Format)
             .Select(character => char.GetUnicodeCategory(character) == UnicodeCategory.DashPunctuation ? '-' : character));
-        int start = plain.IndexOf(Prefix, StringComparison.OrdinalIgnoreCase);
+        int start = plain.IndexOf(prefix, StringComparison.OrdinalIgnoreCase);
         if (start < 0)
         {
             return null;
         }
 
         StringBuilder body = new();
-        foreach (char character in plain.AsSpan(start + Prefix.Length))
+        foreach (char character in plain.AsSpan(start + prefix.Length))
         {
             bool isBreak = char.IsWhiteSpace(character) || character is '\\' or '>';
-            if (body.Length >= TextLength ? !char.IsLetterOrDigit(character) : "|\"'`“”‘’".Contains(character, StringComparison.Ordinal))
+            if (body.Length >= length ? !char.IsLetterOrDigit(character) : "|\"'`“”‘’".Contains(character, StringComparison.Ordinal))
             {
                 break;
             }

@@ -16,6 +16,8 @@ public interface IMeshControl
     /// <summary>Sends requests to the mesh's hosts.</summary>
     IMeshHosts Hosts { get; }
 
+    IMeshInvitations Invitations { get; }
+
     Task<StatusReport> StatusAsync(CancellationToken cancellation);
 
     /// <summary>The status and the raw data behind it.</summary>

@@ -94,6 +94,18 @@ public static class ManagementRoutes
             new Answer(await control.JoinLineAsync(context.RequestAborted).ConfigureAwait(false)))
             .Describe("Returns the command that adds another host; it contains the mesh's secret");
         MapChanges(routes, control);
+        MapInvitations(routes, control.Invitations);
+    }
+
+    private static void MapInvitations(IEndpointRouteBuilder routes, IMeshInvitations invitations)
+    {
+        Get(routes, "/meshnet/invitations", ModelJson.Default.InvitationRowArray, context => invitations.ListAsync(context.RequestAborted))
+            .Describe("Lists the valid invitations that this host has issued, without their secrets");
+        Post(routes, "/meshnet/invitations", RequestJson.Default.InvitationRequest, """{"TtlSeconds": 3600, "Uses": 1}""", invitations.CreateAsync)
+            .Describe("Issues an invitation and returns the command that joins with it");
+        RequestDelegate revoke = context => WriteAsync(context, new Answer(invitations.Revoke(Value(context, "id"))), ModelJson.Default.Answer);
+        routes.MapDelete("/meshnet/invitations/{id}", revoke).Returns<Answer>()
+            .Describe("Revokes an invitation that this host has issued", new RouteParameter("id", "The invitation's id", "3f9a1c07b2e4"));
     }
 
     private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)

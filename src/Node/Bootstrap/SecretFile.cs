@@ -37,6 +37,11 @@ internal sealed record SecretFile(string Text, bool IsExposed)
     internal static SecretFile Parse(string content, bool isExposed)
     {
         string text = content.Trim();
+        if (Invitation.Find(text) is not null)
+        {
+            return new(text, isExposed);
+        }
+
         if (text.Contains("MNET1-", StringComparison.OrdinalIgnoreCase))
         {
             return new(text, isExposed) { Token = JoinToken.Parse(text) };
@@ -44,7 +49,7 @@ internal sealed record SecretFile(string Text, bool IsExposed)
 
         // An error message or a template's placeholder in the file would otherwise become a key that anyone can guess.
         return text.Length is < CharactersMin or > CharactersMax || text.Any(character => character is <= ' ' or > '~')
-            ? throw new FormatException($"it must hold one random word of {CharactersMin} to {CharactersMax} ASCII characters, or a token")
+            ? throw new FormatException($"it must hold one random word of {CharactersMin} to {CharactersMax} ASCII characters, a token or an invitation")
             : new(text, isExposed)
             {
                 Shared = new(HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.ASCII.GetBytes(text), ClusterSecret.Length, info: "meshnet bootstrap secret 1"u8.ToArray())),

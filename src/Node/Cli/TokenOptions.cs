@@ -17,7 +17,7 @@ public sealed class TokenOptions
 
     private readonly Option<string?> _token = new(TokenName)
     {
-        Description = "The mesh's token, from 'meshnet init' or 'meshnet token'; '-' reads it from standard input, which keeps it out of the process list",
+        Description = "The mesh's token, from 'meshnet init' or 'meshnet token', or an invitation; '-' reads it from standard input, which keeps it out of the process list",
     };
 
     private readonly Option<string?> _file = new("--token-file") { Description = "A file that holds the token" };
@@ -100,7 +100,7 @@ public sealed class TokenOptions
         while (text.Length < CharactersMax)
         {
             bool isEnd = await input.ReadAsync(next, cancellation).ConfigureAwait(false) == 0;
-            if (isEnd || (next[0] is '\n' or '\r' && (JoinToken.IsComplete(text) || (isTerminal && text.EndsWith('\n')))))
+            if (isEnd || (next[0] is '\n' or '\r' && (JoinToken.IsComplete(text) || Invitation.IsComplete(text) || (isTerminal && text.EndsWith('\n')))))
             {
                 return text.Trim() is { Length: > 0 } token
                     ? token

@@ -29,6 +29,8 @@ namespace MeshNet.Node.Contracts;
 [JsonSerializable(typeof(BridgeRow[]))]
 [JsonSerializable(typeof(ProblemRow[]))]
 [JsonSerializable(typeof(JoinLine))]
+[JsonSerializable(typeof(NewInvitation))]
+[JsonSerializable(typeof(InvitationRow[]))]
 [JsonSerializable(typeof(Answer))]
 [JsonSerializable(typeof(Failure))]
 public sealed partial class ModelJson : JsonSerializerContext
@@ -62,6 +64,7 @@ public sealed partial class LineJson : JsonSerializerContext
 [JsonSerializable(typeof(InitRequest))]
 [JsonSerializable(typeof(BridgeRequest))]
 [JsonSerializable(typeof(JoinCommand))]
+[JsonSerializable(typeof(InvitationRequest))]
 [JsonSerializable(typeof(RemoveNodes))]
 [JsonSerializable(typeof(NetworkRequest))]
 [JsonSerializable(typeof(LogLevelRequest))]

@@ -20,6 +20,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     private static readonly TimeSpan s_furtherContacts = TimeSpan.FromSeconds(45);
 
     private readonly ILoggingAdapter _log = context.System.Log;
+    private readonly InvitationRedeemer _redeemer = new();
 
     private volatile bool _isEntering;
 
@@ -46,11 +47,11 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     /// <returns>This host's former id, if the mesh had removed it; otherwise empty. Null if it is in that mesh already.</returns>
     public async Task<string?> JoinAsync(JoinCommand command, CancellationToken interrupted)
     {
-        JoinToken token = ParseToken(command.Token);
+        (JoinToken? token, Invitation? invitation) = ParseCredential(command.Token);
         ImmutableArray<SeedName> names = JoinContacts.Parse(command.Address);
         if (presence.Inside is { } mesh && await presence.GossipAsync(interrupted).ConfigureAwait(false) is { Removed: false } gossip)
         {
-            if (gossip.Quarantine is null && mesh.Identity.Node.Cluster == token.Cluster)
+            if (gossip.Quarantine is null && mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster))
             {
                 return null;
             }
@@ -58,8 +59,19 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             RefuseInside();
         }
 
-        IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted).ConfigureAwait(false);
-        return await JoinAnyAsync(token, contacts, command.Advertise, interrupted).ConfigureAwait(false);
+        if (token is not null)
+        {
+            IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted).ConfigureAwait(false);
+            return await JoinAnyAsync(token, contacts, command.Advertise, interrupted).ConfigureAwait(false);
+        }
+
+        // A wrong --advertise must fail before it costs a use.
+        context.Adapters.FindUnderlay(command.Advertise, invitation!.Issuer.Address);
+        ResolvedSeeds others = await ResolvedSeeds.OfAsync(names, context.Settings.GossipPort, interrupted).ConfigureAwait(false);
+        (JoinToken redeemed, IPEndPoint issuer) = await _redeemer.RedeemAsync(invitation, others.Addresses, interrupted).ConfigureAwait(false);
+        string former = await JoinAnyAsync(redeemed, [issuer], command.Advertise, interrupted).ConfigureAwait(false);
+        _redeemer.Forget();
+        return former;
     }
 
     private async Task<string> JoinAnyAsync(JoinToken token, IPEndPoint[] contacts, string advertise, CancellationToken interrupted)
@@ -236,11 +248,11 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         new ClusterId(new CryptoRandom().NextUInt128()),
         secret ?? new ClusterSecret(RandomNumberGenerator.GetBytes(ClusterSecret.Length)));
 
-    private static JoinToken ParseToken(string text)
+    private static (JoinToken? Token, Invitation? Invitation) ParseCredential(string text)
     {
         try
         {
-            return JoinToken.Parse(text);
+            return Invitation.Find(text) is { } invitation ? (null, invitation) : (JoinToken.Parse(text), null);
         }
         catch (FormatException error)
         {

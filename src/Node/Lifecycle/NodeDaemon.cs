@@ -37,6 +37,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     private readonly MeshPresence _presence;
     private readonly MeshEntry _entry;
     private readonly NodeRemoval _removal;
+    private readonly InvitationIssuer _invitations;
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
     private BootstrapService? _bootstrap;
@@ -48,6 +49,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         _presence = new MeshPresence(context, plugin);
         _entry = new MeshEntry(context, _presence);
         _removal = new NodeRemoval(context.Adapters, _presence);
+        _invitations = new InvitationIssuer(context, _presence);
         Hosts = new MeshHosts(_presence);
     }
 
@@ -55,10 +57,13 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public IMeshHosts Hosts { get; }
 
+    public IMeshInvitations Invitations => _invitations;
+
     /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
     public async Task ResumeAsync()
     {
         await _presence.ResumeAsync(_ending.Token).ConfigureAwait(false);
+        _invitations.Load();
         _bootstrap = _context.Settings.Bootstrap is { } settings ? new(_context, settings, _presence, this, _removal) : null;
     }
 
@@ -263,6 +268,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await EndChangesAsync().ConfigureAwait(false);
+        await _invitations.DisposeAsync().ConfigureAwait(false);
         await _presence.DisposeAsync().ConfigureAwait(false);
         _changing.Dispose();
         _ending.Dispose();

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
+using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Storage;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Mesh;
@@ -13,6 +14,7 @@ public static class StateEraser
     [
         NodeIdentityStore.Bucket, "peers", "node", Buckets.Log, Buckets.Replica, Buckets.Watermark, Buckets.Binding, Buckets.Pool,
         Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine, Buckets.Keyring, Buckets.PublicKey,
+        InvitationIssuer.Bucket,
     ];
 
     public static void Erase(IDurableStore store, string stateDirectory)

@@ -8,7 +8,7 @@ using MeshNet.Node.Metrics;
 namespace MeshNet.Node.Tests.Api;
 
 /// <summary>A daemon whose members are the test's.</summary>
-internal sealed class FakeControl : IMeshControl
+internal sealed class FakeControl : IMeshControl, IMeshInvitations
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
 
@@ -88,6 +88,14 @@ internal sealed class FakeControl : IMeshControl
     public Task<string> InitAsync(string advertise, CancellationToken cancellation) => Init?.Invoke() ?? Record("init");
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
+
+    public IMeshInvitations Invitations => this;
+
+    public Task<string> CreateAsync(InvitationRequest request, CancellationToken cancellation) => Record($"invite {request.Uses}");
+
+    public Task<InvitationRow[]> ListAsync(CancellationToken cancellation) => Task.FromResult<InvitationRow[]>([new("3f9a1c07b2e4", DateTime.UnixEpoch, 2, 1)]);
+
+    public string Revoke(string id) => $"revoked {id}";
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => Record("leave");
 

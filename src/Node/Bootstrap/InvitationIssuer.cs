@@ -1,0 +1,199 @@
+using System.Security.Cryptography;
+using System.Threading.Channels;
+using Akka.Event;
+using MeshNet.Actors.Gossip;
+using MeshNet.Linux.Host;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Daemon;
+using MeshNet.Node.Lifecycle;
+using MeshNet.Protocol;
+using MeshNet.Protocol.Bootstrap;
+
+namespace MeshNet.Node.Bootstrap;
+
+/// <summary>Issues invitations, and exchanges them for the mesh's key.</summary>
+internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
+{
+    public const string Bucket = "invitation";
+
+    /// <summary>Includes invalid ones, which are kept while there is room so that a late joiner is told why.</summary>
+    private const int InvitationsMax = 1024;
+
+    private const int QueuedMax = 256;
+    private const int TtlSecondsMax = 365 * 24 * 3600;
+
+    private readonly DaemonContext _context;
+    private readonly MeshPresence _presence;
+    private readonly Lock _gate = new();
+    private readonly Channel<Request> _requests = Channel.CreateBounded<Request>(QueuedMax);
+    private readonly Task _loop;
+    private volatile Entry[] _entries = [];
+
+    public InvitationIssuer(DaemonContext context, MeshPresence presence)
+    {
+        (_context, _presence) = (context, presence);
+        context.SidePort.Subscribe(Receive);
+        _loop = ServeAsync();
+        _loop.ObserveLoop("the exchange of invitations");
+    }
+
+    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+
+    /// <summary>Listens for the stored invitations, after a start or a change.</summary>
+    public void Load()
+    {
+        lock (_gate)
+        {
+            Entry[] before = _entries;
+            _entries = _presence.Inside is not { } mesh ? [] :
+            [
+                .. Stored().Select(issued => Array.Find(before, entry => entry.Secret.Equals(issued.Secret))
+                    ?? new(issued.Secret, new(mesh.Identity.Node.Cluster, issued.Secret))),
+            ];
+            foreach (Entry gone in before.Except(_entries))
+            {
+                gone.Channel.Dispose();
+            }
+        }
+    }
+
+    public async Task<string> CreateAsync(InvitationRequest request, CancellationToken cancellation)
+    {
+        if (request is not { TtlSeconds: > 0 and <= TtlSecondsMax, Uses: > 0 and <= IssuedInvitation.UsesMax })
+        {
+            throw ControlException.BadRequest($"an invitation lasts from 1 s to 365 days and has 1 to {IssuedInvitation.UsesMax} uses: correct --ttl or --uses");
+        }
+
+        RunningMesh mesh = _presence.Mesh();
+        ClusterSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
+        IssuedInvitation issued = new(new(RandomNumberGenerator.GetBytes(ClusterSecret.Length)), key.Fingerprint, Now + request.TtlSeconds, request.Uses);
+        lock (_gate)
+        {
+            List<IssuedInvitation> stored = Stored();
+            StoreWrite[] evicted = stored.Count < InvitationsMax ? [] :
+            [
+                Row(stored.Where(old => old.StateAt(Now, key) != InvitationState.Valid).MinBy(old => old.Expires)
+                    ?? throw ControlException.Conflict($"this host has {InvitationsMax} valid invitations, which is the limit: revoke some with 'meshnet token revoke'"))
+                    with { Value = null },
+            ];
+            _context.Store.Commit([.. evicted, Row(issued)]);
+        }
+
+        Load();
+        return mesh.JoinLine(new Invitation(mesh.Identity.Node.Cluster, issued.Secret, mesh.Underlay.Address).Print(), _context.Settings.GossipPort);
+    }
+
+    public async Task<InvitationRow[]> ListAsync(CancellationToken cancellation)
+    {
+        ClusterSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
+        return
+        [
+            .. Stored().Where(issued => issued.StateAt(Now, key) == InvitationState.Valid).OrderBy(issued => issued.Expires)
+                .Select(issued => new InvitationRow(issued.Id, DateTime.UnixEpoch.AddSeconds(issued.Expires), issued.Uses, issued.Joiners.Length)),
+        ];
+    }
+
+    public string Revoke(string id)
+    {
+        lock (_gate)
+        {
+            IssuedInvitation issued = Stored().Find(known => known.Id.Equals(id, StringComparison.OrdinalIgnoreCase))
+                ?? throw ControlException.NotFound("this host has issued no invitation with that id: find its issuer with 'meshnet token ls --all', and revoke it there");
+            _context.Store.Commit([Row(issued with { IsRevoked = true })]);
+            return $"revoked {issued.Id}";
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _requests.Writer.TryComplete();
+        await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (Entry entry in Interlocked.Exchange(ref _entries, []))
+        {
+            entry.Channel.Dispose();
+        }
+    }
+
+    private static StoreWrite Row(IssuedInvitation issued) => new(Bucket, Convert.FromHexString(issued.Id), issued.Encode());
+
+    private List<IssuedInvitation> Stored()
+    {
+        List<IssuedInvitation> stored = [];
+        foreach ((byte[] id, byte[] row) in _context.Store.Read(Bucket))
+        {
+            try
+            {
+                stored.Add(IssuedInvitation.Decode(row));
+            }
+            catch (WireFormatException damage)
+            {
+                _context.System.Log.Warning("invitation {0} is damaged in the store, and is no longer valid: {1}", Convert.ToHexStringLower(id), damage.Message);
+            }
+        }
+
+        return stored;
+    }
+
+    private async Task<ClusterSecret> KeyAsync(CancellationToken cancellation) =>
+        await _presence.GossipAsync(cancellation).ConfigureAwait(false) is { Removed: false } && !_presence.Rows.IsErasable
+            ? (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)).Secret
+            : throw ControlException.Conflict("this host is still joining its mesh or was removed from it, so it cannot invite others: use a member");
+
+    private bool Receive(IPEndPoint source, ReadOnlySpan<byte> packet)
+    {
+        foreach (Entry entry in _entries)
+        {
+            if (entry.Channel.Open(packet) is { } plain)
+            {
+                // A request that does not fit is left to the transport, which counts it as dropped. The joiner repeats it.
+                return _requests.Writer.TryWrite(new(entry, source, plain));
+            }
+        }
+
+        return false;
+    }
+
+    private async Task ServeAsync()
+    {
+        await foreach (Request request in _requests.Reader.ReadAllAsync().ConfigureAwait(false))
+        {
+            try
+            {
+                if (InvitationExchange.ReadRequest(request.Plain) is { } joiner)
+                {
+                    Answer(request, joiner, await KeyAsync(CancellationToken.None).ConfigureAwait(false));
+                }
+            }
+            catch (Exception error) when (error is ControlException or StoreException)
+            {
+                _context.System.Log.Warning("the invitation of {0} cannot be answered now: {1}", request.Source.Address, error.Message);
+            }
+        }
+    }
+
+    private void Answer(Request request, PublicKey joiner, ClusterSecret key)
+    {
+        lock (_gate)
+        {
+            if (Stored().Find(known => known.Secret.Equals(request.Entry.Secret)) is not { } issued)
+            {
+                return;
+            }
+
+            (InvitationState verdict, IssuedInvitation next) = issued.Redeem(joiner, Now, key);
+            if (!ReferenceEquals(next, issued))
+            {
+                _context.Store.Commit([Row(next)]);
+                _context.System.Log.Info("{0} used invitation {1} ({2} of {3})", request.Source.Address, next.Id, next.Joiners.Length, next.Uses);
+            }
+
+            _context.SidePort.Send(request.Source, request.Entry.Channel.Seal(
+                verdict == InvitationState.Valid ? InvitationExchange.Grant(joiner, issued.Secret, key, new CryptoRandom()) : InvitationExchange.Refuse(joiner, verdict)));
+        }
+    }
+
+    private sealed record Entry(ClusterSecret Secret, SideChannel Channel);
+
+    private sealed record Request(Entry Entry, IPEndPoint Source, byte[] Plain);
+}
