@@ -48,7 +48,7 @@ internal sealed class BootstrapService : IAsyncDisposable
     private ImmutableArray<Problem> _memberProblems = [];
     private (ResolvedSeeds Seeds, long At)? _resolved;
     private bool _hasSeed;
-    private bool _hasReplaced;
+    private ImmutableArray<string> _replaced = [];
     private int _rounds;
     private string _logged = "";
 
@@ -217,27 +217,20 @@ internal sealed class BootstrapService : IAsyncDisposable
         return problems;
     }
 
-    /// <summary>Once for each start of the daemon, so that a crash after the join does not leave the former identity behind.</summary>
+    /// <summary>Tries each set of former identities once for each start of the daemon.</summary>
     private async Task ReplaceFormerAsync(CancellationToken stop)
     {
-        if (!_settings.ReplacesFormer || _hasReplaced)
+        if (!_settings.ReplacesFormer)
         {
             return;
         }
 
         MembershipView members = await _presence.MembersAsync(stop).ConfigureAwait(false);
         EpochReport epoch = await _presence.AskAsync<EpochReport>(GetEpoch.Instance, stop).ConfigureAwait(false);
-        Member self = members.Members[members.Self];
-        ImmutableArray<string> former =
-        [
-            .. members.Members.Values
-                .Where(member => member.Id != self.Id && member.Name == self.Name && member.Address.Equals(self.Address) && member.Status != MemberStatus.Left)
-                .Where(member => !epoch.Removals.Any(removal => removal.Node == member.Id))
-                .Select(member => member.Id.ToString()),
-        ];
-        _hasReplaced = true;
-        if (!former.IsEmpty)
+        ImmutableArray<string> former = [.. FormerIdentities.ToRemove(members, [.. epoch.Removals.Select(removal => removal.Node)]).Select(id => id.ToString())];
+        if (!former.IsEmpty && !former.SequenceEqual(_replaced))
         {
+            _replaced = former;
             Log.Warning("this host was re-imaged and has joined again; {0}", await _removal.ReplaceAsync(former, stop).ConfigureAwait(false));
         }
     }

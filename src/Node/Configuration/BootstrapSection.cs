@@ -5,7 +5,7 @@ namespace MeshNet.Node.Configuration;
 
 /// <summary>How this host finds or founds its mesh by itself: <c>meshnet.bootstrap</c>.</summary>
 /// <param name="SeedCommand">For the shell; empty for none.</param>
-/// <param name="ReplacesFormer">After a join, remove a member that has this host's name and address.</param>
+/// <param name="ReplacesFormer">Remove the identities that re-imaged hosts have left behind.</param>
 public sealed record BootstrapSettings(ImmutableArray<SeedName> Seeds, string SeedCommand, string SecretFile, BootstrapOptions Options, bool ReplacesFormer)
 {
     /// <summary>File and line of the setting, for errors that show only while the daemon runs.</summary>

@@ -1,0 +1,22 @@
+namespace MeshNet.Protocol.Bootstrap;
+
+/// <summary>Finds the identities that re-imaged hosts have left behind: dead members whose name and address a live one has.</summary>
+public static class FormerIdentities
+{
+    /// <summary>
+    /// All of them if this host is the re-imaged one with the lowest id, otherwise none. When most voters were re-imaged, only one removal that names them all can
+    /// succeed.
+    /// </summary>
+    public static ImmutableArray<NodeId> ToRemove(MembershipView view, ImmutableSortedSet<NodeId> removed)
+    {
+        (NodeId Former, NodeId Live)[] pairs =
+        [
+            .. from former in view.Members.Values
+               where former.Status == MemberStatus.Dead && !removed.Contains(former.Id)
+               join live in view.Members.Values on (former.Name, former.Address) equals (live.Name, live.Address)
+               where live.Status == MemberStatus.Alive
+               select (former.Id, live.Id),
+        ];
+        return pairs.Length > 0 && pairs.Min(pair => pair.Live) == view.Self ? [.. pairs.Select(pair => pair.Former).Distinct()] : [];
+    }
+}
