@@ -38,10 +38,14 @@ missing_packages() {
   # Libraries have no command to look for. meshnet calls them.
   has_library libnftables.so.1 || echo libnftables1
   has_library libsqlite3.so.0 || echo libsqlite3-0
-  # The native compiler links it in.
-  [ -e /usr/include/zlib.h ] || echo zlib1g-dev
+  # The native program is linked with it; gcc only recommends it.
+  [ -e /usr/include/stdio.h ] || echo libc6-dev
   # Long tests install packages on a fresh Debian.
   [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P debootstrap >/dev/null || echo debootstrap
+  # They also sign repositories, read them with dnf, and run the Ansible role over ssh.
+  for command in gpg:gnupg apt-ftparchive:apt-utils createrepo_c:createrepo-c dnf ansible-playbook:ansible-core ssh:openssh-client git; do
+    [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P "${command%:*}" >/dev/null || echo "${command#*:}"
+  done
   # A long test moves a network away from it.
   [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P etcd >/dev/null || echo etcd-server
   # A long test shifts the clock of a daemon with it.

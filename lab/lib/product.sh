@@ -16,6 +16,30 @@ dotnet_root() {
   die "no dotnet found: install the .NET 10 SDK, or set DOTNET_ROOT to its directory"
 }
 
+# This machine's architecture, by Debian's name for it.
+own_architecture() {
+  case $(uname -m) in x86_64) echo amd64 ;; aarch64) echo arm64 ;; *) uname -m ;; esac
+}
+
+# The name that the kernel, gcc, qemu and rpm have for amd64 or arm64.
+machine_name() { if [ "$1" = amd64 ]; then echo x86_64; else echo aarch64; fi; }
+
+# Where the program for an architecture is published.
+program_directory() { if [ "$1" = "$(own_architecture)" ]; then echo "$artifacts/meshnet"; else echo "$artifacts/meshnet-$1"; fi; }
+
+# The Debian packages that are missing to link a native program for an architecture, one a line.
+missing_toolchain() {
+  local compiler tools='' packages=(gcc binutils libc6-dev)
+  if [ "$1" != "$(own_architecture)" ]; then
+    tools=$(machine_name "$1")-linux-gnu-
+    packages=("gcc-${tools//_/-}" "binutils-${tools//_/-}" "libc6-dev-$1-cross")
+  fi
+  compiler=$(type -P "${tools}clang" || type -P "${tools}gcc") || echo "${packages[0]%-}"
+  type -P "${tools}objcopy" >/dev/null || echo "${packages[1]%-}"
+  # A compiler prints the bare name of a file that it cannot find.
+  [[ -n $compiler && $("$compiler" -print-file-name=Scrt1.o) = /* ]] || echo "${packages[2]}"
+}
+
 # A line that changes when a source file does.
 source_stamp() {
   cd "$repository" && find src hocon/reference.conf lab/lib/{product,publish}.sh Directory.Build.props Directory.Packages.props global.json -type f \
@@ -56,11 +80,11 @@ publish_for_runtime() {
   ln -s "$(dotnet_root)" "$1/dotnet"
 }
 
-# Leaves the program of these sources in $artifacts/meshnet.
+# publish_product [ARCHITECTURE]: leaves the program of these sources in its program_directory, by default $artifacts/meshnet.
 publish_product() {
   mkdir -p "$artifacts"
   # Two labs may start from one clone at once. -o: no process that outlives the build may hold the lock.
-  flock -o "$artifacts/lock" bash "$lab_lib/publish.sh" || die "meshnet does not build: see the errors above"
+  flock -o "$artifacts/lock" bash "$lab_lib/publish.sh" "$@" || die "meshnet does not build: see the errors above"
 }
 
 build_product() {
