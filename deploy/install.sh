@@ -10,7 +10,10 @@ die() {
 
 [ -d "$here/root/usr/lib/meshnet" ] || die "run it from the directory that the archive was unpacked to"
 [ "$(id -u)" = 0 ] || die "it writes to /usr and /etc: run it as root"
-if [ -e /var/lib/dpkg/info/meshnet.list ]; then die "meshnet is installed as a package: upgrade that, or remove it first"; fi
+# A program without uninstall.sh beside it came from an .rpm.
+if [ -e /var/lib/dpkg/info/meshnet.list ] || { [ -e /usr/lib/meshnet/meshnet ] && [ ! -e /usr/lib/meshnet/uninstall.sh ]; }; then
+  die "meshnet is installed as a package: upgrade that, or remove it first"
+fi
 for library in libnftables.so.1 libsqlite3.so.0 libssl.so.3; do
   "${LDCONFIG:-/sbin/ldconfig}" -p | grep -q "$library " || die "$library is missing: install the package of your system that has it"
 done
@@ -22,6 +25,10 @@ chmod -R u=rwX,go=rX "$here/root/usr"
 # A running daemon keeps the files that it has opened: they are replaced, not written over.
 rm -rf /usr/lib/meshnet.new
 cp -R "$here/root/usr/lib/meshnet" /usr/lib/meshnet.new
+if ! /usr/lib/meshnet.new/meshnet --version >/dev/null; then
+  rm -rf /usr/lib/meshnet.new
+  die "the program does not run here: it needs glibc 2.34, and the archive for this machine's architecture, $(uname -m)"
+fi
 cp "$here/uninstall.sh" /usr/lib/meshnet.new/
 rm -rf /usr/lib/meshnet
 mv /usr/lib/meshnet.new /usr/lib/meshnet

@@ -15,13 +15,19 @@ case ${1:-} in
 esac
 [ "$(id -u)" = 0 ] || die "it writes to /usr and /etc: run it as root"
 if [ -e /var/lib/dpkg/info/meshnet.list ]; then die "meshnet is installed as a package: use 'apt remove meshnet' or 'apt purge meshnet'"; fi
+if [ -e /usr/lib/meshnet/meshnet ] && [ ! -e /usr/lib/meshnet/uninstall.sh ]; then die "meshnet is installed as a package: use 'dnf remove meshnet'"; fi
 
 if [ -d /run/systemd/system ] && [ -e /usr/lib/systemd/system/meshnet.service ]; then
   systemctl disable --quiet --now meshnet.socket meshnet.service
 fi
 if [ "${1:-}" = --purge ]; then
   # After a removal without --purge only the archive has the program.
-  if [ -x /usr/bin/meshnet ]; then meshnet reset --force; else "$here/root/usr/bin/meshnet" reset --force; fi
+  program=/usr/bin/meshnet settings=/etc/meshnet/meshnet.conf
+  if [ ! -x $program ]; then program=$here/root/usr/bin/meshnet; fi
+  # Neither unusable settings nor a library that was removed first may keep meshnet on the host.
+  if [ ! -e $settings ] || ! "$program" config check $settings >/dev/null 2>&1; then settings=/dev/null; fi
+  "$program" reset --force --config $settings ||
+    echo "uninstall.sh: the purge goes on. A reboot clears what is left in the kernel, and 'docker network rm' what is left in Docker" >&2
   rm -rf /etc/meshnet /var/lib/meshnet
 fi
 rm -rf /usr/lib/meshnet /usr/bin/meshnet /usr/lib/systemd/system/meshnet.service /usr/lib/systemd/system/meshnet.socket \

@@ -5,11 +5,11 @@ ARG BASE_IMAGE=debian:12
 
 FROM ${BASE_IMAGE} AS package
 ENV DEBIAN_FRONTEND=noninteractive DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc libc6-dev zlib1g-dev
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc libc6-dev
 # An image that already has the .NET SDK keeps it.
 RUN [ -e /usr/share/dotnet ] || curl -fsSL https://dot.net/v1/dotnet-install.sh | bash -s -- --channel 10.0 --install-dir /usr/share/dotnet
 COPY . /meshnet
-RUN /meshnet/deploy/package && mv /meshnet/artifacts/*.deb /meshnet.deb
+RUN /meshnet/deploy/package --format deb && mv /meshnet/artifacts/*.deb /meshnet.deb
 
 FROM ${BASE_IMAGE}
 ENV DEBIAN_FRONTEND=noninteractive

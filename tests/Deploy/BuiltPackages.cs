@@ -6,14 +6,21 @@ public sealed class BuiltPackages : IAsyncLifetime
     /// <summary>The Debian package.</summary>
     public string Deb { get; private set; } = "";
 
+    public string Rpm { get; private set; } = "";
+
+    /// <summary>The file SHA256SUMS.</summary>
+    public string Checksums { get; private set; } = "";
+
     /// <summary>The archive for other systems.</summary>
     public string Archive { get; private set; } = "";
 
     public async Task InitializeAsync()
     {
         // The first build on a busy machine takes minutes.
-        string[] made = (await Command.Run(Path.Combine(Repository.Root, "deploy", "package"), [], TimeSpan.FromMinutes(15))).Lines;
+        string[] made = (await Command.Run(Path.Combine(Repository.Root, "deploy", "package"), ["--format", "deb,rpm,tar"], TimeSpan.FromMinutes(15))).Lines;
         Deb = Made(made, ".deb");
+        Rpm = Made(made, ".rpm");
+        Checksums = Made(made, "SHA256SUMS");
         Archive = Made(made, ".tar.gz");
     }
 

@@ -215,6 +215,25 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
         }
     }
 
+    [LongFact]
+    public async Task An_upgrade_and_a_removal_leave_the_daemon_running_where_policy_rc_d_says_so()
+    {
+        Machine machine = machines.First;
+        string install = $"apt-get install -y --reinstall /root/{Path.GetFileName(machines.Deb)}";
+        string daemon = await machine.Unit("meshnet.service", "MainPID");
+        _ = (await machine.Shell("printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d")).Output;
+        try
+        {
+            Assert.DoesNotContain("Start it with", (await machine.Shell(install)).Output, StringComparison.Ordinal);
+            _ = (await machine.Shell("apt-get remove -y meshnet")).Output;
+            Assert.Equal(daemon, await machine.Unit("meshnet.service", "MainPID"));
+        }
+        finally
+        {
+            _ = (await machine.Shell($"rm /usr/sbin/policy-rc.d; {install}; systemctl enable meshnet; systemctl restart meshnet")).Output;
+        }
+    }
+
     [LongTheory]
     [InlineData(false)]
     [InlineData(true)]

@@ -13,6 +13,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
         "/usr/share/doc/meshnet/copyright", "/usr/share/doc/meshnet/reference.conf", "/usr/share/fish/vendor_completions.d/meshnet.fish",
         "/usr/share/man/man8/meshnet.8.gz", "/usr/share/zsh/vendor-completions/_meshnet", "/usr/share/doc/meshnet/grafana.json",
         "/usr/share/doc/meshnet/alerts.yml", "/usr/share/doc/meshnet/docs/README.md", "/usr/share/doc/meshnet/docs/reference/problems.md",
+        "/usr/share/doc/meshnet/examples/cloud-init.yaml",
     ];
 
     private string Directory => Path.GetDirectoryName(packages.Deb)!;
@@ -52,12 +53,64 @@ public sealed partial class PackageTests(BuiltPackages packages)
         Assert.StartsWith("-rw------- root/root ", file, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Lintian_reports_no_error() =>
+        Assert.DoesNotContain("E: ", (await Command.Run("lintian", ["--fail-on", "error", packages.Deb], TimeSpan.FromMinutes(3))).Output, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Every_package_has_its_checksum()
+    {
+        string[] verified = (await Command.Run("env", ["-C", Directory, "LC_ALL=C", "sha256sum", "--check", "--strict", packages.Checksums])).Lines;
+        Assert.All([Deb, Archive, Path.GetFileName(packages.Rpm)], file => Assert.Contains($"{file}: OK", verified));
+    }
+
+    /// <summary>Hosts have Docker from one of several sources, or Podman. apt and dnf install what is recommended, too.</summary>
+    [Fact]
+    public async Task No_package_pulls_in_a_container_engine()
+    {
+        string pulled = (await Command.Run("dpkg-deb", ["--field", packages.Deb, "Pre-Depends", "Depends", "Recommends"])).Output
+            + (await Command.Run("rpm", ["--query", "--requires", "--recommends", "--package", packages.Rpm])).Output;
+        Assert.Contains("libnftables1", pulled, StringComparison.Ordinal);
+        Assert.Contains("libnftables.so.1()(64bit)", pulled, StringComparison.Ordinal);
+        Assert.DoesNotMatch("docker|moby|podman|containerd", pulled);
+    }
+
+    [PrivilegedFact]
+    public async Task The_rpm_installs_upgrades_keeps_settings_and_is_removed()
+    {
+        // rpm's database on Debian knows none of the libraries.
+        string install = $"rpm --force-debian --nodeps --upgrade --replacepkgs /packages/{Path.GetFileName(packages.Rpm)}";
+        using ThrowawaySystem system = new();
+        Assert.Contains("systemctl enable --now meshnet", (await system.Run(Directory, $"{install}; meshnet --version")).Output, StringComparison.Ordinal);
+        Assert.Empty(Needed.Select(path => path.Replace("zsh/vendor-completions", "zsh/site-functions", StringComparison.Ordinal)).Except(system.Changes));
+        (await system.Run(Directory, $"cd /tmp && tar -xf /packages/{Archive} && ./meshnet-*/install.sh")).Complains("installed as a package");
+
+        string kept = (await system.Run(Directory, $"""
+            echo '# mine' >>/etc/meshnet/meshnet.conf
+            {install} >&2
+            stat -c '%a %U' /etc/meshnet/meshnet.conf
+            tail -n 1 /etc/meshnet/meshnet.conf
+            rm -r /etc/meshnet
+            rpm --force-debian --erase meshnet
+            """)).Output;
+        Assert.Equal("600 root\n# mine", kept);
+        Assert.DoesNotContain(system.Changes, path => path.Contains("meshnet", StringComparison.Ordinal));
+    }
+
+    [PrivilegedFact]
+    public Task The_package_is_purged_without_settings_and_libnftables() =>
+        IsPurgedWithoutSettingsAndLibnftables($"dpkg --no-triggers --install /packages/{Deb}", "dpkg --no-triggers --purge meshnet");
+
+    [PrivilegedFact]
+    public Task The_archive_is_purged_without_settings_and_libnftables() =>
+        IsPurgedWithoutSettingsAndLibnftables($"tar -C /tmp -xf /packages/{Archive}; /tmp/meshnet-*/install.sh", "/usr/lib/meshnet/uninstall.sh --purge");
+
     [PrivilegedFact]
     public async Task An_installed_package_works_and_a_purge_leaves_nothing()
     {
         using ThrowawaySystem system = new();
         string said = (await system.Run(Directory, $$"""
-            dpkg --no-triggers --install /packages/{{Deb}} >/dev/null
+            dpkg --no-triggers --install /packages/{{Deb}}
             meshnet --version
             systemd-analyze verify --man=no meshnet.service meshnet.socket meshnet-fallback.service 2>&1 | grep -i meshnet && exit 1
             zcat /usr/share/man/man8/meshnet.8.gz | grep -c '^.SS "meshnet '
@@ -65,6 +118,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
             COMP_WORDS=(meshnet network i) COMP_CWORD=2 COMP_LINE='meshnet network i' COMP_POINT=17
             _meshnet && echo "${COMPREPLY[@]}"
             """)).Output;
+        Assert.Contains("Start it with: systemctl enable --now meshnet", said, StringComparison.Ordinal);
         Assert.EndsWith("\ninspect", said, StringComparison.Ordinal);
         Assert.Contains("/usr/lib/meshnet/meshnet", system.Changes);
 
@@ -93,6 +147,16 @@ public sealed partial class PackageTests(BuiltPackages packages)
         _ = (await system.Run(Directory, "/usr/lib/meshnet/uninstall.sh && test -e /etc/meshnet/meshnet.conf")).Output;
         _ = (await system.Run(Directory, $"cd /tmp && tar -xf /packages/{Archive} && ./meshnet-*/uninstall.sh --purge")).Output;
         Assert.Empty(system.Changes);
+    }
+
+    private async Task IsPurgedWithoutSettingsAndLibnftables(string install, string purge)
+    {
+        using ThrowawaySystem system = new();
+        CommandResult result = await system.Run(Directory, $"{install}; mkdir /var/lib/meshnet; rm -r /etc/meshnet /usr/lib/*/libnftables.so.1*; {purge}");
+
+        _ = result.Output;
+        Assert.Contains("libnftables.so.1 is not installed", result.Stderr, StringComparison.Ordinal);
+        Assert.DoesNotContain(system.Changes, path => path.Contains("meshnet", StringComparison.Ordinal));
     }
 
     /// <summary>As tar lists it: no rights for others but to read and run, no s bits.</summary>
