@@ -23,13 +23,14 @@ read_suite() {
 }
 
 # apt_beside DIRECTORY COMMAND...: apt with the machine's settings, but with sources, lists and archives of its own. On descriptor 8 the caller
-# may have a lock, which nothing that outlives apt must hold.
+# may have a lock, which nothing that outlives apt must hold. The packages are for this machine, or for $foreign_architecture if the caller sets it.
 apt_beside() {
-  local directory=$1 command=$2
+  local directory=$1 command=$2 foreign=()
   shift 2
+  if [ -n "${foreign_architecture:-}" ]; then foreign=(-o APT::Architecture="$foreign_architecture" -o APT::Architectures="$foreign_architecture"); fi
   "$command" -o Dir::Etc::SourceList="$directory/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$directory/lists" \
     -o Dir::State::Status=/dev/null -o Dir::Cache::Archives="$directory/archives" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
-    -o APT::Sandbox::User=root "$@" 8>&-
+    -o APT::Sandbox::User=root "${foreign[@]}" "$@" 8>&-
 }
 
 # unpack_packages DIRECTORY PACKAGE...: downloads packages of the suite that was read into the directory, and unpacks them into its root/.
