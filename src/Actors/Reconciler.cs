@@ -1,3 +1,4 @@
+using MeshNet.Actors.Firewall;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Random;
 
@@ -38,6 +39,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
         _counters.Add(options.Part, 0);
         Receive<MeshView>(OnView);
         Receive<KernelChanged>(_ => StartOnce(DebounceTimer, Pass.Resync, options.Debounce));
+        Receive<FirewallChanged>(_ => StartOnce(DebounceTimer, Pass.Resync, options.Debounce));
         Receive<Pass>(pass =>
         {
             _isChangeQueued &= pass != Pass.Change;
@@ -85,6 +87,9 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
 
     protected virtual bool IsSame(TDesired applied, TDesired desired) => ReferenceEquals(applied, desired) || applied.Equals(desired);
 
+    /// <summary>False if a test shows that restored kernel state does not have its effect. It is then not called a repair (I10).</summary>
+    protected virtual bool IsEffective() => true;
+
     /// <summary>The problem that a fault stands for; null to report it as a plain kernel error.</summary>
     protected virtual Problem? Explain(KernelFault fault) => fault.Problem;
 
@@ -104,6 +109,11 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
         if (_mesh is not null)
         {
             Context.System.EventStream.Subscribe<MeshView>(Self);
+        }
+
+        if (_options.FollowsFirewall)
+        {
+            Context.System.EventStream.Subscribe<FirewallChanged>(Self);
         }
 
         // A restarted actor need not wait for the next change.
@@ -234,7 +244,16 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
             KernelResult again = Apply(desired);
             if (again.IsUnchanged)
             {
-                CountRepair(repair);
+                bool isEffective = false;
+                if (repair.Try(KernelObject.Rules, Title, () => isEffective = IsEffective()) && isEffective)
+                {
+                    CountRepair(repair);
+                }
+                else
+                {
+                    Log.Warning("{0}: kernel state was changed outside meshnet and written again, but packets still do not pass: {1}", Title, repair);
+                }
+
                 break;
             }
 
@@ -284,6 +303,9 @@ public sealed record ReconcilerOptions(string Part, TimeSpan Interval)
 
     /// <summary>From <see cref="KernelChanged"/> to the resync: the kernel's events come in bursts.</summary>
     public TimeSpan Debounce { get; init; }
+
+    /// <summary>It has rules in the host's firewall, and resyncs on <see cref="FirewallChanged"/>.</summary>
+    public bool FollowsFirewall { get; init; }
 }
 
 /// <summary>To a reconciler: the kernel reported a change to its objects, possibly one of its own.</summary>

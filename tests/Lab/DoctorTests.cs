@@ -19,6 +19,7 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         "iptables -P INPUT ACCEPT; iptables -F INPUT",
         "iptables -I INPUT -p udp --dport 7948 -j ACCEPT")]
     [InlineData("sysctl -qw net.ipv4.ip_forward=0", "sysctl -qw net.ipv4.ip_forward=1", "sysctl -w net.ipv4.ip_forward=1")]
+    [InlineData("sysctl -qw net.ipv4.conf.eth0.forwarding=0", "sysctl -qw net.ipv4.conf.eth0.forwarding=1", "sysctl -w net.ipv4.conf.eth0.forwarding=1")]
     [InlineData("ip route add 10.77.3.0/24 dev lo", "ip route del 10.77.3.0/24 dev lo", "demo (10.77.0.0/16) overlaps a route of this host (10.77.3.0/24)")]
     [InlineData(
         "ip link add mn0123456ab group 1835365224 type bridge", "ip link del mn0123456ab 2>/dev/null || true", "left over, not part of any mesh: link mn0123456ab")]
@@ -49,6 +50,28 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         finally
         {
             _ = (await Node1.Exec("sh", "-ec", repaired)).Output;
+        }
+    }
+
+    [Fact]
+    public async Task Ports_are_judged_by_packets_from_the_advertised_address()
+    {
+        // The routes choose a second address, and the first host accepts the advertised one alone, by rules that name no single port.
+        string detour = $"{Node1.Address} dev eth0 src 192.168.205.50";
+        _ = (await Node2.Exec("sh", "-ec", $"ip address add 192.168.205.50/32 dev eth0; ip route add {detour}")).Output;
+        _ = (await Node1.Exec("sh", "-ec", """
+            iptables -A INPUT -s 192.168.205.50 -p icmp --icmp-type echo-request -j DROP; iptables -A INPUT -p icmp -j ACCEPT
+            iptables -A INPUT -p tcp -j ACCEPT; iptables -A INPUT -p udp --dport 7947:7949 -j ACCEPT; iptables -P INPUT DROP
+            """)).Output;
+        try
+        {
+            Assert.DoesNotContain("WRONG", (await Node1.MeshNet("doctor")).Stdout);
+            Assert.Contains($"{Node1.Name} with packets up to 1500 bytes", (await Node2.MeshNet("doctor")).Output);
+        }
+        finally
+        {
+            _ = (await Node1.Exec("sh", "-ec", "iptables -P INPUT ACCEPT; iptables -F INPUT")).Output;
+            _ = (await Node2.Exec("sh", "-ec", $"ip route del {detour}; ip address del 192.168.205.50/32 dev eth0")).Output;
         }
     }
 

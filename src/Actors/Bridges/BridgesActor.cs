@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Bridges;
 
 /// <summary>Reconciles this host's routes and firewall rules for exported bridges and routed networks.</summary>
-public sealed class BridgesActor(IBridgeKernel kernel, IActorRef mesh) : Reconciler<BridgePlan>(new("routes", TimeSpan.FromSeconds(10)), mesh)
+public sealed class BridgesActor(IBridgeKernel kernel, IActorRef mesh) : Reconciler<BridgePlan>(new("routes", TimeSpan.FromSeconds(10)) { FollowsFirewall = true }, mesh)
 {
     protected override string Title => "routes";
 

@@ -26,7 +26,7 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DriverActor(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh)
-        : base(settings.Reconciler(RepairCounters.Guard), mesh)
+        : base(settings.Reconciler(RepairCounters.Guard) with { FollowsFirewall = true }, mesh)
     {
         (_kernel, _sandboxes, _settings, _mesh) = (kernel, sandboxes, settings, mesh);
         _waiting = new(settings.NetworkTimeout);

@@ -1,3 +1,5 @@
+using MeshNet.Actors.Firewall;
+
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>Creates docker_gwbridge before Docker does, on a subnet that does not overlap the mesh, and reconciles it.</summary>
@@ -10,14 +12,15 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
     private readonly IEngineGateway _engine;
     private readonly IGatewayKernel _kernel;
     private readonly GatewaySettings _settings;
+    private readonly IHostFirewall? _firewall;
     private EngineGateway? _found;
     private string[] _flaws = [];
     private bool _isBusy;
 
-    public EngineGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings)
+    public EngineGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IHostFirewall? firewall)
         : base(settings.Reconciler, mesh: null)
     {
-        (_engine, _kernel, _settings) = (engine, kernel, settings);
+        (_engine, _kernel, _settings, _firewall) = (engine, kernel, settings, firewall);
         Receive<Found>(found => OnFound(found.Gateway, found.Pools));
         Receive<Changed>(_ => Find());
         Receive<Failed>(failed => Fail(failed.Object, failed.Reason));
@@ -32,7 +35,9 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
     /// <summary>The engine owns the bridge, so its rules should match what the engine says of it.</summary>
     protected override EngineGateway? Desire() => _found is { Subnet: not null } ? _found with { Containers = 0 } : null;
 
-    protected override KernelResult Apply(EngineGateway desired) => _kernel.RepairEngineGateway(desired.Subnet!.Value);
+    protected override KernelResult Apply(EngineGateway desired) => _kernel.ReconcileEngineGateway(desired);
+
+    protected override bool IsEffective() => _firewall?.LacksEgress(NetworkName) != true;
 
     protected override IEnumerable<Problem> Problems() => _flaws.Length == 0 ? [] : [GatewayProblems.Misconfigured.Raise(NetworkName, string.Join("; ", _flaws))];
 

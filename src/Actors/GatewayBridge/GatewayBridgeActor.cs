@@ -1,3 +1,4 @@
+using MeshNet.Actors.Firewall;
 using MeshNet.Actors.MeshNode;
 
 namespace MeshNet.Actors.GatewayBridge;
@@ -16,11 +17,16 @@ public sealed class GatewayBridgeActor : ReceiveActor
     private GatewayStatus _status = new(null, []);
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
-    public GatewayBridgeActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh)
+    /// <param name="firewall">Null where the host has none to watch, as in the simulator.</param>
+    public GatewayBridgeActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh, IHostFirewall? firewall)
     {
         _mesh = mesh;
-        IActorRef docker = Context.ActorOf(PropsFactory.Create(() => new EngineGatewayActor(engine, kernel, settings)), "engine");
-        _own = Context.ActorOf(PropsFactory.Create(() => new OwnGatewayActor(engine, kernel, settings)), "own");
+        IActorRef docker = Context.ActorOf(PropsFactory.Create(() => new EngineGatewayActor(engine, kernel, settings, firewall)), "engine");
+        _own = Context.ActorOf(PropsFactory.Create(() => new OwnGatewayActor(engine, kernel, settings, firewall)), "own");
+        if (firewall is not null)
+        {
+            Context.ActorOf(PropsFactory.Create(() => new FirewallActor(firewall)), "firewall");
+        }
 
         Receive<MeshView>(view =>
         {
@@ -39,8 +45,8 @@ public sealed class GatewayBridgeActor : ReceiveActor
         Receive<GetGatewayStatus>(_ => Sender.Tell(_status));
     }
 
-    public static Props Props(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh) =>
-        PropsFactory.Create(() => new GatewayBridgeActor(engine, kernel, settings, mesh));
+    public static Props Props(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh, IHostFirewall? firewall = null) =>
+        PropsFactory.Create(() => new GatewayBridgeActor(engine, kernel, settings, mesh, firewall));
 
     protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 

@@ -30,5 +30,5 @@ public sealed record GatewaySettings
     /// <summary>The IPv6 subnet of MeshNet's bridge; null for IPv4-only egress.</summary>
     public Ipv6Subnet? OwnIpv6Subnet { get; init; }
 
-    internal ReconcilerOptions Reconciler => new(RepairCounters.Gateway, ReconcileInterval) { Retry = new(RetryDelayMin, RetryDelayMax) };
+    internal ReconcilerOptions Reconciler => new(RepairCounters.Gateway, ReconcileInterval) { Retry = new(RetryDelayMin, RetryDelayMax), FollowsFirewall = true };
 }

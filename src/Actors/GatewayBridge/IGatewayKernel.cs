@@ -27,8 +27,8 @@ public interface IGatewayKernel : IBlockingAdapter
     /// <summary>Removes our bridge with all that belongs to it: it tries everything and reports all that failed.</summary>
     KernelResult Remove();
 
-    /// <summary>Restores missing masquerade and isolation rules of Docker's gateway bridge.</summary>
-    KernelResult RepairEngineGateway(Block subnet);
+    /// <summary>Isolates the containers on Docker's gateway bridge, lets hairpin NAT pass, and restores a missing masquerade rule.</summary>
+    KernelResult ReconcileEngineGateway(EngineGateway gateway);
 }
 
 /// <summary>The gateway bridge state left by a previous run of the daemon.</summary>

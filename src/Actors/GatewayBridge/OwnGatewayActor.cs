@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using MeshNet.Actors.Firewall;
 
 namespace MeshNet.Actors.GatewayBridge;
 
@@ -18,16 +19,17 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private readonly IEngineGateway _engine;
     private readonly IGatewayKernel _kernel;
     private readonly GatewaySettings _settings;
+    private readonly IHostFirewall? _firewall;
     private readonly GatewayLeases _leases = new();
 
     /// <summary>Null while there should be no bridge.</summary>
     private Block? _subnet;
     private GatewayPools _pools;
 
-    public OwnGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings)
+    public OwnGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IHostFirewall? firewall)
         : base(settings.Reconciler, mesh: null)
     {
-        (_engine, _kernel, _settings) = (engine, kernel, settings);
+        (_engine, _kernel, _settings, _firewall) = (engine, kernel, settings, firewall);
         _pools = new([], settings.AutomaticPool);
         Receive<PoolsListed>(listed =>
         {
@@ -64,6 +66,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     protected override KernelResult? Change(GatewayPlan applied, GatewayPlan desired) => _kernel.Apply(desired);
 
     protected override KernelResult Remove() => _kernel.Remove();
+
+    protected override bool IsEffective() => _firewall?.LacksEgress(GatewayLinks.Bridge) != true;
 
     /// <summary>First drops the leases of containers that have ended, so that removing their rules is not taken for a repair.</summary>
     protected override void OnDue(Pass pass)

@@ -29,7 +29,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeIngress"/>.</param>
     /// <param name="membership">Answers <see cref="GetMembershipView"/>.</param>
     public IngressActor(IIngressKernel kernel, IContainerProcesses processes, IActorRef mesh, IActorRef membership)
-        : base(new("ingress", Interval) { Retry = new(Interval, Interval) }, mesh)
+        : base(new("ingress", Interval) { Retry = new(Interval, Interval), FollowsFirewall = true }, mesh)
     {
         (_kernel, _processes, _mesh, _membership) = (kernel, processes, mesh, membership);
         Receive<MembershipView>(OnMembers);

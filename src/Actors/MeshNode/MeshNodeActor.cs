@@ -39,7 +39,7 @@ public sealed class MeshNodeActor : ReceiveActor
         IActorRef driver = Context.ActorOf(
             DriverActor.Props(adapters.Overlay, adapters.Sandboxes, setup.Driver, gossip), "driver");
         IActorRef gateway = Context.ActorOf(
-            GatewayBridgeActor.Props(adapters.EngineGateway, adapters.Gateway, setup.Gateway, gossip), "gateway-bridge");
+            GatewayBridgeActor.Props(adapters.EngineGateway, adapters.Gateway, setup.Gateway, gossip, adapters.Firewall), "gateway-bridge");
         IActorRef names = Context.ActorOf(DnsActor.Props(adapters.NameServers, adapters.SandboxMemory, gossip), "names");
         Context.ActorOf(PropsFactory.Create(() => new HostSubnetsActor(adapters.Routes, gossip)), "host-subnets");
         MeshActors actors = new(gossip, driver, names, gateway);

@@ -2,6 +2,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.HostSubnets;
@@ -26,4 +27,5 @@ public sealed record MeshNodeAdapters(
     IHostRoutes Routes,
     IIngressKernel Ingress,
     IBridgeKernel Bridges,
-    ITunnelKernel Tunnel);
+    ITunnelKernel Tunnel,
+    IHostFirewall? Firewall = null);

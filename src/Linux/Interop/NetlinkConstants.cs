@@ -135,6 +135,7 @@ internal static class LinkConstants
 
     public const ushort IFLA_BR_MCAST_SNOOPING = 23;
     public const ushort IFLA_BR_MCAST_QUERIER = 25;
+    public const ushort IFLA_BRPORT_MODE = 4;
     public const ushort IFLA_BRPORT_MULTICAST_ROUTER = 25;
     public const ushort IFLA_BOND_MODE = 1;
     public const ushort IFLA_BRPORT_ISOLATED = 33;

@@ -43,6 +43,9 @@ public sealed record Link
     /// <summary>Set for a bridge port: whether it is blocked from other isolated ports.</summary>
     public bool? IsIsolated { get; init; }
 
+    /// <summary>Set for a bridge port: whether a frame may leave by it after arriving on it.</summary>
+    public bool? IsHairpin { get; init; }
+
     public bool IsUp => (Flags & LinkConstants.IFF_UP) != 0;
 
     /// <summary>The link is up, and so is its lower device or peer.</summary>

@@ -17,6 +17,9 @@ public sealed record LinkChange
     /// <summary>Whether a bridge port is blocked from other isolated ports. The link must be enslaved already.</summary>
     public bool? Isolated { get; init; }
 
+    /// <summary>Whether a frame may leave by the bridge port on which it arrived. The link must be enslaved already.</summary>
+    public bool? Hairpin { get; init; }
+
     /// <summary>At most 255 bytes of UTF-8; empty removes it.</summary>
     public string? Alias { get; init; }
 
@@ -38,6 +41,7 @@ public sealed record LinkChange
             MasterIndex is { } master ? $"master {master}" : null,
             Mac is { } mac ? $"address {mac}" : null,
             Isolated is { } isolated ? isolated ? "isolated" : "not isolated" : null,
+            Hairpin is { } hairpin ? hairpin ? "hairpin on" : "hairpin off" : null,
             Alias is { } alias ? $"alias '{alias}'" : null,
             Group is { } group ? $"group {group}" : null,
             Name is { } name ? $"name {name}" : null,

@@ -60,7 +60,7 @@ internal static class LinkCodec
             }
             else if (attribute.Type == IFLA_INFO_SLAVE_DATA && isBridgePort)
             {
-                link = link with { IsIsolated = ReadIsolation(attribute.Nested) };
+                link = link with { IsIsolated = ReadFlag(attribute.Nested, IFLA_BRPORT_ISOLATED), IsHairpin = ReadFlag(attribute.Nested, IFLA_BRPORT_MODE) };
             }
         }
         return link;
@@ -78,11 +78,11 @@ internal static class LinkCodec
         return null;
     }
 
-    private static bool? ReadIsolation(AttributeReader attributes)
+    private static bool? ReadFlag(AttributeReader attributes, ushort type)
     {
         foreach (NetlinkAttribute attribute in attributes)
         {
-            if (attribute.Type == IFLA_BRPORT_ISOLATED)
+            if (attribute.Type == type)
             {
                 return attribute.AsBoolean();
             }

@@ -309,21 +309,29 @@ public sealed class LinkOperations(NetlinkSocket socket)
                 request.Attribute(IFLA_NET_NS_FD, target.DescriptorNumber);
             }
 
-            if (change.Isolated is { } isIsolated)
+            if (change.Isolated is not null || change.Hairpin is not null)
             {
-                WriteIsolation(request, isIsolated);
+                WritePortFlags(request, change);
             }
         }
     }
 
-    private static void WriteIsolation(NetlinkWriter request, bool isIsolated)
+    private static void WritePortFlags(NetlinkWriter request, LinkChange change)
     {
         using (request.Nested(IFLA_LINKINFO))
         {
             request.Attribute(IFLA_INFO_SLAVE_KIND, "bridge");
             using (request.Nested(IFLA_INFO_SLAVE_DATA))
             {
-                request.Attribute(IFLA_BRPORT_ISOLATED, isIsolated);
+                if (change.Isolated is { } isIsolated)
+                {
+                    request.Attribute(IFLA_BRPORT_ISOLATED, isIsolated);
+                }
+
+                if (change.Hairpin is { } isHairpin)
+                {
+                    request.Attribute(IFLA_BRPORT_MODE, isHairpin);
+                }
             }
         }
     }

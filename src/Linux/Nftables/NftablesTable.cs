@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using System.Text.Json;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 
@@ -26,6 +27,18 @@ public sealed class NftablesTable(
 
     /// <summary>Formats values as the elements of a set.</summary>
     public static ImmutableSortedSet<string> Elements<T>(IEnumerable<T> values) => values.Select(value => $"{value}").ToImmutableSortedSet(StringComparer.Ordinal);
+
+    /// <summary>The family and name of every table in a namespace, whoever owns it. Their contents are not read.</summary>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public static ImmutableArray<string> Names(NetworkNamespace inside)
+    {
+        using JsonDocument listing = JsonDocument.Parse(NftablesRunner.ListJson("list tables", inside));
+        return
+        [
+            .. listing.RootElement.GetProperty("nftables").EnumerateArray().SelectMany(entry => entry.EnumerateObject()).Where(item => item.Name == "table")
+                .Select(table => $"{table.Value.GetProperty("family").GetString()} {table.Value.GetProperty("name").GetString()}"),
+        ];
+    }
 
     /// <summary>The table as it is; null when there is none.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>

@@ -9,7 +9,7 @@ public static class Command
     /// <summary>Runs <paramref name="program"/>, found on the PATH, and gives what it printed, whatever its exit code.</summary>
     /// <exception cref="IOException">There is no such program.</exception>
     /// <exception cref="TimeoutException">It did not end in time; it has been killed.</exception>
-    public static CommandResult Run(string program, IEnumerable<string> arguments, TimeSpan timeout)
+    public static CommandResult Run(string program, IEnumerable<string> arguments, TimeSpan timeout, string input = "")
     {
         ProcessStartInfo start = new(program, arguments)
         {
@@ -18,10 +18,14 @@ public static class Command
             RedirectStandardError = true,
         };
         using Process process = Start(start);
-        process.StandardInput.Close();
         // Read both streams concurrently: a program blocks for ever on a full, unread pipe.
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> error = process.StandardError.ReadToEndAsync();
+        using (process.StandardInput)
+        {
+            process.StandardInput.Write(input);
+        }
+
         if (!process.WaitForExit(timeout))
         {
             process.Kill(entireProcessTree: true);

@@ -1,7 +1,9 @@
 using MeshNet.Actors.Bridges;
+using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Bridges;
@@ -15,7 +17,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
     private readonly NftablesTable _table = new(BridgeRules.Table, [], BridgeRules.Body, host.Namespace);
     private readonly BridgeRoutes _routes = new(host.Netlink);
     private readonly Ipv6Rules _ipv6 = new(host);
-    private readonly ForwardRules _forward = new(host.Iptables, BridgeRules.Chain);
+    private readonly ForwardRules _forward = new(host, BridgeRules.Chain);
 
     /// <summary>The subnet of a bridge of this host; null where there is no such bridge, or it has no IPv4 address.</summary>
     /// <exception cref="NetlinkException">The netlink query failed.</exception>
@@ -85,13 +87,26 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         result.TryEdit(KernelObject.Rules, BridgeRules.Table, () => _table.Ensure(sets));
         result.TryEdit(KernelObject.Rules, BridgeRules.Chain, () => _forward.Ensure([BridgeRules.Accept]));
         // Not reported as a repair: Docker adds its first DROP rule with a container, long after these rules, and that is not drift.
-        result.Try(KernelObject.Rules, Raw, () =>
+        result.Try(KernelObject.Rules, Raw, PassRawDrops);
+    }
+
+    /// <summary>
+    /// Docker 28 and later append a DROP rule to the raw table for each container. Ours stands right before the first, after the operator's. Without them the
+    /// table may not exist, and must not be created.
+    /// </summary>
+    private void PassRawDrops()
+    {
+        foreach (IptablesCommand iptables in IptablesBackends.InUse(host))
         {
-            if (HasRawDrops())
+            string[] present = iptables.Rules(Raw, Prerouting) ?? [];
+            string[] others = [.. present.Where(rule => rule != BridgeRules.Accept)];
+            int docker = Array.FindIndex(others, rule => rule.Split(' ') is ["-d", _, "!", "-i", not "lo", .., "-j", "DROP"]);
+            if (docker >= 0 || others.Length < present.Length)
             {
-                host.Iptables.EnsureRule(Raw, Prerouting, BridgeRules.Accept.Split(' '));
+                int place = docker >= 0 ? docker : others.Length;
+                iptables.Commit(Raw, [.. IptablesCommand.Place(Prerouting, present, BridgeRules.Accept, (place, place, place))]);
             }
-        });
+        }
     }
 
     private void Close(KernelResult result)
@@ -104,13 +119,12 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         result.TryEdit(
             KernelObject.Rules,
             Raw,
-            () => HasRawDrops() && host.Iptables.RemoveRule(Raw, Prerouting, BridgeRules.Accept.Split(' ')) ? "removed a rule from the iptables raw table" : null);
+            () => IptablesBackends.InUse(host).Sum(iptables => iptables.RemoveRule(Raw, Prerouting, BridgeRules.Accept.Split(' ')) ? 1 : 0) > 0
+                ? "removed a rule from the iptables raw table"
+                : null);
         result.TryEdit(KernelObject.Rules, BridgeRules.Chain, _forward.Delete);
         result.TryEdit(KernelObject.Rules, BridgeRules.Table, _table.Delete);
     }
-
-    /// <summary>Whether Docker (28 and later) has DROP rules in the raw table. Otherwise the table does not exist and must not be created.</summary>
-    private bool HasRawDrops() => host.Iptables.Run("-t", Raw, "-S", Prerouting).Output.Contains("-j DROP", StringComparison.Ordinal);
 }
 
 /// <summary>
@@ -121,12 +135,13 @@ internal static class ReversePath
 {
     private const string Settings = "/proc/sys/net/ipv4/conf";
     private const string Strict = "1";
+    private const string Loose = "2";
 
     /// <summary>The kernel uses the higher of an interface's own value and "all".</summary>
     public static bool IsStrict(NetworkNamespace host) => host.Run(() =>
     {
         string all = Read("all");
-        return all == Strict || (all == "0" && (Read("default") == Strict || Read("docker_gwbridge") == Strict));
+        return new[] { "default", EngineGateway.NetworkName, GatewayLinks.Bridge }.Select(Read).Any(own => own == Strict ? all != Loose : own == "0" && all == Strict);
     });
 
     private static string Read(string name)

@@ -2,6 +2,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Bridges;
@@ -29,7 +30,7 @@ internal sealed class Ipv6Rules(GatewayHost host)
         """;
 
     private readonly NftablesTable _table = new(Table, [], Body, host.Namespace);
-    private readonly ForwardRules _forward = new(host.Iptables.ForIpv6(), BridgeRules.Chain);
+    private readonly ForwardRules _forward = new(host, BridgeRules.Chain, AddressFamily.InterNetworkV6);
 
     public void Ensure(BridgePlan plan, KernelResult result)
     {

@@ -8,6 +8,8 @@ using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Driver;
+using MeshNet.Node.Firewall;
+using MeshNet.Node.GatewayBridge;
 
 namespace MeshNet.Node.Doctor;
 
@@ -22,11 +24,12 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
         all.Add(HostChecks.Encryption(host.Tunnel.FindError()));
-        all.Add(FirewallCheck.Evaluate(HostProbe.Firewall(host), _ports));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
         PeerPath[] paths = await Task.WhenAll(mesh.Nodes.Where(node => !node.Self && node.Status != "left")
             .Select(node => PathProbe.RunAsync(
-                node, mesh.Paths.FirstOrDefault(path => path.Id == node.Id), Mtu(host, mesh), host.Tunnel, cancellation))).ConfigureAwait(false);
+                host, IPEndPoint.Parse(mesh.Address).Address, node, mesh.Paths.FirstOrDefault(path => path.Id == node.Id), Mtu(host, mesh), cancellation)))
+            .ConfigureAwait(false);
+        all.Add(await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false));
         all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
         all.Add(BootCheck.Evaluate(HostProbe.Unit()));
         int daemonAt = all.Count;
@@ -44,6 +47,28 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
 
         all.Insert(daemonAt, HostChecks.Status(mesh.State, mesh.Problems, [.. all.SelectMany(diagnosis => diagnosis.Findings)]));
         return all.ToImmutable();
+    }
+
+    private async Task<Diagnosis> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerPath> paths)
+    {
+        using GatewayHost host = GatewayHost.OpenCurrent(settings.RunDirectory);
+        HostFirewall firewall = new(host, engine);
+        await firewall.RefreshAsync().ConfigureAwait(false);
+        try
+        {
+            FirewallState state = firewall.Read();
+            if (!mesh.IsInMesh)
+            {
+                // No daemon will use the probe's table.
+                new EgressProbe(host).Remove();
+            }
+
+            return FirewallCheck.Evaluate(state, HostProbe.Input(host), paths, _ports);
+        }
+        catch (Exception refusal) when (refusal is IOException or TimeoutException)
+        {
+            return new("firewall", "", [new($"the firewall cannot be tested: {refusal.Message}", "install iptables and libnftables, and run the doctor as root")]);
+        }
     }
 
     private int Mtu(OverlayHost host, MeshFacts mesh) =>

@@ -73,23 +73,6 @@ internal sealed record MeshFacts(
     }
 }
 
-/// <summary>This host's firewall state.</summary>
-/// <param name="ForwardRules">`iptables -S FORWARD`, `DOCKER-USER`; empty where there is no such chain.</param>
-/// <param name="InputRules">`iptables -S INPUT`.</param>
-/// <param name="IsForwarding">net.ipv4.ip_forward.</param>
-/// <param name="HasOwnBridge">Containers use MeshNet's own bridge for egress.</param>
-/// <param name="FirewalldPorts">The ports open in firewalld; null if it is not running.</param>
-public sealed record FirewallFacts(
-    ImmutableArray<string> ForwardRules,
-    ImmutableArray<string> InputRules,
-    bool IsForwarding,
-    bool HasOwnBridge,
-    string? FirewalldPorts)
-{
-    /// <summary>The firewalld zone of our own bridge; empty for none.</summary>
-    public string OwnBridgeZone { get; init; } = "";
-}
-
 /// <summary>Objects that carry MeshNet's name, and what the mesh knows of them.</summary>
 /// <param name="IsInMesh">The daemon is in a mesh, so only objects unknown to it are stale. Otherwise all are.</param>
 /// <param name="Namespaces">Overlay namespaces, by network id.</param>

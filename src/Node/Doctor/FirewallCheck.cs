@@ -1,95 +1,52 @@
-using MeshNet.Actors.GatewayBridge;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Firewall;
 
 namespace MeshNet.Node.Doctor;
 
-/// <summary>Checks the host's firewall.</summary>
+/// <summary>Checks the host's firewall by what became of packets, and says what no packet has tested.</summary>
 public static class FirewallCheck
 {
-    private const string OwnChain = "-j meshnet_gwbridge";
-
-    /// <summary>Any other jump target is a chain.</summary>
-    private static readonly string[] Verdicts = ["ACCEPT", "DROP", "REJECT", "RETURN", "LOG", "NFLOG"];
-
-    public static Diagnosis Evaluate(FirewallFacts facts, Ports ports) => new(
-        "firewall",
-        facts.FirewalldPorts is null ? "Docker's and MeshNet's rules in place, no firewalld" : "Docker's and MeshNet's rules in place, firewalld accepts the ports",
-        [.. Forward(facts), .. Input(facts, ports), .. Firewalld(facts, ports)]);
-
-    private static IEnumerable<Finding> Forward(FirewallFacts facts)
+    /// <param name="peers">The probes of the paths to the other hosts.</param>
+    public static Diagnosis Evaluate(FirewallState state, InputFilter input, ImmutableArray<PeerPath> peers, Ports ports)
     {
-        if (!facts.IsForwarding)
-        {
-            yield return new(
-                "this host forwards no packets, so no container can reach the outside",
-                "sysctl -w net.ipv4.ip_forward=1, and remove \"ip-forward\": false from /etc/docker/daemon.json");
-        }
-
-        bool isDropping = facts.ForwardRules.Contains("-P FORWARD DROP");
-        if (isDropping && facts.HasOwnBridge && !facts.ForwardRules.Any(rule => rule.Contains(OwnChain, StringComparison.Ordinal)))
-        {
-            yield return new(
-                "FORWARD drops by default and the jump to MeshNet's rules is missing, so containers on MeshNet's own bridge cannot reach the outside",
-                $"iptables -I DOCKER-USER {OwnChain}");
-        }
+        PathRow[] tested = [.. peers.Select(peer => peer.Paths).OfType<PathRow>().Where(path => path.Stream)];
+        string[] passed = [.. state.Probes.Where(probe => probe.Outcome == EgressOutcome.Passed).Select(probe => probe.Name)];
+        string egress = passed.Length > 0 ? $"packets from {string.Join(" and ", passed)} pass forwarding and NAT" : "egress not tested: no container's packet left the host";
+        string inbound = tested.Length == 0 ? "ports not tested: no other host answers" : "ports tested under paths";
+        return new("firewall", $"{egress}; {inbound}", [.. state.Problems().Select(Of), .. Input(input, tested, ports)]);
     }
 
-    private static IEnumerable<Finding> Input(FirewallFacts facts, Ports ports)
+    private static Finding Of(Problem problem) =>
+        Finding.Fix(problem.Message, problem.Remedy) with { Code = problem.Type.Code, IsHarmless = problem.Type.Severity == Severity.Notice };
+
+    /// <summary>A port is closed here only if no host's packet arrives. The check of the paths reports each single loss.</summary>
+    private static IEnumerable<Finding> Input(InputFilter input, PathRow[] tested, Ports ports)
     {
-        // Chains such as ufw's are not followed: the path probes show whether they accept the ports.
-        if (!facts.InputRules.Contains("-P INPUT DROP") || facts.InputRules.Any(JumpsToChain))
+        if (input == InputFilter.Open)
         {
-            yield break;
+            return [];
         }
 
-        foreach ((string protocol, int port) in Wanted(ports))
+        string cause = input == InputFilter.Firewalld ? "firewalld is running" : "INPUT drops by default";
+        if (tested.Length == 0)
         {
-            if (!facts.InputRules.Any(rule => Accepts(rule, protocol, port)))
-            {
-                yield return new($"INPUT drops by default and no rule accepts {protocol} {port}", $"iptables -I INPUT -p {protocol} --dport {port} -j ACCEPT");
-            }
+            string all = Open(input, ("udp", ports.Gossip), ("tcp", ports.Gossip), ("udp", ports.Vxlan));
+            return [Finding.Fix($"{cause}, and no other host has tested whether {ports} are open", all) with { IsHarmless = true }];
         }
+
+        (int Port, bool Arrives)[] udp = [(ports.Gossip, tested.Any(path => path.DatagramIn)), (ports.Vxlan, tested.Any(path => path.VxlanIn))];
+        return udp.Where(one => !one.Arrives).Select(one => Finding.Fix($"{cause}, and UDP {one.Port} arrives from no other host", Open(input, ("udp", one.Port))));
     }
 
-    private static IEnumerable<Finding> Firewalld(FirewallFacts facts, Ports ports)
-    {
-        if (facts.FirewalldPorts is not { } open)
-        {
-            yield break;
-        }
+    private static string Open(InputFilter input, params (string Protocol, int Port)[] ports) => input == InputFilter.Firewalld
+        ? $"firewall-cmd --permanent {string.Join(' ', ports.Select(one => $"--add-port={one.Port}/{one.Protocol}"))} && firewall-cmd --reload"
+        : string.Join("; ", ports.Select(one => $"iptables -I INPUT -p {one.Protocol} --dport {one.Port} -j ACCEPT"));
+}
 
-        string[] rules = open.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        ImmutableArray<string> closed =
-            [.. Wanted(ports).Where(wanted => !rules.Any(rule => Opens(rule, wanted.Protocol, wanted.Port))).Select(wanted => $"{wanted.Port}/{wanted.Protocol}")];
-        if (!closed.IsEmpty)
-        {
-            string add = string.Join(' ', closed.Select(port => $"--add-port={port}"));
-            yield return new($"firewalld blocks {string.Join(", ", closed)}", $"firewall-cmd --permanent {add} && firewall-cmd --reload");
-        }
-
-        // Docker assigns its own bridges to a zone. Traffic to a published port is accepted without one.
-        if (facts.HasOwnBridge && facts.OwnBridgeZone.Length == 0)
-        {
-            yield return new(
-                "firewalld rejects what containers on MeshNet's own bridge send to the outside",
-                $"firewall-cmd --permanent --zone=trusted --add-interface={GatewayLinks.Bridge} && firewall-cmd --reload");
-        }
-    }
-
-    /// <param name="rule">A port or a range of ports, as in <c>7947-7948/udp</c>.</param>
-    private static bool Opens(string rule, string protocol, int port) =>
-        rule.Split('/') is [var range, var kind] && kind == protocol
-        && range.Split('-') is [var first, .. var rest] && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out int from)
-        && int.TryParse(rest.LastOrDefault(first), NumberStyles.None, CultureInfo.InvariantCulture, out int to) && from <= port && port <= to;
-
-    private static ImmutableArray<(string Protocol, int Port)> Wanted(Ports ports) => [("udp", ports.Gossip), ("tcp", ports.Gossip), ("udp", ports.Vxlan)];
-
-    private static bool JumpsToChain(string rule) => rule.Split(" -j ") is [_, string target] && !Verdicts.Contains(target.Split(' ')[0]);
-
-    /// <summary>A rule that accepts without naming a protocol or port accepts these as well, unless it is bound to an interface.</summary>
-    private static bool Accepts(string rule, string protocol, int port) =>
-        rule.EndsWith("-j ACCEPT", StringComparison.Ordinal)
-        && !rule.Contains("-i lo", StringComparison.Ordinal)
-        && !rule.Contains("ESTABLISHED", StringComparison.Ordinal)
-        && (!rule.Contains(" -p ", StringComparison.Ordinal) || rule.Contains($" -p {protocol} ", StringComparison.Ordinal))
-        && (!rule.Contains("dport", StringComparison.Ordinal) || rule.Contains($"--dport {port} ", StringComparison.Ordinal));
+/// <summary>What refuses incoming packets by default. It only selects the remedy for packets that were lost.</summary>
+public enum InputFilter
+{
+    Open,
+    Iptables,
+    Firewalld,
 }

@@ -1,35 +1,36 @@
-using System.Net.NetworkInformation;
+using MeshNet.Linux.Overlay;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Doctor;
 
 /// <summary>Tests the path to another host: a TCP connection to its gossip port, unfragmented packets of growing size, and a ping through the tunnel.</summary>
 internal static class PathProbe
 {
-    private const int Ipv4Headers = 28;
-    private const int Ipv6Headers = 48;
     private const int PacketBytesMin = 576;
-    private const int TimeToLive = 64;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Allows for one WireGuard handshake retry.</summary>
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(6);
 
-    public static async Task<PeerPath> RunAsync(NodeRow node, PathRow? paths, int mtu, TunnelEnd tunnel, CancellationToken cancellation)
+    /// <param name="own">The advertised address. Probes leave from it, as the containers' packets do, whichever address the routes would choose.</param>
+    public static async Task<PeerPath> RunAsync(OverlayHost host, IPAddress own, NodeRow node, PathRow? paths, int mtu, CancellationToken cancellation)
     {
         IPEndPoint address = IPEndPoint.Parse(node.Address);
+        IPAddress? source = own.AddressFamily == address.AddressFamily && host.Netlink.Addresses.List().Any(one => one.Address.Equals(own)) ? own : null;
+        Echo echo = new(host.Namespace, source);
         return new(
             node.Name,
             address,
             node.Status,
-            await ConnectAsync(address, cancellation).ConfigureAwait(false),
+            await ConnectAsync(source, address, cancellation).ConfigureAwait(false),
             mtu,
-            await LargestAsync(address.Address, mtu).ConfigureAwait(false),
+            await LargestAsync(async bytes => await echo.TryAsync(address.Address, bytes, cancellation).ConfigureAwait(false) is not null, mtu).ConfigureAwait(false),
             paths)
         {
-            IsReachableInTunnel = await Task.Run(() => AnswersIn(tunnel, address.Address), cancellation).ConfigureAwait(false),
+            IsReachableInTunnel = await Task.Run(() => AnswersIn(host.Tunnel, address.Address), cancellation).ConfigureAwait(false),
         };
     }
 
@@ -46,13 +47,18 @@ internal static class PathProbe
         }
     }
 
-    private static async Task<string?> ConnectAsync(IPEndPoint address, CancellationToken cancellation)
+    private static async Task<string?> ConnectAsync(IPAddress? source, IPEndPoint address, CancellationToken cancellation)
     {
         using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(Timeout);
         try
         {
+            if (source is not null)
+            {
+                socket.Bind(new IPEndPoint(source, 0));
+            }
+
             await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);
             return null;
         }
@@ -67,14 +73,14 @@ internal static class PathProbe
     }
 
     /// <summary>The MTU if it passes; otherwise the largest size that does, found by bisection.</summary>
-    private static async Task<int> LargestAsync(IPAddress address, int mtu)
+    private static async Task<int> LargestAsync(Func<int, Task<bool>> isAnswered, int mtu)
     {
-        if (await PassesAsync(address, mtu).ConfigureAwait(false))
+        if (await isAnswered(mtu).ConfigureAwait(false))
         {
             return mtu;
         }
 
-        if (!await PassesAsync(address, PacketBytesMin).ConfigureAwait(false))
+        if (!await isAnswered(PacketBytesMin).ConfigureAwait(false))
         {
             return 0;
         }
@@ -83,26 +89,9 @@ internal static class PathProbe
         while (fails - passes > 1)
         {
             int middle = (passes + fails) / 2;
-            (passes, fails) = await PassesAsync(address, middle).ConfigureAwait(false) ? (middle, fails) : (passes, middle);
+            (passes, fails) = await isAnswered(middle).ConfigureAwait(false) ? (middle, fails) : (passes, middle);
         }
 
         return passes;
-    }
-
-    private static async Task<bool> PassesAsync(IPAddress address, int packetBytes)
-    {
-        int headers = address.AddressFamily == AddressFamily.InterNetworkV6 ? Ipv6Headers : Ipv4Headers;
-        using Ping ping = new();
-        try
-        {
-            PingReply reply = await ping.SendPingAsync(
-                address, (int)Timeout.TotalMilliseconds, new byte[packetBytes - headers], new PingOptions(TimeToLive, dontFragment: true)).ConfigureAwait(false);
-            return reply.Status == IPStatus.Success;
-        }
-        catch (PingException)
-        {
-            // The kernel already knows that the packet is too large for the path.
-            return false;
-        }
     }
 }

@@ -3,6 +3,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Nftables;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Dns;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Ingress;
 using MeshNet.Protocol.Ingress;
@@ -19,6 +20,9 @@ internal static class TableSamples
         .. OverlayTableSamples.All,
         new("DNS", $"ip {SandboxRules.Table}", SandboxRules.Rules(s_server, s_server, [s_server.Address], new NameServerSettings().FailOpen)),
         TableSample.Of("the gateway bridge", OwnGatewayRules.Table, OwnGatewayRules.Body(new(Block.Of(new IPNetwork(IPAddress.Parse("192.0.2.0"), 24)), NoLeases))),
+        TableSample.Of("isolation on the gateway bridges", OwnGatewayRules.BridgeTable, HairpinRules.Isolation()),
+        TableSample.Of("isolation on docker_gwbridge", $"ip {EngineGatewayRules.Name}", EngineGatewayRules.Body("ip", "192.0.2.0/24")),
+        TableSample.Of("the firewall check", EgressProbe.Table, EgressProbe.Body, EgressProbe.Counters),
         .. Optional.Select(sample => sample with { IsOptional = true }),
     ];
 

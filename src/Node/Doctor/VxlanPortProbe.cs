@@ -37,6 +37,17 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
     public void Send(IPAddress to, ulong trial)
     {
         using Socket socket = new(to.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            // VXLAN sends from the advertised address, and the peer accepts no other. The routes may choose another.
+            socket.Bind(new IPEndPoint(own(), 0));
+        }
+        catch (SocketException)
+        {
+            // The host has lost its address, so VXLAN cannot send either.
+            return;
+        }
+
         // A send error shows up as a lost probe, which is what the test reports.
         _ = Send(socket, new IPEndPoint(to, port), trial);
     }

@@ -69,10 +69,10 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
         return true;
     }
 
-    private static EngineGateway From(EngineNetwork network) => new(
+    internal static EngineGateway From(EngineNetwork network) => new(
         network.Subnets.Select(pool => Block.TryParse(pool, out Block subnet) ? subnet : (Block?)null).FirstOrDefault(subnet => subnet is not null),
-        IsolatesContainers: network.Options.TryGetValue(IsolationOption, out string? icc) && IsFalse(icc),
-        Masquerades: !network.Options.TryGetValue(MasqueradeOption, out string? masquerade) || !IsFalse(masquerade),
+        IsolatesContainers: network.Options.TryGetValue(IsolationOption, out string? icc) && DockerdConfiguration.IsFalse(icc),
+        Masquerades: !network.Options.TryGetValue(MasqueradeOption, out string? masquerade) || !DockerdConfiguration.IsFalse(masquerade),
         IsOurs: network.Labels.ContainsKey(OwnerLabel),
         network.Attachments.Length)
     {
@@ -80,7 +80,4 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
             ? network.Subnets.Select(pool => Ipv6Subnet.TryParse(pool, out Ipv6Subnet subnet) ? subnet : (Ipv6Subnet?)null).FirstOrDefault(subnet => subnet is not null)
             : null,
     };
-
-    /// <summary>Like Go's strconv.ParseBool, with which Docker reads these options.</summary>
-    private static bool IsFalse(string value) => value is "0" or "f" or "F" or "false" or "FALSE" or "False";
 }

@@ -127,10 +127,22 @@ internal sealed class GatewayDevices(GatewayHost host)
         }
 
         // A port that is added to the bridge starts without isolation.
-        if (change.MasterIndex is not null || port.IsIsolated != true)
+        if (change.MasterIndex is not null)
         {
             Links.Set(port.Index, new LinkChange { Isolated = true });
-            result.Edited($"isolated {port.Name}");
+        }
+    }
+
+    /// <summary>
+    /// Isolates a port from the other isolated ones, which holds even after a firewall flush. Hairpin NAT cannot pass between such ports, so one with published
+    /// ports is open, and only <see cref="HairpinRules.Isolation"/> guards it.
+    /// </summary>
+    public void SetIsolation(Link port, bool isOpen, KernelResult result)
+    {
+        if (port.IsIsolated != !isOpen || port.IsHairpin != isOpen)
+        {
+            Links.Set(port.Index, new LinkChange { Isolated = !isOpen, Hairpin = isOpen });
+            result.Edited(isOpen ? $"set {port.Name} hairpin on" : $"isolated {port.Name}");
         }
     }
 

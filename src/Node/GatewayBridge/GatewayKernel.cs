@@ -3,7 +3,9 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
+using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
+using MeshNet.Node.Firewall;
 
 namespace MeshNet.Node.GatewayBridge;
 
@@ -12,9 +14,9 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 {
     private readonly GatewayHost _host = host;
     private readonly GatewayDevices _devices = new(host);
-    private readonly ForwardRules _forward = new(host.Iptables, GatewayLinks.FullName);
-    private readonly ForwardRules _ipv6Forward = new(host.Iptables.ForIpv6(), GatewayLinks.FullName);
-    private readonly EngineGatewayRules _engineRules = new(host.Iptables);
+    private readonly ForwardRules _forward = new(host, GatewayLinks.FullName);
+    private readonly ForwardRules _ipv6Forward = new(host, GatewayLinks.FullName, AddressFamily.InterNetworkV6);
+    private readonly EngineGatewayRules _engineRules = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly PublishedConnections _connections = new(host);
     private GatewayPlan? _last;
@@ -86,6 +88,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
             DeleteStaleFlows([], result);
         }
 
+        result.TryEdit(KernelObject.Rules, OwnGatewayRules.BridgeTable, Table(OwnGatewayRules.BridgeTable, "").Delete);
         result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, _forward.Delete);
         _last = null;
         _isInstalled = false;
@@ -97,12 +100,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         return result;
     }
 
-    public KernelResult RepairEngineGateway(Block subnet)
-    {
-        KernelResult result = new();
-        result.Try(KernelObject.Rules, EngineGateway.NetworkName, () => result.Edits.AddRange(_engineRules.Repair(subnet)));
-        return result;
-    }
+    public KernelResult ReconcileEngineGateway(EngineGateway gateway) => _engineRules.Ensure(gateway);
 
     /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
     private KernelResult Converge(GatewayPlan plan, bool isIncremental)
@@ -119,8 +117,32 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         _last = plan;
 
         EnsureRules(plan, trusted, result);
+        EnsureIsolation(plan, trusted, result);
         return result;
     }
+
+    /// <summary>Opens a port for hairpin NAT only once the table that guards it is in place.</summary>
+    private void EnsureIsolation(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
+    {
+        GatewayLease[] changed = [.. plan.Leases.Values.Where(lease => trusted?.Leases.GetValueOrDefault(lease.Endpoint) != lease)];
+        NftablesTable guard = Table(OwnGatewayRules.BridgeTable, HairpinRules.Isolation());
+        bool isNeeded = trusted is null || changed.Any(lease => !lease.Ports.IsEmpty) || !OpenPorts(trusted).SequenceEqual(OpenPorts(plan));
+        bool isGuarded = isNeeded && result.TryEdit(KernelObject.Rules, guard.Name, () => guard.Ensure(HairpinRules.Ports(OpenPorts(plan))));
+        foreach (GatewayLease lease in changed)
+        {
+            string name = GatewayLinks.NameOf(lease.Endpoint);
+            result.Try(KernelObject.Link, name, () =>
+            {
+                if (_host.Netlink.Links.Find(name) is { MasterIndex: not null } port)
+                {
+                    _devices.SetIsolation(port, isOpen: isGuarded && !lease.Ports.IsEmpty, result);
+                }
+            });
+        }
+    }
+
+    private static IEnumerable<string> OpenPorts(GatewayPlan plan) =>
+        plan.Leases.Values.Where(lease => !lease.Ports.IsEmpty).Select(lease => GatewayLinks.NameOf(lease.Endpoint));
 
     /// <param name="trusted">A plan whose containers are assumed to be set up already, so that a start costs only one container's work.</param>
     private void EnsureContainers(GatewayPlan plan, GatewayPlan? trusted, int bridge, KernelResult result)
@@ -167,14 +189,14 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
             return;
         }
 
-        result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Ensure(OwnGatewayRules.Forward));
+        result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Ensure(OwnGatewayRules.Forward(Uplinks())));
         if (plan.Ipv6 is null)
         {
             RemoveIpv6Rules(result);
         }
         else
         {
-            result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Ensure(OwnGatewayRules.Forward));
+            result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Ensure(OwnGatewayRules.Forward(Uplinks())));
         }
 
         result.Try(KernelObject.Setting, "/proc/sys/net", () => GatewaySwitches.Ensure(_host.Namespace, carriesIpv6: plan.Ipv6 is not null, result));
@@ -188,6 +210,15 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
                 result.TryEdit(KernelObject.Rules, name, () => trusted is null || !_hasTables ? table.Ensure() : render(trusted) == body ? null : table.Replace());
             }
         }
+    }
+
+    /// <summary>Docker's bridges can be given such names too, but they carry no default route and have only veths as ports.</summary>
+    private IEnumerable<string> Uplinks()
+    {
+        IReadOnlyList<Link> links = _host.Netlink.Links.List();
+        return DockerBridges.LookAlikes(links.Select(link => link.Name)).Where(name => links.First(link => link.Name == name) is var alike && (alike.Kind != "bridge"
+            || links.Any(port => port.MasterIndex == alike.Index && port.Kind != "veth")
+            || _host.Netlink.Routes.List().Any(route => route.IsDefault && route.LinkIndex == alike.Index)));
     }
 
     /// <summary>Only if their table exists: a host without IPv6 may not have ip6tables.</summary>

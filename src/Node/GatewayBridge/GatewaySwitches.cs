@@ -6,7 +6,6 @@ namespace MeshNet.Node.GatewayBridge;
 /// <summary>The sysctls that our gateway bridge depends on.</summary>
 internal static class GatewaySwitches
 {
-    private const string Forwarding = "/proc/sys/net/ipv4/ip_forward";
     private const string Ipv6Forwarding = "/proc/sys/net/ipv6/conf/all/forwarding";
 
     /// <summary>Lets replies reach a client that connected to a published port on 127.0.0.1. Our nftables table blocks other traffic to the loopback.</summary>
@@ -30,7 +29,7 @@ internal static class GatewaySwitches
             }
         });
 
-        if (!IsForwarding(host))
+        if (!IsForwarding(host, "all") && !IsForwarding(host, GatewayLinks.Bridge))
         {
             result.Failed(KernelObject.Setting, GatewayProblems.ForwardingOff.Raise("net.ipv4.ip_forward"));
         }
@@ -45,7 +44,12 @@ internal static class GatewaySwitches
     /// Whether IP forwarding is enabled. Enabling it is left to Docker, which sets the FORWARD policy to DROP only if it enables forwarding itself; doing it
     /// first would cost the host that protection. Our containers run under dockerd, so it is on unless the operator configured Docker otherwise.
     /// </summary>
-    public static bool IsForwarding(NetworkNamespace host) => host.Run(() => File.ReadAllText(Forwarding).Trim() != "0");
+    /// <param name="link">An interface, or "all" for net.ipv4.ip_forward. One that does not exist counts as forwarding.</param>
+    public static bool IsForwarding(NetworkNamespace host, string link)
+    {
+        string path = $"/proc/sys/net/ipv4/conf/{link}/forwarding";
+        return host.Run(() => !File.Exists(path) || File.ReadAllText(path).Trim() != "0");
+    }
 
     /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
     public static bool IsForwardingIpv6(NetworkNamespace host) => host.Run(() => File.ReadAllText(Ipv6Forwarding).Trim() != "0");

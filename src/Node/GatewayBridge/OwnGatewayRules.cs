@@ -12,6 +12,9 @@ internal static class OwnGatewayRules
     /// <summary>The IPv6 table, which exists only while the bridge has IPv6.</summary>
     public const string Ipv6Table = $"ip6 {GatewayLinks.FullName}";
 
+    /// <summary>The table of <see cref="HairpinRules.Isolation"/>.</summary>
+    public const string BridgeTable = $"bridge {GatewayLinks.FullName}";
+
     private const string Bridge = GatewayLinks.Bridge;
 
     /// <summary>Runs before Docker's DNAT at -100, so that our published ports take precedence.</summary>
@@ -21,8 +24,10 @@ internal static class OwnGatewayRules
     /// Rules for Docker's FORWARD chain. RETURN leaves traffic to Docker's bridges to Docker, which preserves its isolation. Traffic to our containers is
     /// accepted if it is a reply or for a published port; our nftables table drops the rest.
     /// </summary>
-    public static readonly ImmutableArray<string> Forward =
+    /// <param name="uplinks">Links that are named like Docker's bridges, such as br-ex.</param>
+    public static ImmutableArray<string> Forward(IEnumerable<string> uplinks) =>
     [
+        .. uplinks.Select(uplink => $"-i {Bridge} -o {uplink} -j ACCEPT"),
         $"-i {Bridge} -o docker0 -j RETURN",
         $"-i {Bridge} -o docker_gwbridge -j RETURN",
         $"-i {Bridge} -o br-+ -j RETURN",
@@ -44,11 +49,10 @@ internal static class OwnGatewayRules
         chain published {
         {{Published(family, plan)}}
         }
-        # No hairpin NAT: with br_netfilter, which Docker loads, the packet would be bridged between isolated ports and lost.
-        # Without DNAT the client is refused at once instead.
+        {{HairpinRules.Chains(Bridge, family.Word, family.Subnet)}}
         chain prerouting {
             type nat hook prerouting priority {{BeforeDocker}}; policy accept;
-            iifname != "{{Bridge}}" fib daddr type local jump published
+            fib daddr type local jump published
         }
         chain output {
             type nat hook output priority {{BeforeDocker}}; policy accept;

@@ -3,6 +3,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tunnel;
@@ -57,6 +58,11 @@ public static class ProblemRegistry
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
         new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
         new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
+        new("Firewall",
+        [
+            FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
+            FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
+        ]),
         new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict]),
         new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
     ];

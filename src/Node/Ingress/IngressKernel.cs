@@ -6,6 +6,7 @@ using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Protocol.Ingress;
 
@@ -14,7 +15,7 @@ namespace MeshNet.Node.Ingress;
 /// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
 public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposable
 {
-    private readonly ForwardRules _forward = new(host.Iptables, IngressRules.Chain);
+    private readonly ForwardRules _forward = new(host, IngressRules.Chain);
     private readonly IngressConnections _connections = new(host.Namespace);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly SortedDictionary<string, ProxyListener> _listeners = new(StringComparer.Ordinal);

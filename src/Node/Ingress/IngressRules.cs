@@ -8,7 +8,7 @@ internal static class IngressRules
     /// <summary>nftables' family and name of the table.</summary>
     public const string Table = $"ip {Chain}";
 
-    /// <summary>The iptables chain that DOCKER-USER jumps to.</summary>
+    /// <summary>The iptables chain that FORWARD jumps to.</summary>
     public const string Chain = "meshnet_ingress";
 
     /// <summary>Accepts the DNAT traffic in both directions, which Docker's FORWARD chain would drop.</summary>

@@ -16,6 +16,7 @@ using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Health;
 using MeshNet.Node.HostSubnets;
@@ -104,7 +105,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             new HostRoutes(),
             opened.Add(new IngressKernel(gatewayHost)),
             new BridgeKernel(gatewayHost),
-            new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null));
+            new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null),
+            new HostFirewall(gatewayHost, engine));
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);

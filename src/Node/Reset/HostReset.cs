@@ -22,8 +22,8 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
     public ResetReport Run(params IEnumerable<string> paths)
     {
         using IngressKernel ingress = new(gateway);
-        KernelResult result = new GatewayKernel(gateway).Remove().Add(new BridgeKernel(gateway).Remove()).Add(ingress.Reconcile([]));
-        result.Add(OverlayCleanup.RemoveAll(overlays));
+        KernelResult result = new GatewayKernel(gateway).Remove().Add(new EngineGatewayRules(gateway).Remove()).Add(new BridgeKernel(gateway).Remove());
+        result.Add(ingress.Reconcile([])).Add(OverlayCleanup.RemoveAll(overlays));
         _removed.AddRange(result.Edits);
         _failures.AddRange(result.Faults.Select(fault => fault.Message));
 
@@ -39,24 +39,13 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
     /// <summary>Matches tables by name, so that those created by a later version are removed too.</summary>
     private void RemoveTables()
     {
-        using JsonDocument listing = JsonDocument.Parse(NftablesRunner.ListJson("list tables", gateway.Namespace));
-        foreach (JsonElement entry in listing.RootElement.GetProperty("nftables").EnumerateArray())
+        foreach (string table in NftablesTable.Names(gateway.Namespace).Where(table => IsOurs(table.Split(' ')[1])))
         {
-            if (!entry.TryGetProperty("table", out JsonElement table))
+            Try($"remove table {table}", () =>
             {
-                continue;
-            }
-
-            string name = table.GetProperty("name").GetString()!;
-            string full = $"{table.GetProperty("family").GetString()} {name}";
-            if (IsOurs(name))
-            {
-                Try($"remove table {full}", () =>
-                {
-                    NftablesRunner.Run($"delete table {full}", gateway.Namespace);
-                    _removed.Add($"removed table {full}");
-                });
-            }
+                NftablesRunner.Run($"delete table {table}", gateway.Namespace);
+                _removed.Add($"removed table {table}");
+            });
         }
     }
 

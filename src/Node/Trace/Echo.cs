@@ -8,7 +8,8 @@ namespace MeshNet.Node.Trace;
 
 /// <summary>Sends Don't Fragment pings from inside a network namespace, so that a container needs no ping program.</summary>
 /// <param name="from">The namespace whose interfaces and routes are used.</param>
-public sealed class Echo(NetworkNamespace from)
+/// <param name="source">An address of that namespace; null for the one that its routes choose.</param>
+public sealed class Echo(NetworkNamespace from, IPAddress? source = null)
 {
     private const int IPHeaderBytesMax = 60;
     private const int HeaderBytes = 8;
@@ -43,6 +44,11 @@ public sealed class Echo(NetworkNamespace from)
         else
         {
             socket.DontFragment = true;
+        }
+
+        if (source is not null)
+        {
+            socket.Bind(new IPEndPoint(source, 0));
         }
 
         for (int attempt = 0; attempt < Tries; attempt++)

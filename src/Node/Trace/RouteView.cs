@@ -37,6 +37,10 @@ internal sealed record RouteView(RouteLookup? Path, string Interface, string Det
         }
     }
 
+    /// <summary>Only the outgoing interface, without reading the routing table; empty if there is no route.</summary>
+    public static string InterfaceTo(RoutingNetlink netlink, IPAddress destination) =>
+        Lookup(netlink, destination) is { } path ? netlink.Links.Find(path.LinkIndex)?.Name ?? "" : "";
+
     /// <summary>An on-link destination needs no gateway and no other interface.</summary>
     private static bool IsDetour(Route first, IEnumerable<Route> rest) =>
         first.Refusal is not null || rest.Any(route => route is { Gateway: null, Refusal: null } && (first.Gateway is not null || route.LinkIndex != first.LinkIndex));

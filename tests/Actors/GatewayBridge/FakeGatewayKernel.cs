@@ -60,7 +60,7 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
         return new();
     }
 
-    public KernelResult RepairEngineGateway(Block subnet)
+    public KernelResult ReconcileEngineGateway(EngineGateway gateway)
     {
         ImmutableArray<string> drift = [.. EngineDrift];
         EngineDrift.Clear();

@@ -19,6 +19,8 @@ public static class HostComparison
     private const string IngressTable = "ip meshnet_ingress";
     private const string VxlanTable = "inet meshnet_vxlan_7948";
 
+    private static readonly string[] s_dockerGatewayTables = ["ip meshnet_docker_gwbridge", "bridge meshnet_docker_gwbridge"];
+
     /// <param name="state">The host.</param>
     /// <param name="mtu">What packets of the overlay may have.</param>
     public static IEnumerable<string> Differences(HostState state, int mtu)
@@ -169,7 +171,11 @@ public static class HostComparison
         IEnumerable<string> ours = state.Links.Select(link => link.Name).Where(name => name.StartsWith("mn", StringComparison.Ordinal));
         bool lingers = ours.Contains(Gateway) && state.Tables.Contains(GatewayTable);
         string[] bridge = leases.Count > 0 || lingers ? [Gateway] : [];
-        string[] tables = [.. bridge.Length > 0 ? [GatewayTable] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];
+        string[] tables = [.. bridge.Length > 0 ? [GatewayTable, "bridge meshnet_gwbridge"] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];
+        tables = [.. tables, .. state.Links.Any(link => link.Name == "docker_gwbridge") ? s_dockerGatewayTables : state.Tables.Intersect(s_dockerGatewayTables)];
+
+        // The first firewall check with a container writes it.
+        tables = [.. tables, .. state.Tables.Where(table => table == "ip meshnet_probe")];
         string[] paths = [.. used.Where(network => state.DirectNetworks.Contains(network.Name)).Select(network => network.Id[^12..])];
         string[] routed = [.. used.Where(network => state.RoutedNetworks.Contains(network.Name)).Select(network => $"mnr{network.Id[^12..]}")];
         tables = [.. tables, .. state.RoutedNetworks.Count > 0 ? [BridgesTable] : Array.Empty<string>(), .. paths.SelectMany(path => new[] { $"netdev meshnet_direct_{path}", $"inet meshnet_direct_{path}" })];

@@ -1,73 +1,74 @@
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Firewall;
 
 namespace MeshNet.Node.Tests.Doctor;
 
 public sealed class FirewallCheckTests
 {
     private static readonly Ports Ports = new(7947, 7948, 7949);
-    private static readonly FirewallFacts Good = new(
-        ["-P FORWARD DROP", "-A FORWARD -j DOCKER-USER", "-A DOCKER-USER -j meshnet_gwbridge"], ["-P INPUT ACCEPT"], IsForwarding: true, HasOwnBridge: true, null)
+    private static readonly PathRow Open = new("1", Stream: true, DatagramIn: true, true, VxlanIn: true, true, null, null);
+    private static readonly FirewallState Good = Docker(EgressOutcome.Passed);
+
+    [Fact]
+    public void It_says_only_what_packets_have_shown()
     {
-        OwnBridgeZone = "trusted",
-    };
-
-    [Fact]
-    public void Rules_in_place_are_well() => Assert.Empty(Findings(Good));
-
-    [Fact]
-    public void A_host_that_does_not_forward_is_told() =>
-        Assert.Contains("ip_forward=1", Assert.Single(Findings(Good with { IsForwarding = false })).Repair, StringComparison.Ordinal);
-
-    [Fact]
-    public void A_lost_jump_matters_where_our_bridge_is_and_forward_drops()
-    {
-        FirewallFacts lost = Good with { ForwardRules = ["-P FORWARD DROP", "-A FORWARD -j DOCKER-USER"] };
-        Assert.Equal("iptables -I DOCKER-USER -j meshnet_gwbridge", Assert.Single(Findings(lost)).Repair);
-        Assert.Empty(Findings(lost with { HasOwnBridge = false }));
-        Assert.Empty(Findings(lost with { ForwardRules = ["-P FORWARD ACCEPT"] }));
+        Diagnosis tested = Evaluate(Good, InputFilter.Open, Open);
+        Assert.Empty(tested.Findings);
+        Assert.StartsWith("packets from docker_gwbridge pass forwarding and NAT", tested.Seen, StringComparison.Ordinal);
+        Assert.Matches("^egress not tested.*ports not tested", Evaluate(Docker(EgressOutcome.Untested), InputFilter.Open).Seen);
     }
 
     [Fact]
-    public void An_input_that_drops_needs_a_rule_for_each_port()
+    public void A_host_or_an_interface_that_does_not_forward_is_one_finding()
     {
-        ImmutableArray<string> closed = ["-P INPUT DROP", "-A INPUT -i lo -j ACCEPT", "-A INPUT -m state --state RELATED,ESTABLISHED -j ACCEPT"];
-        Assert.Equal(3, Findings(Good with { InputRules = closed }).Length);
-        Assert.Equal(
-            ["iptables -I INPUT -p udp --dport 7948 -j ACCEPT"],
-            Findings(Good with
-            {
-                InputRules = closed.AddRange(
-                    "-A INPUT -p udp -m udp --dport 7947 -j ACCEPT", "-A INPUT -p tcp -m tcp --dport 7947 -j ACCEPT", "-A INPUT -p tcp -m tcp --dport 7948 -j ACCEPT"),
-            }).Select(finding => finding.Repair));
-        Assert.Empty(Findings(Good with { InputRules = closed.Add("-A INPUT -s 192.0.2.0/24 -j ACCEPT") }));
+        FirewallState lost = Docker(EgressOutcome.Dropped);
+        Assert.Equal("sysctl -w net.ipv4.ip_forward=1", Repair(lost with { IsForwarding = false, NotForwarding = ["docker_gwbridge", "eth0"] }));
+        Assert.Equal("sysctl -w net.ipv4.conf.eth0/100.forwarding=1", Repair(lost with { NotForwarding = ["eth0.100"] }));
+    }
+
+    [Theory]
+    [InlineData(true, EgressOutcome.Dropped, "systemctl restart docker")]
+    [InlineData(true, EgressOutcome.Untested, "systemctl restart docker")]
+    [InlineData(null, EgressOutcome.NotMasqueraded, "systemctl restart docker")]
+    [InlineData(null, EgressOutcome.Passed, null)]
+    [InlineData(false, EgressOutcome.Passed, null)]
+    [InlineData(false, EgressOutcome.NotMasqueraded, "iptables -t nat -I POSTROUTING -s 172.18.0.0/16 ! -o docker_gwbridge -j MASQUERADE")]
+    public void Missing_rules_are_dockers_to_restore_if_it_writes_any(bool? isManaged, EgressOutcome outcome, string? repair) =>
+        Assert.Equal(repair, Repair(Docker(outcome) with { HasDockerRules = false, IsManagedByDocker = isManaged }));
+
+    [Fact]
+    public void The_operators_rule_in_docker_user_is_named_but_is_no_fault() =>
+        Assert.True(Assert.Single(Evaluate(Docker(EgressOutcome.Restricted), InputFilter.Open, Open).Findings).IsHarmless);
+
+    [Theory]
+    [InlineData(InputFilter.Iptables, "iptables -I INPUT -p udp --dport 7948 -j ACCEPT")]
+    [InlineData(InputFilter.Firewalld, "firewall-cmd --permanent --add-port=7948/udp && firewall-cmd --reload")]
+    public void A_port_is_closed_only_if_no_hosts_packet_arrives(InputFilter input, string repair)
+    {
+        PathRow lost = Open with { VxlanIn = false };
+        Assert.Empty(Evaluate(Good, input, Open).Findings);
+        Assert.Empty(Evaluate(Good, input, Open, lost).Findings);
+        Assert.Equal(repair, Assert.Single(Evaluate(Good, input, lost).Findings).Command);
     }
 
     [Fact]
-    public void What_chains_of_others_let_in_is_left_to_the_paths()
+    public void A_host_without_peers_gets_a_hint_for_every_port()
     {
-        ImmutableArray<string> closed = ["-P INPUT DROP", "-A INPUT -j LOG --log-prefix dropped"];
-        Assert.Equal(3, Findings(Good with { InputRules = closed }).Length);
-        Assert.Empty(Findings(Good with { InputRules = closed.Add("-A INPUT -j ufw-before-input") }));
+        Finding hint = Assert.Single(Evaluate(Good, InputFilter.Firewalld).Findings);
+        Assert.True(hint.IsHarmless);
+        Assert.Equal("firewall-cmd --permanent --add-port=7947/udp --add-port=7947/tcp --add-port=7948/udp && firewall-cmd --reload", hint.Command);
     }
 
     [Fact]
-    public void A_firewalld_that_keeps_ports_closed_is_told_with_the_command()
-    {
-        Assert.Empty(Findings(Good with { FirewalldPorts = "22/tcp 7947/tcp 7947/udp 7948/udp" }));
-        Assert.Equal(
-            "firewall-cmd --permanent --add-port=7947/udp --add-port=7948/udp && firewall-cmd --reload",
-            Assert.Single(Findings(Good with { FirewalldPorts = "7947/tcp" })).Repair);
-        Assert.Empty(Findings(Good with { FirewalldPorts = "7000-7947/tcp 7947-7948/udp" }));
-    }
+    public void A_firewalld_that_does_not_know_our_own_bridge_is_told_with_the_command() => Assert.Equal(
+        "firewall-cmd --permanent --zone=trusted --add-interface=mn_gwbridge && firewall-cmd --reload",
+        Repair(new([new("mn_gwbridge", default, EgressOutcome.Dropped)]) { HasFirewalld = true }));
 
-    [Fact]
-    public void A_firewalld_that_does_not_know_our_own_bridge_is_told_with_the_command()
-    {
-        FirewallFacts unknown = Good with { FirewalldPorts = "7947/tcp 7947-7948/udp", OwnBridgeZone = "" };
-        Assert.Equal(
-            "firewall-cmd --permanent --zone=trusted --add-interface=mn_gwbridge && firewall-cmd --reload", Assert.Single(Findings(unknown)).Repair);
-        Assert.Empty(Findings(unknown with { HasOwnBridge = false }));
-    }
+    private static FirewallState Docker(EgressOutcome outcome) => new([new("docker_gwbridge", Block.Of(IPNetwork.Parse("172.18.0.0/16")), outcome)]);
 
-    private static ImmutableArray<Finding> Findings(FirewallFacts facts) => FirewallCheck.Evaluate(facts, Ports).Findings;
+    private static string? Repair(FirewallState state) => Evaluate(state, InputFilter.Open, Open).Findings.SingleOrDefault()?.Command;
+
+    private static Diagnosis Evaluate(FirewallState state, InputFilter input, params PathRow[] paths) =>
+        FirewallCheck.Evaluate(state, input, [.. paths.Select(path => new PeerPath("peer", new(IPAddress.Loopback, 7947), "alive", null, 1500, 1500, path))], Ports);
 }

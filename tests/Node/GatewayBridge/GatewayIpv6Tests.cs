@@ -22,6 +22,29 @@ public sealed class GatewayIpv6Tests
         Assert.Equal(OutsideAddress, Meet(world.Containers[0].Inside, Any(80), world.Outside, new(HostAddress, 8080)));
     }
 
+    [PrivilegedTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Containers_reach_a_published_port_at_the_hosts_address(int brNetfilter)
+    {
+        using GatewayWorld world = new();
+        Stand(world);
+        world.Host.Execute("sysctl", "-qw", $"net.bridge.bridge-nf-call-ip6tables={brNetfilter}");
+
+        Assert.All(world.Containers, client => Meet(world.Containers[0].Inside, new(IPAddress.IPv6Any, 80), client.Inside, new(s_host, 8080)));
+    }
+
+    [PrivilegedFact]
+    public void The_operators_drop_comes_first()
+    {
+        using GatewayWorld world = new();
+        world.Host.Execute("sh", "-ec", "ip6tables -N DOCKER-USER; ip6tables -A FORWARD -j DOCKER-USER; ip6tables -A DOCKER-USER -p tcp --dport 80 -j DROP");
+        Stand(world);
+
+        Assert.Equal(s_host, Meet(world.Outside, new(IPAddress.IPv6Any, 7000), world.Containers[0].Inside, new(s_outside, 7000)));
+        Assert.True(AreApart(world.Containers[0].Inside, new(IPAddress.IPv6Any, 80), world.Outside, new(s_host, 8080)));
+    }
+
     [PrivilegedFact]
     public void What_is_not_published_is_not_reached()
     {

@@ -50,12 +50,14 @@ public sealed class GatewayKernelTests
     [InlineData("nft", "delete", "table", "ip", "meshnet_gwbridge")]
     [InlineData("nft", "flush", "chain", "ip", "meshnet_gwbridge", "published")]
     [InlineData("iptables", "-F", "meshnet_gwbridge")]
-    [InlineData("iptables", "-D", "DOCKER-USER", "-j", "meshnet_gwbridge")]
+    [InlineData("iptables", "-D", "FORWARD", "-j", "meshnet_gwbridge")]
+    [InlineData("nft", "flush", "table", "bridge", "meshnet_gwbridge")]
     [InlineData("ip", "link", "set", "mn_gwbridge", "down")]
     [InlineData("ip", "link", "delete", "mn_gwbridge")]
     [InlineData("ip", "address", "flush", "dev", "mn_gwbridge")]
     [InlineData("ip", "link", "delete", "mng010000000")]
-    [InlineData("ip", "link", "set", "mng010000000", "type", "bridge_slave", "isolated", "off")]
+    [InlineData("ip", "link", "set", "mng020000000", "type", "bridge_slave", "isolated", "off")]
+    [InlineData("ip", "link", "set", "mng010000000", "type", "bridge_slave", "hairpin", "off")]
     [InlineData("ip", "link", "set", "mng010000000", "nomaster")]
     [InlineData("sysctl", "-qw", "net.ipv4.conf.mn_gwbridge.route_localnet=0")]
     public void What_somebody_breaks_is_mended_and_told(params string[] breaking)
@@ -110,7 +112,7 @@ public sealed class GatewayKernelTests
     }
 
     [PrivilegedFact]
-    public void Before_docker_has_a_chain_for_others_the_rules_hang_in_forward_and_move_when_it_has()
+    public void Before_docker_has_a_chain_for_others_the_rules_hang_in_forward_and_follow_that_chain_when_it_has()
     {
         using GatewayWorld world = new();
         world.Host.Execute("iptables", "-F");
@@ -122,7 +124,7 @@ public sealed class GatewayKernelTests
         world.Host.Execute("iptables", "-I", "FORWARD", "-j", "DOCKER-USER");
         world.Kernel.Reconcile(plan);
 
-        Assert.DoesNotContain("-A FORWARD -j meshnet_gwbridge", world.Host.Execute("iptables", "-S"), StringComparison.Ordinal);
+        Assert.Contains("-A FORWARD -j DOCKER-USER\n-A FORWARD -j meshnet_gwbridge", world.Host.Execute("iptables", "-S"), StringComparison.Ordinal);
         Assert.Equal(OutsideAddress, Meet(world.Containers[0].Inside, Any(80), world.Outside, new(HostAddress, 8080)));
     }
 
@@ -182,14 +184,15 @@ public sealed class GatewayKernelTests
     }
 
     [PrivilegedFact]
-    public void The_rules_of_dockers_own_gateway_bridge_are_put_back_where_docker_uses_iptables()
+    public void The_masquerade_of_dockers_own_gateway_bridge_is_put_back_where_docker_uses_iptables()
     {
         using GatewayWorld world = new();
-        Block subnet = new(Ipv4.ToUnit(IPAddress.Parse("172.18.0.0")), 16);
-        Assert.True(world.Kernel.RepairEngineGateway(subnet).IsUnchanged);
+        EngineGateway gateway = new(Block.Of(IPNetwork.Parse("172.18.0.0/16")), IsolatesContainers: true, Masquerades: true, IsOurs: true, Containers: 0);
+        Assert.Empty(world.Kernel.ReconcileEngineGateway(gateway).Faults);
+        Assert.DoesNotContain("docker_gwbridge", world.Host.Execute("iptables-save"), StringComparison.Ordinal);
 
         world.Host.Execute("iptables", "-N", "DOCKER");
-        KernelResult report = world.Kernel.RepairEngineGateway(subnet);
+        KernelResult report = world.Kernel.ReconcileEngineGateway(gateway);
 
         Assert.Empty(report.Faults);
         Assert.Equal(2, report.Edits.Count);
@@ -197,8 +200,36 @@ public sealed class GatewayKernelTests
             "-A POSTROUTING -s 172.18.0.0/16 ! -o docker_gwbridge -j MASQUERADE",
             world.Host.Execute("iptables", "-t", "nat", "-S"),
             StringComparison.Ordinal);
-        Assert.Contains("-A FORWARD -i docker_gwbridge -o docker_gwbridge -j DROP", world.Host.Execute("iptables", "-S"), StringComparison.Ordinal);
-        Assert.Empty(world.Kernel.RepairEngineGateway(subnet).Edits);
+        Assert.True(world.Kernel.ReconcileEngineGateway(gateway).IsUnchanged);
+    }
+
+    [PrivilegedFact]
+    public void Containers_on_dockers_gateway_bridge_are_isolated_without_a_rule_of_dockers()
+    {
+        using GatewayWorld world = new();
+        world.Host.Execute("sh", "-ec", $$"""
+            iptables -P FORWARD ACCEPT; ip link add docker_gwbridge up type bridge; ip address add 172.18.0.1/16 dev docker_gwbridge
+            join() {
+                ip link add "veth$1" up master docker_gwbridge type veth peer name eth1 netns "$2"
+                nsenter -n -t "$2" sh -ec "ip link set eth1 up; ip address add 172.18.0.$1/16 dev eth1"
+            }
+            join 2 {{world.Containers[0].ProcessId}}; join 3 {{world.Containers[1].ProcessId}}
+            """);
+        (TestNamespace server, TestNamespace client, IPEndPoint eth1) = (world.Containers[0].Inside, world.Containers[1].Inside, IPEndPoint.Parse("172.18.0.2:80"));
+        Meet(server, Any(80), client, eth1);
+
+        Assert.Empty(world.Kernel.ReconcileEngineGateway(new(Block.Of(IPNetwork.Parse("172.18.0.0/16")), true, true, true, 0)).Faults);
+
+        Assert.True(AreApart(server, Any(80), client, eth1));
+        client.Execute("ip", "route", "add", "172.18.0.2", "via", "172.18.0.1");
+        server.Execute("ip", "route", "add", "172.18.0.3", "via", "172.18.0.1");
+        Assert.True(AreApart(server, Any(80), client, eth1));
+        Meet(server, Any(80), world.Host, eth1);
+
+        // Neither do addresses outside the bridge's subnet get through.
+        server.Execute("ip", "address", "add", "198.51.100.2/24", "dev", "eth1");
+        client.Execute("ip", "address", "add", "198.51.100.3/24", "dev", "eth1");
+        Assert.True(AreApart(server, Any(80), client, IPEndPoint.Parse("198.51.100.2:80")));
     }
 
     [PrivilegedFact]

@@ -75,9 +75,27 @@ public sealed class GatewayTrafficTests
         world.Outside.Execute("ip", "route", "add", Subnet.ToString(), "via", HostAddress.ToString());
 
         Assert.True(AreApart(world.Containers[0].Inside, Any(80), world.Containers[1].Inside, first));
-        Assert.True(AreApart(world.Containers[0].Inside, Any(80), world.Containers[1].Inside, new(HostAddress, 8080)));
         Assert.True(AreApart(world.Containers[0].Inside, Any(80), world.Outside, first));
         Meet(world.Containers[0].Inside, Any(80), world.Host, first);
+    }
+
+    [PrivilegedTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Containers_reach_a_published_port_at_the_hosts_address_and_no_other_way(int brNetfilter)
+    {
+        using GatewayWorld world = new();
+        Stand(world);
+        world.Host.Execute("sysctl", "-qw", $"net.bridge.bridge-nf-call-iptables={brNetfilter}");
+        (TestNamespace server, TestNamespace neighbour) = (world.Containers[0].Inside, world.Containers[1].Inside);
+        IPEndPoint direct = new(Ipv4.ToAddress(AddressOf(0)), 80);
+
+        Meet(server, Any(80), server, new(HostAddress, 8080));
+        Meet(server, Any(80), neighbour, new(HostAddress, 8080));
+        Assert.True(AreApart(server, Any(80), neighbour, direct));
+        Assert.True(AreApart(neighbour, Any(80), server, new(Ipv4.ToAddress(AddressOf(1)), 80)));
+        neighbour.Execute("ip", "route", "add", $"{direct.Address}", "via", Ipv4.ToText(Subnet.Start + 1));
+        Assert.True(AreApart(server, Any(80), neighbour, direct));
     }
 
     [PrivilegedFact]

@@ -165,7 +165,7 @@ public sealed class IngressKernelTests : IDisposable
     [InlineData("nft", "delete", "table", "ip", "meshnet_ingress")]
     [InlineData("nft", "flush", "chain", "ip", "meshnet_ingress", "ports")]
     [InlineData("iptables", "-F", "meshnet_ingress")]
-    [InlineData("iptables", "-D", "DOCKER-USER", "-j", "meshnet_ingress")]
+    [InlineData("iptables", "-D", "FORWARD", "-j", "meshnet_ingress")]
     public void What_somebody_breaks_is_mended_and_told(params string[] breaking)
     {
         _kernel.Apply([Here(0)]);
@@ -176,7 +176,7 @@ public sealed class IngressKernelTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void Moving_the_jump_into_the_chain_that_docker_creates_after_a_boot_is_no_edit()
+    public void The_chain_that_docker_creates_after_a_boot_comes_first_and_causes_no_edit()
     {
         _world.Host.Execute("sh", "-ec", "iptables -D FORWARD -j DOCKER-USER; iptables -F DOCKER-USER; iptables -X DOCKER-USER");
         Assert.Empty(_kernel.Reconcile([Here(0)]).Faults);
@@ -184,8 +184,9 @@ public sealed class IngressKernelTests : IDisposable
 
         Assert.True(_kernel.Reconcile([Here(0)]).IsUnchanged);
 
-        Assert.Contains("-j meshnet_ingress", _world.Host.Execute("iptables", "-S", "DOCKER-USER"), StringComparison.Ordinal);
-        Assert.DoesNotContain("meshnet_ingress", _world.Host.Execute("iptables", "-S", "FORWARD"), StringComparison.Ordinal);
+        Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
+        _world.Host.Execute("iptables", "-A", "DOCKER-USER", "-m", "conntrack", "--ctorigdstport", "80", "-j", "DROP");
+        Assert.True(AreApart(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
     }
 
     [PrivilegedFact]
@@ -196,6 +197,8 @@ public sealed class IngressKernelTests : IDisposable
         _kernel.Dispose();
         Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
 
+        // A program that a parallel test is starting may still hold a copy of the listener.
+        Assert.True(Eventually.Holds(() => _world.Kernel.PortError(new("tcp", null, 80, 80)) is null));
         using IngressKernel next = new(_world.GatewayHost);
         Assert.Empty(next.Reconcile([both]).Edits);
         Assert.Equal(2, next.Apply([]).Edits.Count);

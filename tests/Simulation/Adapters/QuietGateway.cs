@@ -23,7 +23,7 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public KernelResult Remove() => new();
 
-    public KernelResult RepairEngineGateway(Block subnet) => new();
+    public KernelResult ReconcileEngineGateway(EngineGateway gateway) => new();
 
     public Task<EngineGateway?> FindAsync() => Task.FromResult(_gateway);
 
