@@ -21,33 +21,53 @@ public sealed class PathActor : TransportReceiver, IWithTimers
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
 
     private readonly IActorRef _transport;
+    private readonly IActorRef? _mesh;
     private readonly IPortProbe _probe;
     private readonly ITimeProvider _time = Context.System.Scheduler;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<NodeId, IncomingPathProbe> _incoming = [];
+    private MeshView? _view;
     private PathRun? _run;
     private IDisposable? _listening;
 
-    private PathActor(IActorRef transport, IPortProbe probe, IActorRef dataPaths)
+    private PathActor(IActorRef transport, IPortProbe probe, IActorRef dataPaths, IActorRef? mesh)
     {
+        _mesh = mesh;
         _transport = transport;
         _probe = probe;
         Receive<TryPaths>(Begin);
         Receive<Received>(dataPaths.Tell, received => received.Message is PathAsk { Stage: >= PathStage.Offer });
         Receive<Received>(OnReceived);
+        Receive<MeshView>(view => _view = view.Revision < _view?.Revision ? _view : view);
+        // While the state database is unwritable, the next published view supplies the addresses.
+        Receive<Refused>(_ => { });
         Receive<PacketHeard>(OnHeard);
         Receive<ReportDue>(Report);
         Receive<RunEnds>(_ => End());
     }
 
     /// <param name="dataPaths">The <see cref="DataPathActor"/>. Its messages have the same wire type, so that earlier versions ignore them without counting a drop.</param>
-    public static Props Props(IActorRef transport, IPortProbe probe, IActorRef dataPaths) => BackOffSupervisor.Create(() => new PathActor(transport, probe, dataPaths));
+    /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
+    public static Props Props(IActorRef transport, IPortProbe probe, IActorRef dataPaths, IActorRef? mesh = null) =>
+        BackOffSupervisor.Create(() => new PathActor(transport, probe, dataPaths, mesh));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => _transport.Tell(new Register(WireType.PathAsk, WireType.PathAnswer, Self));
+    protected override void PreStart()
+    {
+        _transport.Tell(new Register(WireType.PathAsk, WireType.PathAnswer, Self));
+        Context.System.EventStream.Subscribe<MeshView>(Self);
+        _mesh?.Tell(GetMeshView.Instance);
+    }
 
-    protected override void PostStop() => _listening?.Dispose();
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        _listening?.Dispose();
+    }
+
+    /// <summary>VXLAN uses a host's advertised address. Its gossip comes from the one that its routes choose, which may be another.</summary>
+    private IPAddress VtepOf(Received received) => _view?.Nodes.GetValueOrDefault(received.From)?.Vtep ?? received.Source.Address;
 
     private void Begin(TryPaths wanted)
     {
@@ -72,7 +92,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         switch (received.Message)
         {
             case PathAsk { Stage: PathStage.Prepare } ask when _incoming.Count < IncomingProbesMax || _incoming.ContainsKey(received.From):
-                Accept(received.From, received.Source.Address, ask.ProbeId);
+                Accept(received.From, VtepOf(received), ask.ProbeId);
                 break;
             case PathAsk { Stage: PathStage.Datagram } ask when Incoming(received.From, ask.ProbeId) is { } incoming:
                 incoming.DatagramHeard = true;
@@ -80,7 +100,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
             case PathAnswer { Stage: PathStage.Ready } answer when _run?.ProbeId == answer.ProbeId:
                 _run.Ready(received.From, answer.Clock, _time.MonotonicClock);
                 _transport.Tell(new SendTo(received.From, new PathAsk(answer.ProbeId, PathStage.Datagram, PaddingBytes: 0)));
-                SendPackets(received.Source.Address, answer.ProbeId);
+                SendPackets(VtepOf(received), answer.ProbeId);
                 break;
             case PathAnswer answer when _run?.ProbeId == answer.ProbeId:
                 _run.Heard(received.From, answer);

@@ -171,7 +171,7 @@ public sealed class RunningMesh : IAsyncDisposable
         DataPathSetup probing = new(identity.Node.Id, parts, dataPath, context.Settings.VxlanPort, context.Settings.Tunnel.Port, new CryptoRandom().NextUInt64());
         IActorRef dataPaths = Start(context, DataPathActor.Props(probing), $"data-paths-{life}", opened);
         Start(context, SpoofingActor.Props(parts.Actors.Mesh, dataPath), $"spoofing-{life}", opened);
-        IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe, dataPaths), $"paths-{life}", opened);
+        IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe, dataPaths, parts.Actors.Mesh), $"paths-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {
