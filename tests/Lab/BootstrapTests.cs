@@ -25,6 +25,9 @@ public sealed class BootstrapTests : IAsyncLifetime
         (LabHost first, LabHost second, LabHost third) = (_lab.Hosts[0], _lab.Hosts[1], _lab.Hosts[2]);
         string secret = (await first.MeshNet("token", "generate")).Output;
         await Task.WhenAll(_lab.Hosts.Select(host => Shell(host, $"umask 77; echo {secret} >/etc/meshnet/secret; echo '{Settings}' >>/etc/meshnet/meshnet.conf")));
+
+        // Bound to one address, the founder would wait for ever if its own name also stood for its Docker bridges.
+        await Shell(first, $"echo 'meshnet.listen-address = {first.Address}' >>/etc/meshnet/meshnet.conf");
         await Wipe(first, second, third);
 
         await Start(first, third);

@@ -61,7 +61,10 @@ internal sealed record ResolvedSeeds(ImmutableArray<(string Name, IPEndPoint[] A
         try
         {
             IPAddress[] addresses = await System.Net.Dns.GetHostAddressesAsync(name.Host, cancellation).WaitAsync(s_timeout, cancellation).ConfigureAwait(false);
-            return (name, addresses, addresses.Length == 0 ? "it has no address" : null);
+
+            // For this host's own name, .NET appends the addresses of all interfaces, Docker's bridges included. Loopback stands for this host in either family.
+            bool isOwn = name.Host.Equals(System.Net.Dns.GetHostName(), StringComparison.OrdinalIgnoreCase);
+            return (name, isOwn ? [.. addresses.Take(1), IPAddress.Loopback] : addresses, addresses.Length == 0 ? "it has no address" : null);
         }
         catch (SocketException error)
         {
