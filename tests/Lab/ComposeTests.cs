@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace MeshNet.Lab.Tests;
 
 /// <summary>
@@ -29,11 +31,22 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task One_file_shares_its_networks_on_every_host_in_any_order_and_again()
     {
+        long[] repairs = await Repairs();
         foreach (string program in Programs())
         {
             await OneFileSharesItsNetworks(program);
         }
+
+        Assert.Equal(repairs, await Repairs());
     }
+
+    /// <summary>By host. Earlier tests of a shared lab may have caused some.</summary>
+    private Task<long[]> Repairs() => Task.WhenAll(Hosts.Select(async host =>
+    {
+        using JsonDocument status = JsonDocument.Parse((await host.MeshNet("status", "--json")).Output);
+        JsonElement counters = status.RootElement.GetProperty("Counters");
+        return counters.GetProperty("kernel-repairs").GetInt64() + counters.GetProperty("gateway-repairs").GetInt64();
+    }));
 
     /// <summary>Debian's own, 1.29, and where a host's engine brings it the second generation's: each compares in its own way.</summary>
     private IEnumerable<string> Programs() =>
