@@ -1,5 +1,4 @@
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.Driver;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Overlay;

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Linux.Firewall;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;

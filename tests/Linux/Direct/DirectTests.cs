@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.Direct;

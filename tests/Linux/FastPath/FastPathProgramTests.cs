@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using MeshNet.Linux.FastPath;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Bpf;
 using MeshNet.Linux.Tests.Overlay;
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Firewall;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.Firewall;

@@ -1,5 +1,4 @@
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.Firewall;

@@ -1,5 +1,3 @@
-using MeshNet.Linux.Overlay;
-
 namespace MeshNet.Linux.Tests.Overlay;
 
 /// <summary>A network's gateway, for which every host answers to its own containers.</summary>

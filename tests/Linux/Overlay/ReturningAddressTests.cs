@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Tests.Overlay;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Driver;

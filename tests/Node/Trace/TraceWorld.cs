@@ -1,6 +1,4 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Linux.Firewall;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Driver;
