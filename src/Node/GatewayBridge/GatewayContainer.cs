@@ -13,6 +13,9 @@ internal static class GatewayContainer
 {
     private const int FirstInterface = 1;
 
+    /// <summary>Docker adds a bridge's default route with metric 0, and fails the container's start if such a route exists.</summary>
+    private const uint DefaultRouteMetric = 100;
+
     /// <param name="port">Our end of its veth, if there is one.</param>
     public static void Ensure(
         GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, KernelResult result)
@@ -88,6 +91,7 @@ internal static class GatewayContainer
             {
                 Gateway = Ipv4.ToAddress(plan.Gateway),
                 LinkIndex = inside.Index,
+                Metric = DefaultRouteMetric,
             });
             result.Edited($"routed {ShortId(lease)} through {Ipv4.ToText(plan.Gateway)}");
         }
