@@ -47,6 +47,12 @@ public sealed class ServiceTests(DockerLab lab) : LabTest(lab)
 
         string client = await Node1.AddressOf("client", "demo");
         Assert.Contains(client, (await Node1.In("client", "curl", "-s", $"http://{service}/cgi-bin/client")).Output, StringComparison.Ordinal);
+        foreach (string destination in (string[])["web", service])
+        {
+            string trace = (await Node2.MeshNet("trace", "client", destination)).Output;
+            Assert.All([$"virtual IP {service}", "DNAT to server1", "DNAT to server2", "DNAT to server3", "it works"], part => Assert.Contains(part, trace, StringComparison.Ordinal));
+        }
+
         // A container of the service may be the one that it gets.
         _ = (await Node1.In("server1", "wget", "-q", "-O", "-", $"http://{service}/address")).Output;
     }

@@ -1,3 +1,6 @@
+using MeshNet.Actors.Health;
+using MeshNet.Protocol.Dns;
+
 namespace MeshNet.Actors.Dns;
 
 /// <summary>
@@ -12,16 +15,22 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     /// <summary>Limit on requests waiting for one sandbox's server; more than a sandbox ever has endpoints.</summary>
     public const int RequestsPerSandboxMax = 64;
 
+    /// <summary>How often the servers' errors are collected.</summary>
+    private static readonly TimeSpan s_healthInterval = TimeSpan.FromSeconds(2);
+
     private readonly INameServers _servers;
     private readonly ISandboxMemory _memory;
     private readonly IActorRef _mesh;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
     private readonly NameTables _tables = new();
+    private readonly DnsHealth _health = new();
+    private readonly ProblemReporter _problems = new(Context.System);
+    private readonly ProblemReporter _memoryProblems = new(Context.System);
+    private RunningContainers _running = RunningContainers.None;
     private long _attempts;
 
     private readonly SortedDictionary<EndpointId, ServeSandbox> _remembered = [];
-    private string? _memoryError;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DnsActor(INameServers servers, ISandboxMemory memory, IActorRef mesh)
@@ -34,6 +43,8 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         Receive<ServeSandbox>(OnServe);
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
+        Receive<RunningContainers>(OnRunning);
+        Receive<CheckHealth>(_ => _problems.Report(_health.Problems(_sandboxes.Values, _running)));
         Receive<Started>(OnStarted);
         Receive<StartFailed>(OnStartFailed);
         Receive<Ended>(OnEnded);
@@ -51,6 +62,8 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     {
         ReadMemory();
         Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<RunningContainers>(Self);
+        Timers.StartPeriodicTimer(nameof(CheckHealth), new CheckHealth(), s_healthInterval);
         // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);
     }
@@ -58,6 +71,8 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
+        _problems.Clear();
+        _memoryProblems.Clear();
         foreach (Sandbox sandbox in _sandboxes.Values.Where(sandbox => sandbox.State is SandboxState.Starting or SandboxState.Serving))
         {
             sandbox.Start?.Cancel();
@@ -85,12 +100,12 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private static void WarnOfIncompleteCleanup(ILoggingAdapter log, string path, Exception failure) =>
         log.Warning("DNS cleanup in {0} may be incomplete: {1}", path, failure.Message);
 
-    private DnsStatus Status() =>
-        new(_servers.Counts, [.. _sandboxes.Values.Select(sandbox => sandbox.Status)]) { Error = _memoryError };
+    private DnsStatus Status() => new(_servers.Counts, [.. _sandboxes.Values.Select(sandbox => sandbox.Status)]);
 
     private void OnView(MeshView view)
     {
         IReadOnlySet<NetworkId> changed = _tables.Update(view);
+        _health.Follow(view);
         ResumeRemembered(view);
         foreach (Sandbox sandbox in _sandboxes.Values.ToList())
         {
@@ -105,8 +120,9 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
 
     private void OnServe(ServeSandbox request)
     {
-        Remember(request);
         Sandbox sandbox = Want(request);
+        Remember(sandbox.RequestFor(request.Endpoint));
+        TakeReport(sandbox);
         if (sandbox.AwaitingServer.Count < RequestsPerSandboxMax)
         {
             sandbox.AwaitingServer.Add(Sender);
@@ -140,6 +156,47 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         Forget(request.Endpoint, except: sandbox);
         sandbox.Endpoints[request.Endpoint] = request.Network;
         return sandbox;
+    }
+
+    private void OnRunning(RunningContainers running)
+    {
+        RunningContainers former = _running;
+        _running = running;
+        foreach (Sandbox sandbox in _sandboxes.Values.ToList())
+        {
+            bool usesLocalNames = sandbox.Container is not { IsPending: false, LocalNetworks.IsEmpty: true };
+            if (TakeReport(sandbox) || (usesLocalNames && (running.LocalNames != former.LocalNames || running.IsStale != former.IsStale)))
+            {
+                Publish(sandbox);
+                Advance(sandbox);
+            }
+        }
+    }
+
+    /// <summary>Takes the engine's report on the sandbox's container.</summary>
+    /// <returns>Whether there is a new one.</returns>
+    private bool TakeReport(Sandbox sandbox)
+    {
+        ContainerDns? former = sandbox.Container;
+        if (sandbox.Endpoints.Keys.Select(_running.ByEndpoint.GetValueOrDefault).FirstOrDefault(found => found is not null) is not { } container
+            || ReferenceEquals(container, former))
+        {
+            return false;
+        }
+
+        sandbox.Container = container;
+        // Docker starts its resolver when a container that was attached by label is connected to a user-defined network.
+        sandbox.Place = sandbox.Place with { EngineResolver = sandbox.Place.EngineResolver || !container.LocalNetworks.IsEmpty };
+        former ??= ContainerDns.Default;
+        if (former.IsPending || !former.Servers.SequenceEqual(container.Servers) || former.LocalNetworks.IsEmpty != container.LocalNetworks.IsEmpty)
+        {
+            foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
+            {
+                Remember(sandbox.RequestFor(endpoint));
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Docker reports <c>--link</c> aliases once the container runs, which is after its DNS server has started.</summary>
@@ -220,7 +277,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         sandbox.State = SandboxState.Starting;
         sandbox.ServedPlace = sandbox.Place;
         sandbox.Start = new CancellationTokenSource();
-        sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox), sandbox.Start.Token);
+        sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox, _running), sandbox.Start.Token);
         Await(sandbox.Starting, server => new Started(path, attempt, server), cause => new StartFailed(path, cause));
     }
 
@@ -231,7 +288,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         Await(sandbox.Server!.DisposeAsync().AsTask(), () => new Stopped(path, null), cause => new Stopped(path, cause));
     }
 
-    private void Publish(Sandbox sandbox) => sandbox.Server?.Publish(_tables.Table(sandbox));
+    private void Publish(Sandbox sandbox) => sandbox.Server?.Publish(_tables.Table(sandbox, _running));
 
     private void OnStarted(Started started)
     {
@@ -386,7 +443,9 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             NetworkView? network = view.Networks.GetValueOrDefault(request.Network);
             if (network?.Endpoints.GetValueOrDefault(request.Endpoint)?.Owner == view.Self)
             {
-                Want(request);
+                Sandbox sandbox = Want(request);
+                sandbox.Container ??= new() { Servers = request.Servers, IsPending = request.HasLocalNetworks, AreLocalNamesPending = request.HasLocalNetworks };
+                TakeReport(sandbox);
             }
             else
             {
@@ -403,15 +462,15 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         try
         {
             action();
-            _memoryError = null;
+            _memoryProblems.Clear();
         }
         catch (IOException failure)
         {
-            _memoryError = $"the list of containers that use the mesh's DNS cannot be {what}, so they will lose it when the daemon restarts: "
-                + failure.Message;
-            _log.Error("{0}", _memoryError);
+            _memoryProblems.Report(DnsProblems.StateUnsaved.Raise("", what, failure.Message));
         }
     }
+
+    private sealed record CheckHealth;
 
     private sealed record Started(string Path, long Attempt, INameServer Server);
 

@@ -5,11 +5,7 @@ public sealed record GetDnsStatus;
 
 /// <summary>The state of DNS for this host's containers.</summary>
 /// <param name="Sandboxes">In the order of their paths.</param>
-public sealed record DnsStatus(NameCounts Counts, ImmutableArray<SandboxStatus> Sandboxes)
-{
-    /// <summary>An error that affects all sandboxes; null if there is none.</summary>
-    public string? Error { get; init; }
-}
+public sealed record DnsStatus(NameCounts Counts, ImmutableArray<SandboxStatus> Sandboxes);
 
 /// <summary>The DNS state of one sandbox.</summary>
 /// <param name="Networks">In the order of their ids.</param>

@@ -17,8 +17,14 @@ public interface INameServers
 /// <summary>The DNS server of one sandbox. Disposing closes it and undoes its changes to the sandbox.</summary>
 public interface INameServer : IAsyncDisposable
 {
-    /// <summary>The current error; null while it is healthy.</summary>
+    /// <summary>Why the container's queries are not answered; null while they are.</summary>
     string? Error { get; }
+
+    /// <summary>Why the rules for virtual IPs are not in place; null while they are.</summary>
+    string? VirtualIpError { get; }
+
+    /// <summary>A server in the container's resolv.conf that gets its queries instead of this one; null if there is none.</summary>
+    IPAddress? Bypass { get; }
 
     /// <summary>How often its rules in the sandbox were restored after being removed or damaged.</summary>
     long Repairs { get; }

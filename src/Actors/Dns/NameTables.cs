@@ -40,8 +40,15 @@ internal sealed class NameTables
         ReferenceEquals(former.Record, now.Record) && ReferenceEquals(former.Endpoints, now.Endpoints);
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
-    public NameTable Table(Sandbox sandbox) =>
-        new(sandbox.Endpoints.Values.Distinct().Select(Names).OfType<NetworkNames>(), sandbox.Links.Values.SelectMany(links => links));
+    public NameTable Table(Sandbox sandbox, RunningContainers running)
+    {
+        ContainerDns container = sandbox.Container ?? ContainerDns.Pending;
+        return new(
+            sandbox.Endpoints.Values.Distinct().Select(Names).OfType<NetworkNames>(),
+            sandbox.Links.Values.SelectMany(links => links),
+            running.IsStale ? container with { IsPending = false } : container,
+            sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty);
+    }
 
     private NetworkNames? Names(NetworkId network)
     {

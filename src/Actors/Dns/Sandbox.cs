@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Dns;
+
 namespace MeshNet.Actors.Dns;
 
 /// <summary>The desired and actual DNS state of one sandbox.</summary>
@@ -11,6 +13,9 @@ internal sealed class Sandbox(NameSandbox place)
 
     /// <summary>The <c>--link</c> aliases, visible only in this sandbox, by endpoint.</summary>
     public SortedDictionary<EndpointId, ImmutableArray<NameLink>> Links { get; } = [];
+
+    /// <summary>The engine's last report on its container, or what a previous daemon saved of it; null before the first.</summary>
+    public ContainerDns? Container { get; set; }
 
     public SandboxState State { get; set; } = SandboxState.Waiting;
 
@@ -40,4 +45,12 @@ internal sealed class Sandbox(NameSandbox place)
 
     public SandboxStatus Status => new(
         Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Error, Server?.Repairs ?? 0);
+
+    /// <summary>The request from which the next daemon resumes serving one of its endpoints.</summary>
+    public ServeSandbox RequestFor(EndpointId endpoint) => new(endpoint, Endpoints[endpoint], Place.Path, Place.EngineResolver, Place.ResolverFile)
+    {
+        IsResolverFileForeign = Place.IsResolverFileForeign,
+        Servers = Container?.Servers ?? [],
+        HasLocalNetworks = Container is { LocalNetworks.IsEmpty: false },
+    };
 }

@@ -15,7 +15,7 @@ internal static class EngineComparison
             select EndpointId.Parse(attachment.EndpointId);
         IEnumerable<EndpointId> labelled =
             from container in listing.Containers
-            let label = LabelRequest.Read(container.Name, container.NetworkMode, container.Labels)
+            let label = LabelRequest.Read(container.NetworkMode, container.Labels)
             where label is not null
             from endpoint in label.EndpointsOf(container.Id)
             select endpoint;

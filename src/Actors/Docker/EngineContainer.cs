@@ -71,6 +71,13 @@ public sealed record EngineContainerDetails(
 
     /// <summary>The name of its OCI runtime, as <c>--runtime</c> takes it.</summary>
     public string Runtime { get; init; } = "";
+
+    public string Hostname { get; init; } = "";
+
+    public string Domainname { get; init; } = "";
+
+    /// <summary>What <c>--dns</c> asked for.</summary>
+    public ImmutableArray<IPAddress> DnsServers { get; init; } = [];
 }
 
 /// <summary>An endpoint as container inspect reports it.</summary>
@@ -87,6 +94,9 @@ public sealed record EngineEndpoint(string NetworkId, string EndpointId, Immutab
 
     /// <summary>What <c>--ip</c> asked for; empty without one.</summary>
     public string RequestedAddress { get; init; } = "";
+
+    /// <summary><c>gw-priority</c>, which also decides the order in which names are looked up.</summary>
+    public long Priority { get; init; }
 }
 
 /// <summary>One <c>-p</c> in the engine's notation.</summary>

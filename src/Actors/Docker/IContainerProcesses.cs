@@ -27,6 +27,14 @@ public interface IContainerProcesses
     /// <exception cref="IOException">The container's file cannot be written.</exception>
     void CorrectHosts(string engineRoot, string containerId);
 
+    /// <summary>A starting container's hostname, which the engine's API reports only after the start; empty if the engine keeps it elsewhere.</summary>
+    /// <exception cref="IOException">The container's file cannot be read.</exception>
+    string ReadHostname(string engineRoot, string containerId);
+
+    /// <summary>Adds the container's own name to its hosts file, unless it is there.</summary>
+    /// <exception cref="IOException">The container's file cannot be written.</exception>
+    void AddHost(string engineRoot, string containerId, HostsEntry entry);
+
     /// <summary>
     /// Waits until the container has a process in a network namespace of its own and returns its id; 0 when none came up in time.
     /// While the engine starts a container, that is 30 to 110 ms before the container's first instruction.
@@ -42,6 +50,10 @@ public interface IContainerProcesses
     /// <summary>Like <see cref="FindAsync"/>, but holds the process before its first instruction until disposal or a short timeout.</summary>
     Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken);
 }
+
+/// <summary>A container's own line in its hosts file.</summary>
+/// <param name="Domainname">Empty for none.</param>
+public sealed record HostsEntry(string Address, string Hostname, string Domainname);
 
 /// <summary>The first process of a container that starts.</summary>
 /// <param name="Id">0 when none came up in time.</param>

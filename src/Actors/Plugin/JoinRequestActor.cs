@@ -99,7 +99,7 @@ internal sealed class JoinRequestActor(
     private async Task<bool> IsLabelledAsync(EndpointView endpoint) =>
         endpoint.Record.ContainerId.Length > 0
         && await engine.FindContainerAsync(endpoint.Record.ContainerId, CancellationToken.None) is { } container
-        && LabelRequest.Read(container.Name, container.NetworkMode, container.Labels)?.EndpointsOf(container.Id).Contains(endpoint.Id) == true;
+        && LabelRequest.Read(container.NetworkMode, container.Labels)?.EndpointsOf(container.Id).Contains(endpoint.Id) == true;
 
     private bool IsUnlisted(MeshView view, EndpointView endpoint) =>
         _container.Name.Length != 0

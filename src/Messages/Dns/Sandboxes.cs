@@ -12,6 +12,12 @@ public sealed record ServeSandbox(
 {
     /// <summary>The file is bind-mounted from elsewhere, not created by the engine for this container, so it is never written.</summary>
     public bool IsResolverFileForeign { get; init; }
+
+    /// <summary>The container's <c>--dns</c> servers, saved for a daemon that restarts while the engine is down.</summary>
+    public ImmutableArray<IPAddress> Servers { get; init; } = [];
+
+    /// <summary>The container is also on networks outside the mesh. Saved so that a restarted daemon does not answer for their names.</summary>
+    public bool HasLocalNetworks { get; init; }
 }
 
 /// <summary>To the DNS actor: the <c>--link</c> aliases that resolve in an endpoint's sandbox. There is no answer.</summary>

@@ -65,7 +65,7 @@ public static class ManagementRoutes
         Get(routes, "/meshnet/trace/{from}/{to}", ModelJson.Default.TraceEnds, async context =>
         {
             MeshView view = await control.ViewAsync(context.RequestAborted).ConfigureAwait(false);
-            return TraceSearch.Find(view, Value(context, "from"), Value(context, "to")).Show(view);
+            return TraceSearch.FindEnds(view, Value(context, "from"), Value(context, "to"));
         })
             .Describe("Resolves the two containers of a trace", RouteParameter.From, RouteParameter.To);
         Get(routes, "/meshnet/trace/{from}/{to}/half", ModelJson.Default.TraceHalf, context =>

@@ -83,7 +83,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     private async Task<TraceReport> TraceAsync(string from, string to, CancellationToken cancellation)
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
-        return await TraceRun.FollowAsync(TraceSearch.Find(view, from, to).Show(view), async (own, peer) =>
+        return await TraceRun.FollowAsync(TraceSearch.FindEnds(view, from, to), async (own, peer) =>
         {
             HostQuestion question = HostQuestion.Get($"/meshnet/{TraceRun.PathOfHalf(own, peer)}");
             HostResult result = await control.Hosts.AskAsync(own.Node, question, TraceRun.Timeout, cancellation).ConfigureAwait(false);

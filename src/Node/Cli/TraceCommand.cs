@@ -10,7 +10,7 @@ public static class TraceCommand
     public static Command Create(CliContext context)
     {
         Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
-        Argument<string> to = new("TO") { Description = "Another container on the same network" };
+        Argument<string> to = new("TO") { Description = "Another container or a virtual IP on the same network" };
         Command command = new("trace", "Trace the path between two containers and name the first fault; exit code 1 if there is one")
         {
             from,

@@ -5,7 +5,15 @@ namespace MeshNet.Node.Contracts;
 
 /// <summary>The two containers that the arguments of <c>meshnet trace</c> resolve to.</summary>
 /// <param name="Network">The name of the network that both are on.</param>
-public sealed record TraceEnds(string Network, TraceEnd From, TraceEnd To);
+/// <param name="VirtualIp">Null unless the destination is a virtual IP; <paramref name="To"/> is then its first backend.</param>
+public sealed record TraceEnds(string Network, TraceEnd From, TraceEnd To, TraceVirtualIp? VirtualIp = null);
+
+/// <param name="Backends">The containers that get its connections, except the client itself.</param>
+public sealed record TraceVirtualIp(string Address, ImmutableArray<TraceEnd> Backends);
+
+/// <summary>A virtual IP as a container's NAT rules have it.</summary>
+/// <param name="Backends">Their addresses.</param>
+public sealed record TraceVirtualIpRule(string Address, ImmutableArray<string> Backends);
 
 /// <param name="Endpoint">The id of its endpoint.</param>
 /// <param name="Name">The container's name, or the first digits of the endpoint's id while it is not known.</param>
@@ -60,6 +68,7 @@ public sealed record TraceStation(
 /// <param name="FixedMac">The MAC of a static neighbour entry for the peer; empty for none.</param>
 /// <param name="IgnoresPings">Its sysctl echo_ignore_all is set.</param>
 /// <param name="Rules">Null if not reported.</param>
+/// <param name="VirtualIps">Null if not reported.</param>
 public sealed record TraceContainer(
     int ProcessId,
     string Interface,
@@ -74,7 +83,8 @@ public sealed record TraceContainer(
     string Usurped = "",
     string FixedMac = "",
     bool IgnoresPings = false,
-    TraceRules? Rules = null)
+    TraceRules? Rules = null,
+    IReadOnlyList<TraceVirtualIpRule>? VirtualIps = null)
 {
     public static readonly TraceContainer Bare = new(0, "", false, "", [], 0, "");
 }

@@ -18,7 +18,7 @@ internal readonly record struct DescriptorBudget(int Limit)
     /// <summary>TCP connections to the DNS servers of all containers, with two descriptors each while a query is forwarded.</summary>
     public int DnsConnections => Math.Min(4096, Limit / 16);
 
-    public int UpstreamQueries => Math.Min(1024, Limit / 16);
+    public int UpstreamQueries => Math.Min(4096, Limit / 16);
 
     /// <summary>Even an idle connection costs memory. Excess connections are closed without a response.</summary>
     public int ManagementConnections => Math.Min(1000, Limit / 16);

@@ -10,19 +10,22 @@ internal static class ContainerResolverFile
 
     private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
 
-    /// <summary>The file's name servers other than ours. Only reads the file, which may be anything that a container can mount.</summary>
+    /// <summary>The file's original name servers other than ours.</summary>
     /// <exception cref="IOException">There is no such file, or it is too large.</exception>
-    public static IReadOnlyList<IPAddress> OtherServers(string path)
+    public static IReadOnlyList<IPAddress> OtherServers(string path) =>
+        [.. ResolverFile.NameServers(ResolverFile.Restore(ReadAny(path))).Where(server => !server.Equals(Resolver))];
+
+    /// <summary>The servers that the container's programs query now; empty if the file cannot be read, as when the engine has a mount namespace of its own.</summary>
+    public static ImmutableArray<IPAddress> CurrentServers(string path)
     {
-        // Pipes and devices have no length, and opening one may block.
-        FileInfo file = new(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path);
-        if (file.Length == 0)
+        try
+        {
+            return File.Exists(path) ? ResolverFile.NameServers(ReadAny(path)) : [];
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             return [];
         }
-
-        using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        return [.. ResolverFile.NameServers(ResolverFile.Restore(Read(stream))).Where(server => !server.Equals(Resolver))];
     }
 
     public static void Redirect(string path) => Edit(path, text => ResolverFile.Redirect(text, Resolver));
@@ -50,6 +53,20 @@ internal static class ContainerResolverFile
         stream.Position = 0;
         stream.Write(Encoding.UTF8.GetBytes(edited));
         stream.SetLength(stream.Position);
+    }
+
+    /// <summary>Reads a file that may be anything that a container can mount.</summary>
+    private static string ReadAny(string path)
+    {
+        // Pipes and devices have no length, and opening one may block.
+        FileInfo file = new(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path);
+        if (file.Length == 0)
+        {
+            return "";
+        }
+
+        using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        return Read(stream);
     }
 
     private static string Read(FileStream stream)

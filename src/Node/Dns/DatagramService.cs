@@ -32,6 +32,12 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
 
     int IDatagramAnswerer.Answer(ReadOnlySpan<byte> datagram, ReadOnlySpan<byte> sender, Span<byte> answer)
     {
+        if (datagram.SequenceEqual(DnsProbe.Request))
+        {
+            DnsProbe.Reply.CopyTo(answer);
+            return DnsProbe.Reply.Length;
+        }
+
         QueryOutcome outcome = resolver.Answer(datagram, DnsTransport.Datagram, answer, out int bytes);
         if (outcome == QueryOutcome.Forward)
         {

@@ -38,20 +38,19 @@ internal static class DnsStream
         await stream.WriteAsync(framed, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Connects, sends the query and waits for the matching reply; closes the socket.</summary>
-    /// <exception cref="IOException">The connection broke, or the reply does not match the query.</exception>
+    /// <summary>Connects, sends the query and waits for the matching reply.</summary>
+    /// <exception cref="IOException">The connection broke, or the reply is malformed or does not match the query.</exception>
     /// <exception cref="SocketException">The connection was refused.</exception>
     public static async Task<byte[]> ExchangeAsync(Socket socket, EndPoint server, byte[] query, CancellationToken cancellation)
     {
-        using Socket owned = socket;
         await socket.ConnectAsync(server, cancellation).ConfigureAwait(false);
         await using NetworkStream stream = new(socket, ownsSocket: false);
         await WriteAsync(stream, query, cancellation).ConfigureAwait(false);
         byte[] reply = await ReadAsync(stream, cancellation).ConfigureAwait(false)
             ?? throw new EndOfStreamException($"{server} closed the connection without a reply");
-        return DnsReply.Matches(query, reply, out _)
+        return DnsReply.Matches(query, reply, out _) && DnsReply.IsComplete(reply)
             ? reply
-            : throw new InvalidDataException($"{server} answered a different question");
+            : throw new IOException($"{server} sent a malformed reply or answered a different question");
     }
 }
 

@@ -9,6 +9,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
 
     private readonly SemaphoreSlim _opening = new(1);
     private DatagramChannel? _channel;
+    private volatile int _streamPort;
     private bool _closed;
 
     public Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation) =>
@@ -42,14 +43,20 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
 
     private async Task<byte[]?> AskByStreamAsync(byte[] query, CancellationToken cancellation)
     {
-        if (FindPort(ProtocolType.Tcp) is not { } port)
+        if (_streamPort is > 0 and int known && await ExchangeAsync(known, query, cancellation).ConfigureAwait(false) is { } reply)
         {
-            return null;
+            return reply;
         }
 
+        int port = _streamPort = FindPort(ProtocolType.Tcp) ?? 0;
+        return port == 0 ? null : await ExchangeAsync(port, query, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<byte[]?> ExchangeAsync(int port, byte[] query, CancellationToken cancellation)
+    {
         try
         {
-            Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
+            using Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
             return await DnsStream.ExchangeAsync(socket, new IPEndPoint(Address, port), query, cancellation).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is SocketException or IOException)
@@ -80,6 +87,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
             }
 
             Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+            SandboxSockets.MakeRoomForBursts(socket);
             await socket.ConnectAsync(new IPEndPoint(Address, port), cancellation).ConfigureAwait(false);
             DatagramChannel channel = new(socket);
             Volatile.Write(ref _channel, channel);

@@ -5,12 +5,9 @@ namespace MeshNet.Node.Dns;
 /// <summary>The upstream DNS servers: from the settings, otherwise from the host's current resolv.conf.</summary>
 internal sealed class HostNameServers(NameServerSettings settings)
 {
-    private const int Port = 53;
+    public const int Port = 53;
 
-    private readonly Lock _lock = new();
     private volatile IReadOnlyList<IPEndPoint> _given = settings.Upstreams;
-    private DateTime _readAt;
-    private IReadOnlyList<IPEndPoint> _servers = [];
 
     public void Use(IReadOnlyList<IPEndPoint> servers) => _given = servers;
 
@@ -22,18 +19,14 @@ internal sealed class HostNameServers(NameServerSettings settings)
             return given;
         }
 
-        lock (_lock)
+        try
         {
-            // DHCP clients and VPNs rewrite the file at any time. A missing file has a fixed timestamp, so removal is detected too.
-            DateTime writtenAt = File.GetLastWriteTimeUtc(settings.HostResolverFile);
-            if (writtenAt != _readAt)
-            {
-                string text = File.Exists(settings.HostResolverFile) ? File.ReadAllText(settings.HostResolverFile) : "";
-                _servers = [.. ResolverFile.NameServers(text).Select(server => new IPEndPoint(server, Port))];
-                _readAt = writtenAt;
-            }
-
-            return _servers;
+            // Read for each query: DHCP clients and VPNs change the file, its symlink or the symlink's target at any time, and no one timestamp shows all three.
+            return [.. ResolverFile.NameServers(File.ReadAllText(settings.HostResolverFile)).Select(server => new IPEndPoint(server, Port))];
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return [];
         }
     }
 }

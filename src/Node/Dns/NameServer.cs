@@ -8,17 +8,14 @@ namespace MeshNet.Node.Dns;
 /// <summary>The DNS server of one sandbox.</summary>
 internal sealed class NameServer : INameServer
 {
-    /// <summary>Heartbeats between two checks of the sandbox's file; a check costs ten times as much as a heartbeat.</summary>
-    private const int BeatsPerCheck = 5;
+    /// <summary>Heartbeats between two checks of the sandbox; a check costs ten times as much as a heartbeat.</summary>
+    public const int BeatsPerCheck = 5;
 
     /// <summary>Checks that may miss the file before the sandbox counts as gone.</summary>
     private const int AbsencesMax = 2;
 
     /// <summary>How long a suspending server waits for replies to forwarded queries.</summary>
     private static readonly TimeSpan s_drainTimeout = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>The C library's default if /etc/resolv.conf is missing or lists no server. Podman creates none for a container without a network.</summary>
-    private static readonly IPAddress[] s_withoutFile = [IPAddress.Loopback];
 
     private readonly NameSandbox _sandbox;
     private readonly NetworkNamespace _namespace;
@@ -32,34 +29,34 @@ internal sealed class NameServer : INameServer
     private readonly VirtualIpRules _virtual;
     private readonly SandboxResolver _resolver;
     private readonly DatagramService _datagrams;
-
-    /// <summary>Another resolver can answer the container's queries while the daemon is down.</summary>
-    private readonly bool _hasFallback;
-    private readonly string? _bypass;
+    private readonly SandboxServers _servers;
+    private readonly DnsProbe _probe;
     private Task _repair = Task.CompletedTask;
     private int _beats;
     private int _absences;
     private long _repairs;
     private volatile string? _error;
+    private volatile bool _isProbeLost;
+    private volatile IPAddress? _bypass;
     private bool _closed;
     private Task? _disposal;
 
-    private NameServer(NetworkNamespace @namespace, NameSandbox sandbox, IReadOnlyList<IPAddress> otherServers, NameTable table, SharedParts shared)
+    private NameServer(NetworkNamespace @namespace, NameSandbox sandbox, SandboxServers servers, NameTable table, SharedParts shared)
     {
-        (NameServerSettings settings, NameCounters counters, IForwarder upstreams, ConcurrencyLimit connections, _, _handover) = shared;
+        (NameServerSettings settings, NameCounters counters, UpstreamForwarder upstreams, ConcurrencyLimit connections, _, _handover) = shared;
         _sandbox = sandbox;
         _namespace = @namespace;
         _engine = sandbox.EngineResolver ? new EngineForwarder(@namespace) : null;
         _sockets = _handover?.Take(@namespace.Inode) ?? SandboxSockets.Open(@namespace);
-        ILookup<bool, IPAddress> byIsIpv4 = otherServers.ToLookup(server => server.AddressFamily == AddressFamily.InterNetwork);
-        _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, byIsIpv4[true], settings.FailOpen);
-        _hasFallback = sandbox.EngineResolver || byIsIpv4[true].Any(server => !IPAddress.IsLoopback(server));
-        _bypass = sandbox.IsResolverFileForeign && byIsIpv4[false].FirstOrDefault() is { } ipv6
-            ? $"the container mounts {sandbox.ResolverFile}, whose IPv6 name server {ipv6} cannot resolve the mesh's names: mount a file with IPv4 servers only"
-            : null;
+        _servers = servers;
+        _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, servers.Fallbacks, settings.FailOpen);
+        _probe = new DnsProbe(@namespace);
         _virtual = new VirtualIpRules(@namespace);
         CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
-        _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token);
+        _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token)
+        {
+            Chosen = new(upstreams, @namespace, servers.Mounted, servers.OfEngine),
+        };
         _datagrams = new(_sockets.Datagrams, _resolver, counters, _stopping.Token);
         StreamService streams = new(_sockets.Listener, _resolver, settings, counters, connections, _stopping.Token);
         WatchAsync(_datagrams.Ended, streams.RunAsync()).ObserveLoop("a container's DNS server");
@@ -67,7 +64,11 @@ internal sealed class NameServer : INameServer
 
     public string Path => _sandbox.Path;
 
-    public string? Error => _error ?? _virtual.Error ?? _bypass;
+    public string? Error => _error ?? (_isProbeLost ? "a firewall inside it drops queries to 127.0.0.12 on its loopback, or their replies" : null);
+
+    public string? VirtualIpError => _virtual.Error;
+
+    public IPAddress? Bypass => _bypass;
 
     /// <summary>The container's resolv.conf, if we may write to it.</summary>
     private string? OwnResolverFile => _sandbox.IsResolverFileForeign ? null : _sandbox.ResolverFile;
@@ -80,10 +81,7 @@ internal sealed class NameServer : INameServer
     /// <exception cref="IOException">The kernel refused; everything is closed again.</exception>
     public static NameServer Start(NetworkNamespace @namespace, NameSandbox sandbox, NameTable table, SharedParts shared)
     {
-        IReadOnlyList<IPAddress> named = sandbox.ResolverFile is { } file ? ContainerResolverFile.OtherServers(file) : [];
-        bool namesUs = sandbox.EngineResolver || sandbox is { ResolverFile: not null, IsResolverFileForeign: false };
-        IReadOnlyList<IPAddress> otherServers = namesUs || named.Count > 0 ? named : s_withoutFile;
-        NameServer server = new(@namespace, sandbox, otherServers, table, shared);
+        NameServer server = new(@namespace, sandbox, SandboxServers.Read(sandbox, shared.Settings), table, shared);
         bool installed = false;
         try
         {
@@ -156,13 +154,46 @@ internal sealed class NameServer : INameServer
                     _error = null;
                     break;
                 case BeatOutcome.Missing:
-                    _repair = OwnThread.RunAsync(Repair);
+                    StartRepair();
                     break;
                 case BeatOutcome.Unsent:
-                    _error = $"the heartbeat could not be sent in {_sandbox.Path}: check that its loopback is up";
+                    _error = "its loopback interface is down";
                     break;
             }
         }
+    }
+
+    /// <summary>Tests the effect of the rules with packets, restores them if that fails, and looks for a resolv.conf that bypasses them.</summary>
+    public void Check()
+    {
+        _bypass = _servers.FindBypass(_sandbox.ResolverFile ?? _resolver.Table.Container.ResolverFile);
+        lock (_lock)
+        {
+            if (_closed || !_repair.IsCompleted)
+            {
+                return;
+            }
+
+            bool wasLost = _isProbeLost;
+            _isProbeLost = !_probe.IsAnswered ?? wasLost;
+            // Only once: new rules do not help against the container's own firewall.
+            if (_isProbeLost && !wasLost)
+            {
+                StartRepair();
+                return;
+            }
+
+            _probe.Send();
+            _virtual.Check();
+        }
+    }
+
+    /// <summary>Whatever removed the DNS rules has probably removed the VIP rules too.</summary>
+    private void StartRepair()
+    {
+        _probe.Cancel();
+        _virtual.Reinstall();
+        _repair = OwnThread.RunAsync(Repair);
     }
 
     private bool IsGone()
@@ -181,7 +212,7 @@ internal sealed class NameServer : INameServer
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
             // Retried at the next heartbeat.
-            _error = $"the rules in {_sandbox.Path} were gone and could not be restored: {exception.Message}";
+            _error = $"its nftables rules were removed and cannot be restored: {exception.Message}";
         }
     }
 
@@ -237,6 +268,7 @@ internal sealed class NameServer : INameServer
             _datagrams.Dispose();
             _sockets.Dispose();
             _rules.Dispose();
+            _probe.Cancel();
             _engine?.Dispose();
             _namespace.Dispose();
         }
@@ -257,13 +289,14 @@ internal sealed class NameServer : INameServer
         _datagrams.Drain(s_drainTimeout);
         bool areRulesThere = _rules.Beat() != BeatOutcome.Missing;
         bool isHandedOver = _handover?.Give(_namespace.Inode, _sockets) == true;
-        if (_hasFallback)
+        if (!areRulesThere)
         {
+            // The proxy addresses in the file lead nowhere without the rules.
             RestoreResolverFile();
-            if (areRulesThere && !isHandedOver)
-            {
-                _rules.FailOpen();
-            }
+        }
+        else if (!isHandedOver && (_sandbox.EngineResolver || _servers.HasFallback))
+        {
+            _rules.FailOpen();
         }
     }
 

@@ -19,6 +19,10 @@ public sealed record NameServerSettings
 
     public string HostResolverFile { get; init; } = "/etc/resolv.conf";
 
+    public string DockerdPidFile { get; init; } = "/var/run/docker.pid";
+
+    public string DockerdConfigFile { get; init; } = "/etc/docker/daemon.json";
+
     /// <summary>For all attempts together. Docker's resolver takes up to 12 s; resolver libraries give up between 5 and 30 s.</summary>
     public TimeSpan ForwardTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
@@ -37,17 +41,20 @@ public sealed record NameServerSettings
     /// <summary>How long an answer is delayed until its container has started. Some resolver libraries time out after one second.</summary>
     public TimeSpan StartWait { get; init; } = TimeSpan.FromMilliseconds(800);
 
+    /// <summary>How long queries that depend on a container's <c>--dns</c> or other networks wait for the engine to report them. It usually takes 50 ms.</summary>
+    public TimeSpan EngineReportWait { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>A connection without a query for this long is closed.</summary>
     public TimeSpan ConnectionIdle { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Forwarded queries in flight per sandbox; more are refused.</summary>
-    public int ForwardsPerSandboxMax { get; init; } = 256;
+    /// <summary>Forwarded queries in flight per sandbox, as in Docker's resolver; more are refused.</summary>
+    public int ForwardsPerSandboxMax { get; init; } = 1024;
 
     /// <summary>Upstream queries in flight across all sandboxes; more are not sent upstream.</summary>
     public int UpstreamQueriesMax { get; init; } = DescriptorBudget.Current.UpstreamQueries;
 
     /// <summary>Open TCP connections of one sandbox; more are closed at once.</summary>
-    public int ConnectionsPerSandboxMax { get; init; } = 32;
+    public int ConnectionsPerSandboxMax { get; init; } = 1024;
 
     /// <summary>Open TCP connections across all sandboxes.</summary>
     public int ConnectionsMax { get; init; } = DescriptorBudget.Current.DnsConnections;

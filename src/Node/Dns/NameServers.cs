@@ -6,7 +6,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The DNS servers of all sandboxes on this host, and the single timer that sends their heartbeats.</summary>
+/// <summary>The DNS servers of all sandboxes on this host, and the timers for their heartbeats and checks.</summary>
 public sealed class NameServers : INameServers, IAsyncDisposable
 {
     /// <summary>Concurrent server starts or stops, one thread each: replacing old rules blocks in the kernel for about 15 ms.</summary>
@@ -38,8 +38,10 @@ public sealed class NameServers : INameServers, IAsyncDisposable
             _ownInode = own.Inode;
         }
 
-        _beats = Task.Run(BeatAsync);
+        _beats = RepeatAsync(settings.AliveInterval, Beat, _stopping.Token);
         _beats.ObserveLoop("the heartbeat of the DNS servers");
+        // A loop of its own, which nothing waits for: a check reads a file that a container may have mounted from a hung file system.
+        RepeatAsync(settings.AliveInterval * NameServer.BeatsPerCheck, server => server.Check(), _stopping.Token).ObserveLoop("the checks of the DNS servers");
     }
 
     /// <summary>Sets the upstream DNS servers; if empty, those in the host's resolv.conf are used.</summary>
@@ -56,7 +58,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         {
             if (opened.Inode == _ownInode)
             {
-                throw new IOException($"serve DNS in {sandbox.Path}: that is the host's own network namespace, which meshnet does not serve");
+                throw new IOException("it is in the host's own network namespace, which meshnet does not serve");
             }
 
             await _starts.WaitAsync(cancellation).ConfigureAwait(false);
@@ -101,20 +103,25 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         _starts.Dispose();
     }
 
-    private async Task BeatAsync()
+    private void Beat(NameServer server)
     {
-        using PeriodicTimer timer = new(_settings.AliveInterval);
+        server.Beat();
+        if (server.IsClosed)
+        {
+            _servers.TryRemove(server, out _);
+        }
+    }
+
+    private async Task RepeatAsync(TimeSpan interval, Action<NameServer> action, CancellationToken stopping)
+    {
+        using PeriodicTimer timer = new(interval);
         try
         {
-            while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
+            while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
             {
                 foreach (NameServer server in _servers.Keys)
                 {
-                    server.Beat();
-                    if (server.IsClosed)
-                    {
-                        _servers.TryRemove(server, out _);
-                    }
+                    action(server);
                 }
             }
         }

@@ -50,7 +50,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
         Directory.CreateDirectory(directory);
         SandboxFile content = new(
             request.Endpoint.ToString(), request.Network.ToString(), request.SandboxPath, request.EngineResolver, request.ResolverFile,
-            IsResolverFileOwn: !request.IsResolverFileForeign);
+            IsResolverFileOwn: !request.IsResolverFileForeign, [.. request.Servers.Select(server => server.ToString())], request.HasLocalNetworks);
         string file = FileOf(request.Endpoint);
         File.WriteAllText(file + ".new", JsonSerializer.Serialize(content, SandboxJson.Default.SandboxFile));
         File.Move(file + ".new", file, overwrite: true);
@@ -80,13 +80,17 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
             content.ResolverFile)
         {
             IsResolverFileForeign = content.ResolverFile is not null && !content.IsResolverFileOwn,
+            Servers = content.Servers is { Length: > 0 } servers ? [.. servers.Select(server => IPAddress.Parse(server ?? ""))] : [],
+            HasLocalNetworks = content.HasLocalNetworks,
         };
     }
 }
 
 /// <summary>The on-disk form of a request to serve DNS in a sandbox.</summary>
 /// <param name="IsResolverFileOwn">Earlier versions did not check ownership, so a resolver file that they recorded is treated as read-only.</param>
-internal sealed record SandboxFile(string Endpoint, string Network, string Path, bool EngineResolver, string? ResolverFile, bool IsResolverFileOwn = false);
+internal sealed record SandboxFile(
+    string Endpoint, string Network, string Path, bool EngineResolver, string? ResolverFile, bool IsResolverFileOwn = false, string?[]? Servers = null,
+    bool HasLocalNetworks = false);
 
 [JsonSourceGenerationOptions(WriteIndented = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(SandboxFile))]

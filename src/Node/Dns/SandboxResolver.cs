@@ -6,8 +6,8 @@ namespace MeshNet.Node.Dns;
 
 /// <summary>
 /// Resolves one sandbox's queries. Mesh names come from the table. Other names go to Docker's resolver if there is one, and upstream if there is none or it
-/// fails (since Docker 26 it does not forward for a container whose gateway it did not create). A sandbox without egress gets NXDOMAIN for other names, without
-/// forwarding: Docker's resolver would try upstream for 20 s and leak the query (CVE-2024-29018).
+/// fails (since Docker 26 it does not forward for a container whose gateway it did not create). Upstream means the container's chosen servers if it has any,
+/// and then never the host's. Without egress, only chosen servers are asked: Docker's resolver would try the host's for 20 s and leak the query (CVE-2024-29018).
 /// </summary>
 internal sealed class SandboxResolver(
     NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder upstreams,
@@ -21,6 +21,15 @@ internal sealed class SandboxResolver(
     private readonly ConcurrencyLimit _waits = new(settings.ForwardsPerSandboxMax);
     private volatile NameTable _table = table;
     private volatile TaskCompletionSource _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Starts with the first query that waits for the engine's report, so that an engine that hangs delays queries only once.</summary>
+    private Task? _reportTimeout;
+
+    public ChosenServers? Chosen { get; init; }
+
+    public NameTable Table => _table;
+
+    private ImmutableArray<IPAddress> ChosenAddresses => Chosen?.Of(_table.Container) ?? [];
 
     public void Publish(NameTable table)
     {
@@ -55,7 +64,7 @@ internal sealed class SandboxResolver(
         }
 
         NameAnswer answer = _table.Find(query.Question);
-        if (answer.Kind == NameAnswerKind.Unknown || answer.IsEarly)
+        if (answer.Kind == NameAnswerKind.Unknown || answer.IsEarly || _table.IsUndecided(query.Question.Name))
         {
             return QueryOutcome.Forward;
         }
@@ -108,18 +117,25 @@ internal sealed class SandboxResolver(
     /// <summary>Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a second (ADR 80).</summary>
     private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)
     {
-        if (_table.Find(question).IsEarly && _waits.TryEnter())
+        if ((_table.IsUndecided(question.Name) || _table.Find(question).IsEarly) && _waits.TryEnter())
         {
-            Task timeout = Task.Delay(settings.StartWait, stopping);
-            for (Task next = _published.Task; _table.Find(question).IsEarly && !timeout.IsCompleted; next = _published.Task)
-            {
-                await Task.WhenAny(next, timeout).ConfigureAwait(false);
-            }
-
+            await WaitForReportAsync(table => table.IsUndecided(question.Name)).ConfigureAwait(false);
+            await WaitWhileAsync(table => table.Find(question).IsEarly, Task.Delay(settings.StartWait, stopping)).ConfigureAwait(false);
             _waits.Leave();
         }
 
         return _table.Find(question);
+    }
+
+    private Task WaitForReportAsync(Predicate<NameTable> isNeeded) =>
+        isNeeded(_table) ? WaitWhileAsync(isNeeded, _reportTimeout ??= Task.Delay(settings.EngineReportWait, stopping)) : Task.CompletedTask;
+
+    private async Task WaitWhileAsync(Predicate<NameTable> condition, Task timeout)
+    {
+        for (Task next = _published.Task; condition(_table) && !timeout.IsCompleted; next = _published.Task)
+        {
+            await Task.WhenAny(next, timeout).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Forwards the query and always returns a reply: the other resolver's, or an error.</summary>
@@ -134,13 +150,9 @@ internal sealed class SandboxResolver(
         try
         {
             SandboxReach reach = await ReachabilityAsync().ConfigureAwait(false);
-            byte[]? reply = reach switch
-            {
-                SandboxReach.Nothing => null,
-                SandboxReach.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
-                _ => await AskOthersAsync(message, transport).ConfigureAwait(false),
-            };
-            if (reply is null && reach != SandboxReach.Outside)
+            byte[]? reply = await AskOthersAsync(message, transport, reach).ConfigureAwait(false);
+            // Without egress other names do not exist, unless a server that the container can reach should have answered.
+            if (reply is null && reach != SandboxReach.Outside && !ChosenAddresses.Any(server => IPAddress.IsLoopback(server) || _table.Holds(server)))
             {
                 counters.Answered(since);
                 return NoSuchName(message);
@@ -200,24 +212,33 @@ internal sealed class SandboxResolver(
         }
     }
 
-    private async Task<byte[]?> AskOthersAsync(byte[] message, DnsTransport transport)
+    private async Task<byte[]?> AskOthersAsync(byte[] message, DnsTransport transport, SandboxReach reach)
     {
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         deadline.CancelAfter(settings.ForwardTimeout);
         byte[]? reply = null;
         try
         {
-            if (engine is not null)
+            reply = reach switch
             {
-                reply = await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false);
-            }
+                SandboxReach.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
+                SandboxReach.Outside when engine is not null => await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false),
+                _ => null,
+            };
 
             if (IsAnswer(reply))
             {
                 return reply;
             }
 
-            return await upstreams.AskAsync(message, transport, deadline.Token).ConfigureAwait(false) ?? reply;
+            await WaitForReportAsync(table => table.Container.IsPending).ConfigureAwait(false);
+            if (ChosenAddresses is { IsEmpty: false } servers)
+            {
+                byte[]? own = await Chosen!.AskAsync(servers, message, transport, deadline.Token).ConfigureAwait(false);
+                return IsAnswer(own) ? own : reply ?? own;
+            }
+
+            return reach == SandboxReach.Outside ? await upstreams.AskAsync(message, transport, deadline.Token).ConfigureAwait(false) ?? reply : null;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
@@ -22,6 +23,9 @@ internal sealed class SandboxRules : IDisposable
     /// <summary>The nftables table's name, the same in every sandbox.</summary>
     public const string Table = "meshnet";
 
+    /// <summary>The packet mark of the queries that we forward from inside the sandbox, which must not be redirected back to us.</summary>
+    public const int ForwardedMark = 53;
+
     /// <summary>The discard service's port, where Docker's resolver never listens.</summary>
     private const int BeatPort = 9;
 
@@ -41,12 +45,13 @@ internal sealed class SandboxRules : IDisposable
 
     /// <param name="datagrams">The UDP socket for queries; heartbeats are sent from it.</param>
     /// <param name="otherServers">Further servers whose queries are redirected to us.</param>
+    /// <param name="fallbacks">The proxy addresses in the container's resolv.conf.</param>
     public SandboxRules(
-        NetworkNamespace sandbox, Socket datagrams, Socket listener, IEnumerable<IPAddress> otherServers, TimeSpan failOpen)
+        NetworkNamespace sandbox, Socket datagrams, Socket listener, IEnumerable<IPAddress> otherServers, ImmutableArray<DnsFallback> fallbacks, TimeSpan failOpen)
     {
         _sandbox = sandbox;
         _datagrams = datagrams;
-        _rules = Rules((IPEndPoint)datagrams.LocalEndPoint!, (IPEndPoint)listener.LocalEndPoint!, otherServers, failOpen);
+        _rules = Rules((IPEndPoint)datagrams.LocalEndPoint!, (IPEndPoint)listener.LocalEndPoint!, otherServers, fallbacks, failOpen);
         _beat.SetBuffer(new byte[1]);
         _beat.RemoteEndPoint = new IPEndPoint(Resolver, BeatPort);
         _beat.Completed += (_, _) => Volatile.Write(ref _sending, false);
@@ -101,9 +106,9 @@ internal sealed class SandboxRules : IDisposable
 
     public void Dispose() => _beat.Dispose();
 
-    internal static string Rules(IPEndPoint datagrams, IPEndPoint streams, IEnumerable<IPAddress> otherServers, TimeSpan failOpen)
+    internal static string Rules(IPEndPoint datagrams, IPEndPoint streams, IEnumerable<IPAddress> otherServers, ImmutableArray<DnsFallback> fallbacks, TimeSpan failOpen)
     {
-        string servers = $"{{ {string.Join(", ", otherServers.Prepend(Resolver).Distinct())} }}";
+        string servers = $"{{ {string.Join(", ", otherServers.Concat(fallbacks.Select(fallback => fallback.Proxy)).Prepend(Resolver).Distinct())} }}";
         string life = string.Create(CultureInfo.InvariantCulture, $"{(long)failOpen.TotalMilliseconds}ms");
         (string Set, string Life)[] timers = [("alive", life), ("expected", RestartTimeout), ("served", AbandonTimeout)];
         string renewals = string.Join(' ', timers.Select(timer => $"update @{timer.Set} {{ meta protocol timeout {timer.Life} }}"));
@@ -117,6 +122,7 @@ internal sealed class SandboxRules : IDisposable
                     # A closed port of ours is not reported: the client would give up, where it should ask again.
                     ip saddr {{own}} icmp type destination-unreachable drop
                     ip saddr {{own}} tcp sport {{streams.Port}} tcp flags & (rst | ack) == rst | ack tcp sequence 0 drop
+                    meta mark {{ForwardedMark}} accept
                     ip saddr {{own}} udp sport {{datagrams.Port}} ct zone set {{zone}}
                     ip saddr {{own}} tcp sport {{streams.Port}} ct zone set {{zone}}
                     meta protocol @alive ip daddr {{servers}} udp dport 53 ct zone set {{zone}}
@@ -126,6 +132,7 @@ internal sealed class SandboxRules : IDisposable
                     type nat hook output priority -110; policy accept;
                     ct zone {{zone}} udp dport 53 dnat to {{datagrams}}
                     ct zone {{zone}} tcp dport 53 dnat to {{streams}}
+                    meta mark {{ForwardedMark}} ct mark set {{ForwardedMark}}
                 }
                 # The fourth byte of a DNS message ends with the response code. On the loopback no checksum is verified, and a TCP segment
                 # begins with a message and its length.
@@ -137,12 +144,21 @@ internal sealed class SandboxRules : IDisposable
                 }
                 chain replies {
                     type filter hook input priority -110; policy accept;
-                    ip saddr {{servers}} ct zone != {{zone}} meta protocol @served goto foreign
+                    ct original ip daddr {{servers}} ct zone != {{zone}} ct mark != {{ForwardedMark}} meta protocol @served goto foreign
                 }
             }
-
+            {{string.Concat(fallbacks.Select(Fallback))}}
             """;
     }
+
+    /// <summary>The source address was picked for the route to the proxy address, and the server may be behind another interface.</summary>
+    private static string Fallback(DnsFallback fallback) => $$"""
+        add rule ip {{Table}} queries ip daddr {{fallback.Proxy}} udp dport 53 dnat to {{fallback.Server}}
+        add rule ip {{Table}} queries ip daddr {{fallback.Proxy}} tcp dport 53 dnat to {{fallback.Server}}
+        add chain ip {{Table}} sources { type nat hook postrouting priority 90; policy accept; }
+        add rule ip {{Table}} sources ct original ip daddr {{fallback.Proxy}} oif != lo masquerade
+
+        """;
 
     private static string Timer(string set, string life) => $$"""
         set {{set}} {

@@ -6,4 +6,5 @@ namespace MeshNet.Node.Dns;
 /// <param name="Connections">Limits their total TCP connections.</param>
 /// <param name="Handover">Null if sockets are closed with their server.</param>
 internal sealed record SharedParts(
-    NameServerSettings Settings, NameCounters Counters, IForwarder Upstreams, ConcurrencyLimit Connections, DatagramLoop Loop, SocketHandover? Handover = null);
+    NameServerSettings Settings, NameCounters Counters, UpstreamForwarder Upstreams, ConcurrencyLimit Connections, DatagramLoop Loop,
+    SocketHandover? Handover = null);

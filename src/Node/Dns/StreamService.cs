@@ -1,3 +1,4 @@
+using System.Buffers;
 using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Dns;
@@ -40,22 +41,21 @@ internal sealed class StreamService(
 
         try
         {
-            byte[] reply = new byte[ushort.MaxValue];
             while (await ReadAsync(stream).ConfigureAwait(false) is { } message)
             {
-                QueryOutcome outcome = resolver.Answer(message, DnsTransport.Stream, reply, out int replyBytes);
+                QueryOutcome outcome = Answer(message, out byte[] reply);
                 if (outcome == QueryOutcome.Silence)
                 {
                     return;
                 }
 
                 ReadOnlyMemory<byte> answer = outcome == QueryOutcome.Reply
-                    ? reply.AsMemory(0, replyBytes)
+                    ? reply
                     : await resolver.ForwardAsync(message, DnsTransport.Stream).ConfigureAwait(false);
                 await DnsStream.WriteAsync(stream, answer, stopping).ConfigureAwait(false);
             }
         }
-        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        catch (Exception exception) when (exception is IOException or OperationCanceledException or ObjectDisposedException)
         {
             // The client disconnected or timed out, or the server is stopping: just close the connection.
         }
@@ -63,6 +63,16 @@ internal sealed class StreamService(
         {
             _connections.Leave();
         }
+    }
+
+    /// <summary>Borrows the 64 kB that a reply may need, so that waiting connections cost little memory.</summary>
+    private QueryOutcome Answer(byte[] message, out byte[] reply)
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(ushort.MaxValue);
+        QueryOutcome outcome = resolver.Answer(message, DnsTransport.Stream, buffer, out int bytes);
+        reply = buffer[..bytes];
+        ArrayPool<byte>.Shared.Return(buffer);
+        return outcome;
     }
 
     private async Task<byte[]?> ReadAsync(NetworkStream stream)

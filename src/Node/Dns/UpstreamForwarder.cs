@@ -4,7 +4,7 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Node.Dns;
 
 /// <summary>
-/// Forwards to the upstream DNS servers from the host's namespace, trying them in order as resolver libraries do. Each query has its own source port and a
+/// Forwards to upstream DNS servers, trying them in order as resolver libraries do. Each query has its own source port and a
 /// random id, so a spoofer has to guess both (RFC 5452).
 /// </summary>
 internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
@@ -19,8 +19,14 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
 
     public void Use(IReadOnlyList<IPEndPoint> servers) => _servers.Use(servers);
 
+    /// <summary>Queries the host's servers from the host's namespace.</summary>
+    public Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation) =>
+        AskAsync(_servers.Current(), (family, type) => new(family, type, ProtocolType.Unspecified), query, transport, cancellation);
+
     /// <summary>Returns the first successful reply or, if all servers fail, the last failure.</summary>
-    public async Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation)
+    /// <param name="open">Creates a socket in the namespace from which the servers are queried.</param>
+    public async Task<byte[]?> AskAsync(
+        IEnumerable<IPEndPoint> servers, Func<AddressFamily, SocketType, Socket> open, byte[] query, DnsTransport transport, CancellationToken cancellation)
     {
         if (!_concurrencyLimit.TryEnter())
         {
@@ -30,9 +36,9 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
         try
         {
             byte[]? failure = null;
-            foreach (IPEndPoint server in _servers.Current().Take(ServersMax))
+            foreach (IPEndPoint server in servers.Take(ServersMax))
             {
-                byte[]? reply = await AskAsync(server, query, transport, cancellation).ConfigureAwait(false);
+                byte[]? reply = await AskOneAsync(server, open, query, transport, cancellation).ConfigureAwait(false);
                 if (reply is null)
                 {
                     continue;
@@ -54,19 +60,17 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
         }
     }
 
-    private async Task<byte[]?> AskAsync(IPEndPoint server, byte[] query, DnsTransport transport, CancellationToken cancellation)
+    private async Task<byte[]?> AskOneAsync(
+        IPEndPoint server, Func<AddressFamily, SocketType, Socket> open, byte[] query, DnsTransport transport, CancellationToken cancellation)
     {
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(settings.UpstreamTimeout);
         try
         {
-            if (transport == DnsTransport.Datagram)
-            {
-                return await ExchangeDatagramsAsync(server, query, timeout.Token).ConfigureAwait(false);
-            }
-
-            Socket socket = new(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            return await DnsStream.ExchangeAsync(socket, server, query, timeout.Token).ConfigureAwait(false);
+            using Socket socket = open(server.AddressFamily, transport == DnsTransport.Datagram ? SocketType.Dgram : SocketType.Stream);
+            return transport == DnsTransport.Datagram
+                ? await ExchangeDatagramsAsync(socket, server, query, timeout.Token).ConfigureAwait(false)
+                : await DnsStream.ExchangeAsync(socket, server, query, timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -79,11 +83,10 @@ internal sealed class UpstreamForwarder(NameServerSettings settings) : IForwarde
         }
     }
 
-    private static async Task<byte[]> ExchangeDatagramsAsync(IPEndPoint server, byte[] query, CancellationToken cancellation)
+    private static async Task<byte[]> ExchangeDatagramsAsync(Socket socket, IPEndPoint server, byte[] query, CancellationToken cancellation)
     {
         byte[] message = [.. query];
         DnsHeader.WriteId(message, (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1));
-        using Socket socket = new(server.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         await socket.ConnectAsync(server, cancellation).ConfigureAwait(false);
         await socket.SendAsync(message, SocketFlags.None, cancellation).ConfigureAwait(false);
         byte[] buffer = new byte[ReplyBytesMax];

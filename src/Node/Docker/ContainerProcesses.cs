@@ -30,6 +30,21 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
         }
     }
 
+    public string ReadHostname(string engineRoot, string containerId)
+    {
+        string path = $"{engineRoot}/containers/{containerId}/hostname";
+        return File.Exists(path) ? ContainerHostsFile.ReadHostname(path) : "";
+    }
+
+    public void AddHost(string engineRoot, string containerId, HostsEntry entry)
+    {
+        string path = $"{engineRoot}/containers/{containerId}/hosts";
+        if (File.Exists(path))
+        {
+            ContainerHostsFile.Add(path, entry);
+        }
+    }
+
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) => processes.FindAsync(containerId, cancellationToken);
 
     public Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken) =>

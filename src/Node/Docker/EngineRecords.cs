@@ -91,6 +91,9 @@ internal static class EngineRecords
             ExposedPorts = [.. Present(details.Config?.ExposedPorts?.Keys)],
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",
             Runtime = details.HostConfig?.Runtime ?? "",
+            Hostname = details.Config?.Hostname ?? "",
+            Domainname = details.Config?.Domainname ?? "",
+            DnsServers = [.. Present(details.HostConfig?.DNS).Select(text => IPAddress.TryParse(text, out IPAddress? server) ? server : null).OfType<IPAddress>()],
         };
     }
 
@@ -239,6 +242,7 @@ internal static class EngineRecords
                 .Select(parts => new NameLink(parts[^1], parts[0])),
         ],
         RequestedAddress = endpoint.IPAMConfig?.IPv4Address ?? "",
+        Priority = endpoint.GwPriority,
     };
 
     private static EngineAttachment From(string key, EndpointResource attachment) => new(

@@ -6,6 +6,7 @@ using MeshNet.Node.Dns;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Ingress;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Doctor;
@@ -18,7 +19,7 @@ internal static class TableSamples
     public static ImmutableArray<TableSample> All =>
     [
         .. OverlayTableSamples.All,
-        new("DNS", $"ip {SandboxRules.Table}", SandboxRules.Rules(s_server, s_server, [s_server.Address], new NameServerSettings().FailOpen)),
+        new("DNS", $"ip {SandboxRules.Table}", SandboxRules.Rules(s_server, s_server, [], ResolverFile.Fallbacks([s_server.Address]), new NameServerSettings().FailOpen)),
         TableSample.Of("the gateway bridge", OwnGatewayRules.Table, OwnGatewayRules.Body(new(Block.Of(new IPNetwork(IPAddress.Parse("192.0.2.0"), 24)), NoLeases))),
         TableSample.Of("isolation on the gateway bridges", OwnGatewayRules.BridgeTable, HairpinRules.Isolation()),
         TableSample.Of("isolation on docker_gwbridge", $"ip {EngineGatewayRules.Name}", EngineGatewayRules.Body("ip", "192.0.2.0/24")),

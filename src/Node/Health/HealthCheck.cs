@@ -20,13 +20,13 @@ internal sealed class HealthCheck(DaemonContext context)
 
     /// <param name="answers">Null while this host is in no mesh.</param>
     /// <returns>The problems and notices to show.</returns>
-    public ImmutableArray<Problem> Run(ActorAnswers? answers, IEnumerable<Problem> uncoded)
+    public ImmutableArray<Problem> Run(ActorAnswers? answers)
     {
         Problem?[] daemon =
         [
             context.Reload.Problem, context.Reload.Notice, context.Port.Problem, context.Failures?.Problem, DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()),
         ];
-        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).Concat(uncoded).OfType<Problem>());
+        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>());
         return ProblemFilter.Shown(ProblemBoard.Of(context.System), ProblemRegistry.Causes);
     }
 

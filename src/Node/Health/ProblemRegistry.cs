@@ -1,7 +1,10 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
@@ -65,6 +68,19 @@ public static class ProblemRegistry
         ]),
         new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict]),
         new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
+        new("DNS and virtual IPs", [DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.StateUnsaved]),
+        new(
+            "Labels",
+            [
+                LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
+                LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
+            ]),
+        new(
+            "Containers",
+            [
+                ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
+                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched,
+            ]),
     ];
 
     public static ImmutableArray<ProblemCause> Causes { get; } =
@@ -78,6 +94,8 @@ public static class ProblemRegistry
         .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
         // After a boot the containers are gone, which only Docker can confirm.
         new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing]),
+        new(LabelProblems.AttachFailed, [DnsProblems.Missing]) { IsPerSubject = true },
+        new(RuntimeProblems.Unsupported, [DnsProblems.Missing, DnsProblems.VirtualIpsFailed]) { IsPerSubject = true },
     ];
 
     public static IEnumerable<ProblemType> Types => Features.SelectMany(feature => feature.Types);

@@ -1,5 +1,4 @@
 using MeshNet.Actors;
-using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
@@ -93,19 +92,6 @@ public static class StatusReporter
         { Error: "" } => "not asked yet",
         _ => docker.Error,
     };
-
-    /// <summary>The messages that have no declaration.</summary>
-    public static IEnumerable<Problem> Uncoded(ActorAnswers answers) =>
-        Resolvers(answers.Names).Concat(Engine(answers.Docker)).Select(text => Notice.Uncoded.Raise(text, text));
-
-    private static IEnumerable<string> Resolvers(DnsStatus? names) => names is null
-        ? []
-        : names.Sandboxes.Where(sandbox => sandbox.Error is not null).Select(sandbox => $"DNS in {sandbox.Path}: {sandbox.Error}")
-            .Concat(names.Error is null ? [] : [$"DNS: {names.Error}"]);
-
-    private static IEnumerable<string> Engine(DockerStatus? docker) => docker is null
-        ? []
-        : docker.Containers.Select(label => label.Error).Where(error => error.Length > 0);
 
     /// <summary>Unknown counters are omitted.</summary>
     private static ImmutableSortedDictionary<string, long> Counters(ActorAnswers answers)

@@ -85,7 +85,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         }
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
-        ImmutableArray<Problem> shown = _health.Run(answers, answers is null ? [] : StatusReporter.Uncoded(answers));
+        ImmutableArray<Problem> shown = _health.Run(answers);
         return new(answers, admin, report.With(shown) with { Admin = admin?.ToString() })
         {
             Problems = [.. shown.Where(problem => problem.Type.Severity != Severity.Notice)],

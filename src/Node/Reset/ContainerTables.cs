@@ -42,6 +42,11 @@ internal static class ContainerTables
             using NetworkNamespace sandbox = NetworkNamespace.Open($"/proc/{container.ProcessId}/ns/net");
             NftablesTable.Delete($"ip {SandboxRules.Table}", sandbox);
             NftablesTable.Delete($"ip {VirtualIpRules.Table}", sandbox);
+            if (EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id) && File.Exists(container.ResolverFile))
+            {
+                ContainerResolverFile.Restore(container.ResolverFile);
+            }
+
             removed.Add($"removed the DNS rules from container {container.Name}");
         }
         catch (IOException refusal)

@@ -8,6 +8,7 @@ using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Dns;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
 using MeshNet.Node.Underlay;
@@ -130,7 +131,8 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
                 : "",
             FixedMac: routeView.Fixed?.Mac?.ToString() ?? "",
             IgnoresPings: inside.Namespace.Run(() => File.ReadAllText(peer.AddressFamily == AddressFamily.InterNetworkV6 ? PingSwitchIPv6 : PingSwitch)).Trim() != "0",
-            Rules: FirewallRemedy.Read(inside.Namespace));
+            Rules: FirewallRemedy.Read(inside.Namespace),
+            VirtualIps: [.. VirtualIpRules.Read(inside.Namespace).Select(vip => new TraceVirtualIpRule(Ipv4.ToText(vip.Address), [.. vip.Containers.Select(Ipv4.ToText)]))]);
     }
 
     private async Task<TraceUnderlay?> ReadUnderlayAsync(TracePath path, CancellationToken cancellation)

@@ -1,4 +1,5 @@
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Doctor;
 
 namespace MeshNet.Node.Trace;
 
@@ -8,17 +9,45 @@ public static class TraceRun
     /// <summary>A host whose container gets no reply probes all paths for four seconds.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
+    private const int BackendsMax = 8;
+
     /// <summary>The API route for a host's half of the trace.</summary>
     public static string PathOfHalf(TraceEnd own, TraceEnd peer) => $"trace/{own.Endpoint}/{peer.Endpoint}/half";
 
+    /// <summary>Traces a virtual IP's backends one after the other, up to the first fault.</summary>
     /// <param name="ask">Requests the half of the first container's host.</param>
     public static async Task<TraceReport> FollowAsync(TraceEnds ends, Func<TraceEnd, TraceEnd, Task<TraceAnswer>> ask)
     {
-        TraceAnswer[] answers = await Task.WhenAll(ask(ends.From, ends.To), ask(ends.To, ends.From)).ConfigureAwait(false);
-        ImmutableArray<TraceStep> steps = TraceCheck.Evaluate(answers[0], answers[1]);
-        TraceFault? fault = steps.Where(step => step.Fault is not null)
-            .Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair, step.Fault.Command))
-            .FirstOrDefault();
-        return new(fault is null, fault, ends, steps, [.. answers.Select(answer => answer.Half).OfType<TraceHalf>()]);
+        List<TraceStep> steps = [];
+        List<TraceHalf> halves = [];
+        TraceFault? fault = null;
+        ImmutableArray<TraceEnd> peers = ends.VirtualIp?.Backends ?? [ends.To];
+        for (int index = 0; index < Math.Min(peers.Length, BackendsMax) && fault is null; index++)
+        {
+            TraceAnswer[] answers = await Task.WhenAll(ask(ends.From, peers[index]), ask(peers[index], ends.From)).ConfigureAwait(false);
+            if (ends.VirtualIp is { } vip && answers[0].Half is { } half)
+            {
+                steps.Add(VirtualIpStep(vip, index, half));
+            }
+
+            steps.AddRange(TraceCheck.Evaluate(answers[0], answers[1]));
+            halves.AddRange(answers.Select(answer => answer.Half).Skip(index == 0 ? 0 : 1).OfType<TraceHalf>());
+            fault = steps.Where(step => step.Fault is not null)
+                .Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair, step.Fault.Command))
+                .FirstOrDefault();
+        }
+
+        return new(fault is null, fault, ends, [.. steps], [.. halves]);
+    }
+
+    private static TraceStep VirtualIpStep(TraceVirtualIp vip, int index, TraceHalf client)
+    {
+        bool isMissing = client.Container.VirtualIps?.Any(rule => rule.Address == vip.Address && rule.Backends.Contains(client.Peer.Address)) == false;
+        string limit = vip.Backends.Length > BackendsMax ? $"; the first {BackendsMax} are traced" : "";
+        return new(
+            client.Node,
+            $"virtual IP {vip.Address}",
+            $"DNAT to {client.Peer.Name} ({client.Peer.Address}), backend {index + 1} of {vip.Backends.Length}{limit}",
+            isMissing ? Finding.Fix($"{client.Own.Name} has no NAT rule that leads from {vip.Address} to {client.Peer.Name}", EndpointCheck.Restart) : null);
     }
 }

@@ -1,4 +1,5 @@
 using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Trace;
@@ -10,6 +11,41 @@ public static class TraceSearch
     private const int IdDigitsMin = 8;
 
     private const int ListedMax = 10;
+
+    /// <summary>Like <see cref="Find"/>, but the destination may be a virtual IP, by name or address.</summary>
+    /// <exception cref="ControlException">As there, or the virtual IP has no backend.</exception>
+    public static TraceEnds FindEnds(MeshView view, string from, string to)
+    {
+        Found[] starts = Matches(view, from);
+        (NetworkView Network, string Name, uint Address)[] reserved =
+        [
+            .. from network in view.Networks.Values
+               where !network.IsIpamOnly
+               from auxiliary in network.Record.Excluded
+               where to == Ipv4.ToText(auxiliary.Address) || IsName(to, auxiliary.Name, network)
+               select (network, auxiliary.Name, auxiliary.Address),
+        ];
+        if (reserved.SelectMany(one => starts.Where(start => start.Network.Id == one.Network.Id), (one, start) => (one, start)).ToArray() is not [var (vip, client)])
+        {
+            // The errors for a client that is ambiguous or on another network list the backends, which are found by name.
+            return Find(view, from, reserved is [var only] ? $"{only.Name}.{only.Network.Record.Name}" : to).Show(view);
+        }
+
+        ImmutableArray<uint> addresses = new NetworkNames(vip.Network).VirtualIps.FirstOrDefault(one => one.Address == vip.Address)?.Containers ?? [];
+        TraceEnds[] pairs =
+        [
+            .. from endpoint in vip.Network.Endpoints.Values
+               where endpoint.HasAddress && addresses.Contains(endpoint.Address) && endpoint.Id != client.Endpoint.Id
+               orderby endpoint.Name
+               select new TracePair(vip.Network, client.Endpoint, endpoint).Show(view),
+        ];
+        string address = Ipv4.ToText(vip.Address);
+        return pairs.Length > 0
+            ? pairs[0] with { VirtualIp = new(address, [.. pairs.Select(pair => pair.To)]) }
+            : throw ControlException.Conflict(
+                $"{address} is reserved as the virtual IP of {vip.Name}, but no {(addresses.IsEmpty ? "" : "other ")}running container has that name. "
+                + ShellCommand.Of($"Start one with: --network {vip.Network.Record.Name} --network-alias {vip.Name}"));
+    }
 
     /// <exception cref="ControlException">No pair matches, or several do; the message lists candidates.</exception>
     public static TracePair Find(MeshView view, string from, string to)

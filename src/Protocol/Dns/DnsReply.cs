@@ -28,6 +28,30 @@ public static class DnsReply
             && EqualsIgnoringCase(question, repeated[..question.Length]);
     }
 
+    /// <summary>Whether the reply holds every record that its header counts.</summary>
+    public static bool IsComplete(ReadOnlySpan<byte> reply)
+    {
+        if (!DnsHeader.TryRead(reply, out DnsHeader header))
+        {
+            return false;
+        }
+
+        DnsReader reader = new(reply, DnsHeader.Bytes);
+        Span<char> name = stackalloc char[DnsName.CharactersMax];
+        int entries = header.Questions + header.Answers + header.Authorities + header.Additionals;
+        for (int index = 0; index < entries; index++)
+        {
+            // A question is a name, a type and a class. A record adds a TTL and its data.
+            if (!reader.TryReadName(name, out _) || !reader.TryReadUInt32(out _)
+                || (index >= header.Questions && !(reader.TryReadUInt32(out _) && reader.TryReadUInt16(out ushort bytes) && reader.TryReadBytes(bytes, out _))))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Whether the next upstream may be tried (SERVFAIL, REFUSED). NXDOMAIN is an answer.</summary>
     public static bool IsFailure(DnsResponseCode code) => code is DnsResponseCode.ServerFailure or DnsResponseCode.Refused;
 

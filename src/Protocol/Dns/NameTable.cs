@@ -7,21 +7,32 @@ public sealed class NameTable
 
     private readonly ImmutableArray<NetworkNames> _networks;
     private readonly ImmutableSortedDictionary<NameText, string> _links;
+    private readonly LocalNames _localNames;
 
-    /// <summary>The networks are searched in the order of their names, whatever order the sandbox joined them in.</summary>
+    /// <summary>The networks are searched in the same order as Docker's bridges, whatever order the sandbox joined them in.</summary>
     /// <param name="links">Names that are known in this sandbox alone; of two links with one alias the last counts.</param>
-    public NameTable(IEnumerable<NetworkNames> networks, IEnumerable<NameLink>? links = null)
+    public NameTable(IEnumerable<NetworkNames> networks, IEnumerable<NameLink>? links = null, ContainerDns? container = null, LocalNames? localNames = null)
     {
-        _networks = [.. networks.OrderBy(network => network.Name, StringComparer.Ordinal).ThenBy(network => network.Id)];
+        Container = container ?? ContainerDns.Default;
+        _localNames = localNames ?? LocalNames.Empty;
+        _networks = [.. networks.OrderBy(RankOf, NetworkRank.Order).ThenBy(network => network.Id)];
         _links = ImmutableSortedDictionary.Create<NameText, string>(NameText.Order)
             .SetItems((links ?? []).Select(link => KeyValuePair.Create((NameText)NameComparer.Fold(link.Alias), NameComparer.Fold(link.Name))));
     }
+
+    public ContainerDns Container { get; }
 
     /// <summary>Whether queries may be forwarded upstream: not for a sandbox with only internal networks (CVE-2024-29018).</summary>
     public bool AllowsOutside => _networks.Any(network => !network.Internal);
 
     /// <summary>Whether the address belongs to one of the sandbox's networks.</summary>
     public bool Holds(uint address) => _networks.Any(network => network.Holds(address));
+
+    /// <inheritdoc cref="Holds(uint)"/>
+    public bool Holds(IPAddress address) => _networks.Any(network => network.Record.HolderOf(address) is not null);
+
+    /// <summary>Whether a local network may turn out to take precedence for this name, once the engine has reported on the container.</summary>
+    public bool IsUndecided(NameText name) => Container.IsPending && (Container.AreLocalNamesPending || !_localNames.NetworksWith(name).IsEmpty);
 
     /// <summary>The VIPs of the sandbox's networks.</summary>
     public ImmutableArray<VirtualIp> VirtualIps => [.. _networks.SelectMany(network => network.VirtualIps)];
@@ -81,6 +92,7 @@ public sealed class NameTable
     }
 
     /// <summary>The whole name in every network, then <c>name.network</c> split at each dot from the right (both may hold dots).</summary>
+    /// <returns>Null also for a name that Docker's resolver has to answer.</returns>
     private (NetworkNames Network, NameText Name)? Locate(NameText asked)
     {
         NameText name = _links.TryGetValue(asked, out string? linked) ? linked : asked;
@@ -88,8 +100,13 @@ public sealed class NameTable
         {
             if (!network.Find(name).IsEmpty)
             {
-                return (network, name);
+                return IsLocal(name, before: network) ? null : (network, name);
             }
+        }
+
+        if (IsLocal(name, before: null))
+        {
+            return null;
         }
 
         for (int dot = name.Span.LastIndexOf('.'); dot > 0; dot = name.Span[..dot].LastIndexOf('.'))
@@ -105,4 +122,21 @@ public sealed class NameTable
 
         return null;
     }
+
+    /// <summary>Whether one of the container's local networks has the name and is searched before this mesh network.</summary>
+    private bool IsLocal(NameText name, NetworkNames? before)
+    {
+        foreach (NetworkRank local in Container.LocalNetworks)
+        {
+            if (_localNames.NetworksWith(name).Contains(local.Name) && (before is null || NetworkRank.Order.Compare(local, RankOf(before)) < 0))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private NetworkRank RankOf(NetworkNames network) =>
+        new(network.Record.Name, network.Internal, network.Record is { HasIpv4: true, Ipv6: not null }, Container.Priorities.GetValueOrDefault(network.Record.Name));
 }

@@ -27,14 +27,25 @@ public static class ResolverFile
     }
 
     /// <summary>
-    /// The same file with <paramref name="server"/> as its first name server. Search list and options stay; <c>ndots:0</c> is added unless the file sets ndots,
-    /// since a container's name has no dot. Existing IPv4 servers stay as fallbacks. Others are commented out, since libraries that query all servers in parallel
-    /// would accept their answers.
+    /// The servers that take over while the daemon is down, each with the proxy address under which <see cref="Redirect"/> lists it. Resolver libraries read
+    /// three servers, so there are two at most. The proxy addresses are reserved (RFC 1112), so they hide no real server.
+    /// </summary>
+    public static ImmutableArray<DnsFallback> Fallbacks(IEnumerable<IPAddress> servers) =>
+    [
+        .. servers.Where(server => server.AddressFamily == AddressFamily.InterNetwork).Take(2)
+            .Select((server, index) => new DnsFallback(new([240, 0, 0, (byte)(11 + index)]), server)),
+    ];
+
+    /// <summary>
+    /// The same file with <paramref name="server"/> and the <see cref="Fallbacks"/> as its name servers. The original servers are commented out, since libraries
+    /// that query all servers in parallel would accept their NXDOMAIN for a mesh name. Search list and options stay; <c>ndots:0</c> is added unless the file
+    /// sets ndots, since a container's name has no dot.
     /// </summary>
     public static string Redirect(string text, IPAddress server)
     {
         string[] original = Lines(Restore(text));
-        List<string> lines = [Begin, $"{Keyword} {server}"];
+        IEnumerable<IPAddress> proxies = Fallbacks(NameServers(Join(original)).Where(other => !other.Equals(server))).Select(fallback => fallback.Proxy);
+        List<string> lines = [Begin, .. proxies.Prepend(server).Select(address => $"{Keyword} {address}")];
         bool setsNdots = original.Select(Fields).Any(words =>
             words is ["options", ..] && words.Any(word => word.StartsWith("ndots:", StringComparison.Ordinal)));
         if (!setsNdots)
@@ -43,7 +54,7 @@ public static class ResolverFile
         }
 
         lines.Add(End);
-        lines.AddRange(original.Select(line => Fields(line) is not [Keyword, ..] || IsIpv4Server(line) ? line : Replaced + line));
+        lines.AddRange(original.Select(line => Fields(line) is [Keyword, ..] ? Replaced + line : line));
         return Join(lines);
     }
 
@@ -62,11 +73,12 @@ public static class ResolverFile
             .Select(line => line.StartsWith(Replaced, StringComparison.Ordinal) ? line[Replaced.Length..] : line));
     }
 
-    private static bool IsIpv4Server(string line) => NameServers(line) is [{ AddressFamily: AddressFamily.InterNetwork }];
-
     private static string Join(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));
 
     private static string[] Lines(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
 
     private static string[] Fields(string line) => line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
 }
+
+/// <summary>Queries to <paramref name="Proxy"/> reach the daemon, or <paramref name="Server"/> while the daemon is down.</summary>
+public readonly record struct DnsFallback(IPAddress Proxy, IPAddress Server);

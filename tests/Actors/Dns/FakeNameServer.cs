@@ -23,6 +23,10 @@ internal sealed class FakeNameServer : INameServer
 
     public string? Error { get; set; }
 
+    public string? VirtualIpError { get; set; }
+
+    public IPAddress? Bypass { get; set; }
+
     public long Repairs { get; set; }
 
     public Task Ended => _ended.Task;

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Dns;
+using MeshNet.Actors.Health;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 
 namespace MeshNet.Actors.Tests.Dns;
@@ -172,9 +173,5 @@ public sealed class SandboxMemoryTests : ActorTestKit
         RunUntilIdle();
     }
 
-    private string? Error()
-    {
-        _names.Tell(new GetDnsStatus(), TestActor);
-        return ExpectMsg<DnsStatus>().Error;
-    }
+    private string? Error() => ProblemBoard.Of(Sys).Reported.SingleOrDefault(problem => problem.Type == DnsProblems.StateUnsaved)?.Message;
 }

@@ -122,7 +122,7 @@ public sealed class DescribeTests : EngineTestKit
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Advance(TimeSpan.FromMinutes(5));
         Assert.Equal(6, Engine.Calls.Count(call => call == $"inspect {Web[0]}"));
-        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s", Assert.Single(Status.Notices));
+        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s: run 'docker inspect {Web}'", Assert.Single(Status.Notices));
     }
 
     [Fact]
@@ -155,9 +155,9 @@ public sealed class DescribeTests : EngineTestKit
         Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo);
         Start();
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Problems);
         Advance(TimeSpan.FromSeconds(31));
-        Assert.Contains("docker restart web", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Equal("docker restart web", Assert.Single(Reported()).Remedy);
     }
 
     [Fact]

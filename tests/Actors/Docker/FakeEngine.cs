@@ -175,6 +175,15 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public void CorrectHosts(string engineRoot, string containerId) => Calls.Add($"hosts {engineRoot} {containerId[0]}");
 
+    /// <summary>What every container's hostname file holds.</summary>
+    public string Hostname { get; set; } = "";
+
+    public List<HostsEntry> HostsEntries { get; } = [];
+
+    public string ReadHostname(string engineRoot, string containerId) => Hostname;
+
+    public void AddHost(string engineRoot, string containerId, HostsEntry entry) => HostsEntries.Add(entry);
+
     public Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken) =>
         Answer($"process {containerId[0]}", () => Held(containerId, Processes.GetValueOrDefault(containerId)));
 

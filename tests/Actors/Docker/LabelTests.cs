@@ -7,17 +7,17 @@ public sealed class LabelTests
 {
     [Fact]
     public void A_container_without_the_label_asks_for_nothing() =>
-        Assert.Null(LabelRequest.Read("web", "none", Mesh.Labels(("team", "blue"))));
+        Assert.Null(LabelRequest.Read("none", Mesh.Labels(("team", "blue"))));
 
     [Fact]
     public void A_service_alone_is_no_wish_to_join() =>
-        Assert.Null(LabelRequest.Read("web", "demo", Mesh.Labels(("meshnet.service", "shop"))));
+        Assert.Null(LabelRequest.Read("demo", Mesh.Labels(("meshnet.service", "shop"))));
 
     [Fact]
     public void The_labels_give_network_address_and_aliases()
     {
         LabelRequest? request = LabelRequest.Read(
-            "web", "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.ip", "10.50.0.9"), ("meshnet.aliases", "www, shop,")));
+            "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.ip", "10.50.0.9"), ("meshnet.aliases", "www, shop,")));
         Assert.NotNull(request);
         Assert.Equal(("demo", IPAddress.Parse("10.50.0.9"), ""), (request.NetworkName, Assert.Single(request.Addresses), request.Error));
         Assert.Equal(["www", "shop"], request.Aliases.AsEnumerable());
@@ -30,7 +30,7 @@ public sealed class LabelTests
     [InlineData("www;shop")]
     public void Aliases_and_ports_are_read_as_people_type_them(string aliases)
     {
-        LabelRequest request = LabelRequest.Read("web", "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.alias", aliases), ("meshnet.publish", "53:53/UDP")))!;
+        LabelRequest request = LabelRequest.Read("none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.alias", aliases), ("meshnet.publish", "53:53/UDP")))!;
         Assert.Equal(["www", "shop"], request.Aliases.AsEnumerable());
         Assert.Equal("53/udp", Assert.Single(request.Ports).ContainerPort);
     }
@@ -45,16 +45,15 @@ public sealed class LabelTests
     [InlineData("none", "demo", "fe80::1", "not an address that a container can have")]
     public void A_label_that_cannot_be_followed_is_said(string mode, string network, string address, string expected)
     {
-        LabelRequest? request = LabelRequest.Read("web", mode, Mesh.Labels(("meshnet.network", network), ("meshnet.ip", address)));
+        LabelRequest? request = LabelRequest.Read(mode, Mesh.Labels(("meshnet.network", network), ("meshnet.ip", address)));
         Assert.NotNull(request);
         Assert.Contains(expected, request.Error, StringComparison.Ordinal);
-        Assert.Contains("container web: ", request.Error, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Several_networks_take_an_address_a_mac_and_ports_each()
     {
-        LabelRequest? request = LabelRequest.Read("web", "bridge", Mesh.Labels(
+        LabelRequest? request = LabelRequest.Read("bridge", Mesh.Labels(
             ("meshnet.network", "demo, other,DEMO"),
             ("meshnet.ip", "10.60.0.9"),
             ("meshnet.mac", "02:42:ac:11:00:02"),
@@ -81,22 +80,22 @@ public sealed class LabelTests
     [InlineData("meshnet.ip", "10.50.0.9", "does nothing without meshnet.network")]
     public void A_label_of_ours_without_a_network_is_said(string label, string value, string expected)
     {
-        LabelRequest? request = LabelRequest.Read("web", "bridge", Mesh.Labels((label, value)));
+        LabelRequest? request = LabelRequest.Read("bridge", Mesh.Labels((label, value)));
         Assert.NotNull(request);
         Assert.Contains(expected, request.Error, StringComparison.Ordinal);
         Assert.Empty(request.EndpointsOf(Mesh.EngineId('c')));
     }
 
     [Theory]
-    [InlineData("meshnet.alais", "www", "did you mean meshnet.alias? To fix it: ")]
+    [InlineData("meshnet.alais", "www", "did you mean meshnet.alias?")]
     [InlineData("meshnet.port", "80:80", "is not known and does nothing")]
-    [InlineData("meshnet.publish", "80:80:80:80", "write it like 8080:80/tcp. To fix it: ")]
+    [InlineData("meshnet.publish", "80:80:80:80", "write it like 8080:80/tcp")]
     [InlineData("meshnet.publish", "8000-8010:80", "write it like 8080:80/tcp")]
     [InlineData("meshnet.publish", "80:web", "write it like 8080:80/tcp")]
     [InlineData("meshnet.publish", "80:80/tcp/udp", "write it like 8080:80/tcp")]
     public void A_label_that_does_nothing_leaves_the_container_its_network(string label, string value, string expected)
     {
-        LabelRequest? request = LabelRequest.Read("web", "none", Mesh.Labels(("meshnet.network", "demo"), (label, value)));
+        LabelRequest? request = LabelRequest.Read("none", Mesh.Labels(("meshnet.network", "demo"), (label, value)));
         Assert.NotNull(request);
         Assert.Equal(("", "demo"), (request.Error, request.NetworkName));
         Assert.Contains(expected, Assert.Single(request.Problems), StringComparison.Ordinal);
@@ -106,7 +105,7 @@ public sealed class LabelTests
     public void More_ports_than_can_be_published_are_a_problem()
     {
         string ports = string.Join(',', Enumerable.Range(8000, 65).Select(port => $"{port}:80"));
-        LabelRequest? request = LabelRequest.Read("web", "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.publish", ports)));
+        LabelRequest? request = LabelRequest.Read("none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.publish", ports)));
         Assert.Equal(64, request!.Ports.Length);
         Assert.Contains("has 65 ports, of which the first 64 are published: use at most 64", Assert.Single(request.Problems), StringComparison.Ordinal);
     }
@@ -117,7 +116,7 @@ public sealed class LabelTests
     [InlineData("00:00:00:00:00:00")]
     public void A_mac_that_no_interface_can_have_is_said(string mac)
     {
-        LabelRequest? request = LabelRequest.Read("web", "none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.mac", mac)));
+        LabelRequest? request = LabelRequest.Read("none", Mesh.Labels(("meshnet.network", "demo"), ("meshnet.mac", mac)));
         Assert.Contains("not a unicast MAC address", request!.Error, StringComparison.Ordinal);
     }
 

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -111,7 +112,8 @@ public sealed class LabelsActorTests : LabelsTestKit
         Advance(TimeSpan.FromMinutes(5));
         Assert.Empty(Questions<AttachContainer>());
         Assert.Equal("failed", Line().State);
-        Assert.Contains("use --network none or a network", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Equal((LabelProblems.Invalid, "web", "docker rm -f web"), (Problem.Type, Problem.Subject, Problem.Remedy));
+        Assert.Contains("use --network none or a network", Problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -119,7 +121,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     {
         Start();
         Do(() => Engine.HideStarts("watch /run/containerd: No space left on device (ENOSPC)"));
-        Assert.EndsWith(
+        Assert.Contains(
             "may run briefly without their network: watch /run/containerd: No space left on device (ENOSPC)",
             Assert.Single(Status.Notices),
             StringComparison.Ordinal);
@@ -158,7 +160,8 @@ public sealed class LabelsActorTests : LabelsTestKit
         Assert.Equal([null, 0x0A3C0009u], asked.Select(attach => attach.Address));
         Assert.Equal(["02:42:ac:11:00:02", "02:42:ac:11:00:03"], asked.Select(attach => attach.Mac.ToString()));
         Assert.Equal(other, Assert.Single(Questions<AttachLink>()).Network);
-        Assert.Equal(("web", "demo,other", "10.60.0.9", "failed", "container web: network demo has no free address"), Line());
+        Assert.Equal(("web", "demo,other", "10.60.0.9", "failed", "network demo has no free address"), Line());
+        Assert.Equal("container web: network demo has no free address", Problem.Message);
     }
 
     [Fact]
@@ -187,7 +190,8 @@ public sealed class LabelsActorTests : LabelsTestKit
 
         Assert.Equal("attached", Line().State);
         Assert.Contains("did you mean meshnet.alias?", Line().Error, StringComparison.Ordinal);
-        Assert.Contains(Status.Notices, notice => notice.Contains("meshnet.alais", StringComparison.Ordinal));
+        Assert.Equal((LabelProblems.Ignored, "docker rm -f web"), (Problem.Type, Problem.Remedy));
+        Assert.Contains("meshnet.alais", Problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -200,7 +204,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Engine.Details[Web] = Mesh.Details('c', "web", 41);
         Connect();
         Assert.Equal(
-            ("failed", "container web: network demo not found: see 'meshnet network ls'"), (Line().State, Line().Error));
+            ("failed", "container web: network demo not found: see 'meshnet network ls'"), (Line().State, Problem.Message));
 
         Answers.Clear();
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
@@ -217,7 +221,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Advance(TimeSpan.FromSeconds(16));
         // At 0, 1, 3, 7 and 15 seconds.
         Assert.Equal(5, Questions<AttachContainer>().Length);
-        Assert.Single(Status.Notices);
+        Assert.Equal(LabelProblems.AttachFailed, Problem.Type);
     }
 
     [Fact]
@@ -229,10 +233,27 @@ public sealed class LabelsActorTests : LabelsTestKit
         Engine.Details[Web] = Mesh.Details('c', "web", 41);
         Connect();
         Assert.Single(Questions<ServeSandbox>());
-        Assert.Equal("container web: port 8080 is taken by container shop", Line().Error);
+        Assert.Equal("container web: port 8080 is taken by container shop", Problem.Message);
 
         Answers.Clear();
         Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(("attached", ""), (Line().State, Line().Error));
+        Assert.Empty(Reported());
+    }
+
+    [Fact]
+    public void Its_hostname_is_an_alias_and_in_its_hosts_file_before_it_runs()
+    {
+        Engine.Hostname = "queue";
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 41) with { Hostname = "queue", Domainname = "corp.test" };
+        Engine.Hold($"inspect {Web[0]}");
+        Connect();
+        Assert.Contains("queue", Assert.Single(Questions<AttachContainer>()).Aliases);
+        Assert.Equal([new("10.50.0.2", "queue", "")], Engine.HostsEntries);
+
+        Do(() => Engine.Release($"inspect {Web[0]}"));
+        Assert.Equal(new("10.50.0.2", "queue", "corp.test"), Engine.HostsEntries[^1]);
     }
 }

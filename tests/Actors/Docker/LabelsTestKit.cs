@@ -16,6 +16,8 @@ public abstract class LabelsTestKit : EngineTestKit
 
     protected LabelsTestKit() => View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
 
+    private protected Problem Problem => Assert.Single(Reported());
+
     private protected (string Container, string Network, string Address, string State, string Error) Line()
     {
         LabelStatus line = Assert.Single(Status.Containers);

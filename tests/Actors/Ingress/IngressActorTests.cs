@@ -117,6 +117,10 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
 
     IDisposable IContainerProcesses.WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) => throw new NotSupportedException();
 
+    string IContainerProcesses.ReadHostname(string engineRoot, string containerId) => throw new NotSupportedException();
+
+    void IContainerProcesses.AddHost(string engineRoot, string containerId, HostsEntry entry) => throw new NotSupportedException();
+
     void IContainerProcesses.CorrectHosts(string engineRoot, string containerId) => throw new NotSupportedException();
 
     Task<ImmutableArray<string>> IContainerProcesses.FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken) =>

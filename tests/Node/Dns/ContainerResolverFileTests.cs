@@ -100,7 +100,8 @@ public sealed class ContainerResolverFileTests : IDisposable
             new NameSandbox(sandbox.Path, EngineResolver: false, _file) { IsResolverFileForeign = true }, TestTables.Demo(), default))
         {
             Assert.Equal(["10.50.0.5"], sandbox.Dig(server, "web"));
-            Assert.Equal(isTrouble, served.Error is not null);
+            ((NameServer)served).Check();
+            Assert.Equal(isTrouble, served.Bypass is not null);
         }
 
         Assert.Equal((text, written), (File.ReadAllText(_file), File.GetLastWriteTimeUtc(_file)));

@@ -38,6 +38,9 @@ internal sealed class FakeResolver : IDisposable
     /// <summary>No query is answered.</summary>
     public bool Silent { get; set; }
 
+    /// <summary>Applied to every reply over TCP.</summary>
+    public Func<byte[], byte[]> Damage { get; set; } = reply => reply;
+
     public ConcurrentQueue<string> Asked { get; } = [];
 
     public ConcurrentQueue<string> AskedByStream { get; } = [];
@@ -81,7 +84,7 @@ internal sealed class FakeResolver : IDisposable
                 using NetworkStream stream = new(await _listener.AcceptAsync(), ownsSocket: true);
                 if (await DnsStream.ReadAsync(stream, CancellationToken.None) is { } message && Reply(message, AskedByStream) is { } reply)
                 {
-                    await DnsStream.WriteAsync(stream, reply, CancellationToken.None);
+                    await DnsStream.WriteAsync(stream, Damage(reply), CancellationToken.None);
                 }
             }
         }

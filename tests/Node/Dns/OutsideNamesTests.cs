@@ -135,6 +135,49 @@ public sealed class OutsideNamesTests : IDisposable
         Assert.Equal(["192.0.2.7"], _sandbox.Dig("example.org"));
     }
 
+    [PrivilegedTheory]
+    [InlineData("empty")]
+    [InlineData("another id")]
+    [InlineData("cut short")]
+    public async Task A_bad_reply_over_tcp_gives_the_next_server_or_a_failure(string kind)
+    {
+        using FakeResolver bad = new(null, "127.0.0.1", new() { ["example.org"] = "192.0.2.66" });
+        FakeResolver engine = _sandbox.AddEngineResolver(new() { ["example.org"] = "192.0.2.66" });
+        engine.Damage = bad.Damage = reply => kind switch
+        {
+            "empty" => [],
+            "another id" => [(byte)~reply[0], .. reply[1..]],
+            _ => reply[..^2],
+        };
+        await using NameServers servers = await ServeAsync(engineResolver: true, TestTables.Demo(), new() { Upstreams = [bad.EndPoint, _outside.EndPoint] });
+
+        Assert.Equal(["192.0.2.7"], _sandbox.Dig("+tcp", "example.org"));
+        _outside.Damage = bad.Damage;
+        Assert.Equal("SERVFAIL 0", _sandbox.DigStatus("+tcp", "example.org"));
+    }
+
+    [Fact]
+    public void Changes_behind_a_symlinked_host_file_are_seen()
+    {
+        DirectoryInfo directory = Directory.CreateTempSubdirectory();
+        try
+        {
+            (string link, string target) = ($"{directory}/resolv.conf", $"{directory}/target");
+            File.CreateSymbolicLink(link, target);
+            HostNameServers servers = new(new NameServerSettings { HostResolverFile = link });
+            Assert.Empty(servers.Current());
+            foreach (string address in (string[])["192.0.2.1", "192.0.2.2"])
+            {
+                File.WriteAllText(target, $"nameserver {address}\n");
+                Assert.Equal($"{address}:53", Assert.Single(servers.Current()).ToString());
+            }
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
     private async Task<NameServers> ServeAsync(bool engineResolver, NameTable table, NameServerSettings? settings = null)
     {
         NameServers servers = new(settings ?? new NameServerSettings { Upstreams = [_broken.EndPoint, _outside.EndPoint] });

@@ -25,6 +25,15 @@ public sealed class SandboxFilesTests : IDisposable
     }
 
     [Fact]
+    public void The_chosen_servers_and_local_networks_are_remembered()
+    {
+        new SandboxFiles(Names).Remember(Web with { Servers = [IPAddress.Parse("192.0.2.53"), IPAddress.IPv6Loopback], HasLocalNetworks = true });
+
+        ServeSandbox read = Assert.Single(new SandboxFiles(Names).Read().Requests);
+        Assert.Equal(("192.0.2.53 ::1", true), (string.Join(' ', read.Servers), read.HasLocalNetworks));
+    }
+
+    [Fact]
     public void What_one_daemon_remembers_the_next_one_reads_word_for_word()
     {
         SandboxFiles files = new(Names);

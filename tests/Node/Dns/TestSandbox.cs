@@ -71,7 +71,7 @@ internal sealed class TestSandbox : IDisposable
     /// <summary>The status and the number of answers that dig's header shows, such as "NXDOMAIN 0".</summary>
     public string DigStatus(params string[] arguments)
     {
-        string output = Execute("dig", ["@127.0.0.11", "+tries=1", "+time=3", .. arguments]).Output;
+        string output = Execute("dig", [.. Server(arguments), "+tries=1", "+time=3", .. arguments]).Output;
         return $"{Between(output, "status: ", ",")} {Between(output, "ANSWER: ", ",")}";
     }
 

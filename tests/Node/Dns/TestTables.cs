@@ -12,7 +12,7 @@ internal static class TestTables
     /// <param name="virtualIp">One for the name "web".</param>
     public static NameTable Demo(
         string address = "10.50.0.5", bool @internal = false, int others = 0, string? virtualIp = null, Ipv6Subnet? ipv6 = null,
-        EndpointHealth health = EndpointHealth.None)
+        EndpointHealth health = EndpointHealth.None, ContainerDns? container = null)
     {
         Assert.True(Block.TryParse("10.50.0.0/16", out Block subnet));
         Assert.True(Ipv4.TryParse(address, out uint unit));
@@ -34,7 +34,7 @@ internal static class TestTables
 
         NetworkView view = new(new NetworkId(1), network, owner, Closing: false, NameLoses: false,
             EndpointTable.Evaluate(endpoints));
-        return new NameTable([new NetworkNames(view)]);
+        return new NameTable([new NetworkNames(view)], container: container);
     }
 
     private static EndpointRecord Record(string name, uint address, string containerId, string alias) => new(

@@ -60,6 +60,15 @@ public sealed class VirtualIpRulesTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_half_closed_connection_is_tracked_as_long_as_an_open_one()
+    {
+        Rules(First);
+        string[] timeouts = _sandbox.Execute("sysctl", "-n", "net.netfilter.nf_conntrack_tcp_timeout_close_wait", "net.netfilter.nf_conntrack_tcp_timeout_established")
+            .Output.Split('\n');
+        Assert.Equal(("432000", "432000"), (timeouts[0], timeouts[1]));
+    }
+
+    [PrivilegedFact]
     public void Rules_that_are_gone_with_their_last_service_leave_nothing()
     {
         VirtualIpRules rules = Rules(First);

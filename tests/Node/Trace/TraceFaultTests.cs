@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using MeshNet.Linux.Tests.Overlay;
+using MeshNet.Node.Dns;
 using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Tests.Trace;
@@ -135,4 +137,15 @@ public sealed class TraceFaultTests
 
     /// <param name="Undo">Where no command can be told that mends it.</param>
     private sealed record Fault(Action<TraceWorld> Break, int Side, string What, Action<TraceWorld>? Undo = null);
+
+    [PrivilegedFact]
+    public async Task A_virtual_ip_works_only_with_its_rule_in_the_client()
+    {
+        using TraceWorld world = new();
+        Assert.Equal("web has no NAT rule that leads from 10.0.0.200 to redis", (await world.TraceAsync("10.0.0.200")).Fault?.What);
+
+        world.InContainer(0, $"echo '{VirtualIpRules.Rules([new(0x0A0000C8, [TwoHosts.Local(1).Address])])}' | nft -f -");
+
+        Assert.Null((await world.TraceAsync("10.0.0.200")).Fault);
+    }
 }

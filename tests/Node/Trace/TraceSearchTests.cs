@@ -1,4 +1,5 @@
 using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
 using MeshNet.Protocol.Endpoints;
 
@@ -50,6 +51,28 @@ public sealed class TraceSearchTests
         ControlException refusal = Assert.Throws<ControlException>(() => TraceSearch.Find(View, from, to));
         Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(status, refusal.Status);
+    }
+
+    [Theory]
+    [InlineData("shop")]
+    [InlineData("SHOP.yard")]
+    [InlineData("10.0.0.200")]
+    public void A_virtual_ip_leads_to_its_backends(string to)
+    {
+        TraceEnds ends = TraceSearch.FindEnds(WithService(Endpoint(0x12, Node2, "one", 12, "shop"), Endpoint(0x13, Node1, "two", 13, "shop")), "web", to);
+        Assert.Equal(("10.0.0.200", "one"), (ends.VirtualIp!.Address, ends.To.Name));
+        Assert.Equal(["one", "two"], ends.VirtualIp.Backends.Select(backend => backend.Name));
+    }
+
+    [Fact]
+    public void A_virtual_ip_without_backends_says_how_to_get_one() => Assert.Contains(
+        "--network yard --network-alias shop", Assert.Throws<ControlException>(() => TraceSearch.FindEnds(WithService(), "web", "10.0.0.200")).Message, StringComparison.Ordinal);
+
+    private static MeshView WithService(params EndpointView[] backends)
+    {
+        (NetworkId id, NetworkView network) = Network(1, "yard", [Endpoint(0x11, Node1, "web", 11), .. backends]);
+        NetworkRecord record = network.Record with { Auxiliary = network.Record.Auxiliary.Add("shop", "10.0.0.200") };
+        return View with { Networks = View.Networks.Clear().Add(id, network with { Record = record }) };
     }
 
     private static KeyValuePair<NodeId, NodeRecord> Node(NodeId id, string name) =>

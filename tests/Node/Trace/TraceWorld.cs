@@ -51,6 +51,13 @@ internal sealed class TraceWorld : IDisposable
         return TraceCheck.Evaluate(new("host1", halves[0]), new("host2", halves[1]));
     }
 
+    /// <summary>From the first container to a virtual IP whose backend is the second.</summary>
+    public Task<TraceReport> TraceAsync(string virtualIp)
+    {
+        (TraceEnd client, TraceEnd backend) = (new("1", "web", "host1", IsHere: true), new("2", "redis", "host2", IsHere: false));
+        return TraceRun.FollowAsync(new("demo", client, backend, new(virtualIp, [backend])), async (own, _) => new(own.Node, await ReadAsync(own.IsHere ? 0 : 1)));
+    }
+
     public void Dispose()
     {
         foreach (Sandbox container in _containers)

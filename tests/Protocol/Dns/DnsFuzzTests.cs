@@ -40,6 +40,7 @@ public sealed class DnsFuzzTests
         DnsQueryStatus status = DnsQueryStatus.Ignored;
         DnsQuery query = default;
         Fuzz.Feed(message, bytes => status = DnsQuery.Read(bytes, out query));
+        Fuzz.Feed(message, bytes => DnsReply.IsComplete(bytes));
         if (status == DnsQueryStatus.Ignored)
         {
             return false;
@@ -54,6 +55,8 @@ public sealed class DnsFuzzTests
         ParsedReply reply = new(destination.AsSpan(0, length));
         Assert.Equal(query.Header.Id, reply.Header.Id);
         Assert.True(reply.Header.IsReply);
+        Assert.True(DnsReply.IsComplete(destination.AsSpan(0, length)));
+        Assert.False(DnsReply.IsComplete(destination.AsSpan(0, random.Next(length))));
         if (status == DnsQueryStatus.Valid)
         {
             Assert.True(DnsReply.Matches(message, destination.AsSpan(0, length), out _));

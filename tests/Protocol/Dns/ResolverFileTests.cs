@@ -18,11 +18,12 @@ public sealed class ResolverFileTests
     }
 
     [Fact]
-    public void A_redirected_file_names_the_server_first_and_keeps_ipv4_servers_search_list_and_options()
+    public void A_redirected_file_names_the_server_first_and_keeps_ipv4_servers_by_proxy_search_list_and_options()
     {
         string redirected = ResolverFile.Redirect(Original, Server);
 
-        Assert.Equal("127.0.0.11 192.0.2.1", string.Join(' ', ResolverFile.NameServers(redirected)));
+        Assert.Equal("127.0.0.11 240.0.0.11", string.Join(' ', ResolverFile.NameServers(redirected)));
+        Assert.Equal(new(IPAddress.Parse("240.0.0.11"), IPAddress.Parse("192.0.2.1")), Assert.Single(ResolverFile.Fallbacks(ResolverFile.NameServers(Original))));
         string[] lines = redirected.Split('\n');
         Assert.Contains("search example.org", lines);
         Assert.Contains("options edns0", lines);

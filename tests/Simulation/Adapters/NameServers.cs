@@ -34,6 +34,10 @@ internal sealed class NameServers : INameServers
 
         public string? Error => null;
 
+        public string? VirtualIpError => null;
+
+        public IPAddress? Bypass => null;
+
         public long Repairs => 0;
 
         public Task Ended { get; } = new TaskCompletionSource().Task;

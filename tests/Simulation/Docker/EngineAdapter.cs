@@ -63,6 +63,13 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         // Its containers have no files.
     }
 
+    public string ReadHostname(string engineRoot, string containerId) => "";
+
+    public void AddHost(string engineRoot, string containerId, HostsEntry entry)
+    {
+        // Its containers have no files.
+    }
+
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken) =>
         new(await FindAsync(containerId, cancellationToken));
 

@@ -1,10 +1,11 @@
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>Syncs container names, aliases and health from Docker to the mesh. A burst of events costs one inspection.</summary>
+/// <summary>Syncs container names, aliases and health from Docker to the mesh, and reports the running containers to DNS. A burst of events costs one inspection.</summary>
 internal sealed class DescribeActor : TaskActor, IWithTimers
 {
     private const string RetryTimer = "retry";
@@ -17,8 +18,11 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _inspecting = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
-    private ImmutableSortedSet<string> _unknownEndpoints = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private readonly OwnEndpoints _own = new();
+    private readonly ContainerInventory _inventory = new();
+
+    /// <summary>The containers of the first listing that are still to be inspected; null while the engine is not connected.</summary>
+    private SortedSet<string>? _awaited;
     private MeshView? _view;
 
     /// <summary>Docker's data root; empty until the first listing.</summary>
@@ -67,6 +71,8 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         {
             _wanted.Clear();
             ForgetSignals();
+            _awaited = null;
+            Context.System.EventStream.Publish(_inventory.Current with { IsStale = true });
         });
         Receive<MeshView>(view =>
         {
@@ -75,9 +81,10 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         });
         Receive<Inspected>(OnInspected);
         Receive<NotInspected>(OnNotInspected);
+        Receive<NetworkInspected>(inspected => Array.ForEach(inspected.Found, _inventory.Learn));
         Receive<Retry>(_ => OnRetry());
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(refused => Context.Parent.Tell(new Notice(refused.Reason)));
+        Receive<Refused>(refused => Context.Parent.Tell(new Notice(ContainerProblems.NotUpdated.Raise("", refused.Reason))));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -109,6 +116,19 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 CorrectHosts(happened.ContainerId);
                 Want(happened.ContainerId);
                 break;
+            case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected when IsLocal(happened.Driver) && _inventory.IsRunning(happened.ContainerId):
+                Want(happened.ContainerId);
+                break;
+            case EngineEventKind.NetworkCreated when IsLocal(happened.Driver):
+                // If this fails, the next listing has the network.
+                Await(
+                    _engine.InspectNetworkAsync(happened.NetworkId, CancellationToken.None),
+                    network => new NetworkInspected(network is null ? [] : [network]),
+                    _ => new NetworkInspected([]));
+                break;
+            case EngineEventKind.NetworkDestroyed:
+                _inventory.ForgetNetwork(happened.NetworkId);
+                break;
             case EngineEventKind.ContainerSignalled when EndpointsSharingNames(happened.ContainerId).Any():
                 OnSignal(happened.ContainerId, happened.Signal);
                 break;
@@ -118,9 +138,25 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.ContainerDied:
                 _runtimes.Forget(happened.ContainerId);
                 ForgetSignal(happened.ContainerId);
+                _inventory.Remove(happened.ContainerId);
+                PublishInventory();
                 break;
         }
     }
+
+    private static bool IsLocal(string driver) => driver is not (EngineNames.Driver or EngineNames.NoneDriver);
+
+    /// <summary>A partial inventory would let a mesh name win over that of a local container that has not been inspected yet.</summary>
+    private void PublishInventory()
+    {
+        if (_awaited is { Count: 0 })
+        {
+            Context.System.EventStream.Publish(_inventory.Current);
+        }
+    }
+
+    private static void Notify(ProblemType type, string container, params ReadOnlySpan<string> details) =>
+        Context.Parent.Tell(new Notice(type.Raise(container, [container, .. details])));
 
     private void See(MeshView view)
     {
@@ -142,12 +178,13 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
         catch (IOException failure)
         {
-            Context.Parent.Tell(new Notice($"container {containerId[..12]} may be unable to resolve its own name: {failure.Message}"));
+            Notify(ContainerProblems.HostsFileUnwritable, EndpointRecord.ShortId(containerId), failure.Message);
         }
     }
 
     private void OnListed(EngineListing listing, MeshView view)
     {
+        _wanted.UnionWith(_inventory.Compare(listing));
         if (listing.First)
         {
             ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
@@ -155,41 +192,30 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 && (container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains)));
             _wanted.UnionWith(concerned.Select(container => container.Id));
         }
-        ImmutableSortedSet<string>.Builder unknown = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
+
+        _awaited ??= new(_wanted, StringComparer.Ordinal);
+        PublishInventory();
         foreach (EngineNetwork network in listing.Ours)
         {
             foreach (EngineAttachment attachment in network.Attachments.Where(attachment => attachment.ContainerId.Length != 0))
             {
-                Compare(view, network, attachment, unknown);
+                Compare(view, attachment);
             }
         }
-        _unknownEndpoints = unknown.ToImmutable();
+
         UndrainSurvivors();
         Inspect();
     }
 
-    /// <summary>
-    /// An endpoint that is unknown to the mesh may be joining right now. If it is still unknown at the next listing, it predates the loss of the state database, and only
-    /// a restart gives it a mesh address.
-    /// </summary>
-    private void Compare(MeshView view, EngineNetwork network, EngineAttachment attachment, ImmutableSortedSet<string>.Builder unknown)
+    /// <summary>An endpoint that the mesh does not know is left to <see cref="CutOff"/>.</summary>
+    private void Compare(MeshView view, EngineAttachment attachment)
     {
         EndpointId endpoint = EndpointId.Parse(attachment.EndpointId);
         EndpointView? known = view.Networks.Values
             .Select(one => one.Endpoints.GetValueOrDefault(endpoint))
             .FirstOrDefault(one => one is not null && one.Owner == view.Self);
-        if (known is null)
-        {
-            unknown.Add(attachment.EndpointId);
-            if (_unknownEndpoints.Contains(attachment.EndpointId))
-            {
-                Context.Parent.Tell(new Notice(
-                    $"container {attachment.ContainerName} is on network {network.Name} in Docker on this host, but the mesh does not know it: "
-                    + $"restart it with 'docker restart {attachment.ContainerName}'"));
-            }
-        }
-        else if (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName
-            || known.Record.Health == EndpointHealth.Joining)
+        if (known is not null
+            && (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName || known.Record.Health == EndpointHealth.Joining))
         {
             _wanted.Add(attachment.ContainerId);
         }
@@ -237,7 +263,15 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             }
 
             Describe(details);
+            _inventory.Put(details, _view!);
         }
+        else
+        {
+            _inventory.Remove(inspected.Id);
+        }
+
+        _awaited?.Remove(inspected.Id);
+        PublishInventory();
         Inspect();
     }
 
@@ -258,13 +292,12 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
         if (changes.Length > 0 && ports.Length > ExposedPorts.RangesMax)
         {
-            Context.Parent.Tell(new Notice(
-                $"container {details.Name} exposes {ports.Length} port ranges; only the first {ExposedPorts.RangesMax} have SRV records"));
+            Notify(ContainerProblems.PortsOmitted, details.Name, $"{ports.Length}", $"{ExposedPorts.RangesMax}");
         }
 
         if (changes.Length > 0 && EndpointDescription.FindExcess(details) is { } excess)
         {
-            Context.Parent.Tell(new Notice($"container {EndpointRecord.ShortId(details.Id)} is missing some of its DNS names: {excess}"));
+            Notify(ContainerProblems.NamesOmitted, EndpointRecord.ShortId(details.Id), excess);
         }
 
         if (changes.Length > 0)
@@ -276,9 +309,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         ReportProblem(details, EngineNames.IngressLabel, ingress?.Problem);
         if (ingress is { Ports.IsEmpty: false } && !IsOnMesh(details))
         {
-            Context.Parent.Tell(new Notice(
-                $"container {details.Name}: the label {EngineNames.IngressLabel} does nothing, because the container is not on a meshnet network: "
-                + $"connect it with 'docker network connect NETWORK {details.Name}'"));
+            Notify(LabelProblems.IngressWithoutNetwork, details.Name);
         }
     }
 
@@ -289,9 +320,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     {
         if (problem is not null)
         {
-            Context.Parent.Tell(new Notice(
-                $"container {container.Name}: the label {label} {problem}. To fix it: 'docker rm -f {container.Name}', "
-                + "then create it again with another label"));
+            Notify(LabelProblems.EntryIgnored, container.Name, label, problem);
         }
     }
 
@@ -299,11 +328,13 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private void OnNotInspected(NotInspected failed)
     {
         _inspecting.Remove(failed.Id);
+        _awaited?.Remove(failed.Id);
+        PublishInventory();
         int failures = _failures[failed.Id] = _failures.GetValueOrDefault(failed.Id) + 1;
         if (failures >= AttemptsMax)
         {
             _failures.Remove(failed.Id);
-            Context.Parent.Tell(new Notice($"container {failed.Id} could not be inspected: {failed.Reason}"));
+            Notify(ContainerProblems.NotInspected, failed.Id, failed.Reason);
         }
         else if (!Timers.IsTimerActive(RetryTimer))
         {
@@ -321,6 +352,8 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private sealed record Inspected(string Id, EngineContainerDetails? Details);
 
     private sealed record NotInspected(string Id, string Reason);
+
+    private sealed record NetworkInspected(EngineNetwork[] Found);
 
     private sealed record Retry;
 
@@ -345,8 +378,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             Unwatched(unwatched.Message);
         }
 
-        void Unwatched(string reason) => parent.Tell(
-            new Notice($"stopping containers are removed from shared DNS names just after the stop signal instead of before it: {reason}"), self);
+        void Unwatched(string reason) => parent.Tell(new Notice(ContainerProblems.StopsUnwatched.Raise("", reason)), self);
     }
 
     private void OnNoted(string id)

@@ -34,14 +34,14 @@ public static class EndpointDescription
                 yield return described;
             }
         }
-        if (LabelRequest.Read(container.Name, EngineNames.NoneMode, container.Labels) is not { } label)
+        if (LabelRequest.Read(EngineNames.NoneMode, container.Labels) is not { } label)
         {
             yield break;
         }
 
         foreach (EndpointId labelled in label.EndpointsOf(container.Id))
         {
-            DescribeEndpoint described = Describe(labelled, label.Aliases);
+            DescribeEndpoint described = Describe(labelled, [.. label.Aliases, container.Hostname]);
             foreach (NetworkView network in view.Networks.Values.Where(network => network.Endpoints.ContainsKey(labelled)))
             {
                 if (!Agrees(view, network.Id, described))
@@ -70,7 +70,7 @@ public static class EndpointDescription
     [
         .. aliases
             .Append(EndpointRecord.ShortId(containerId))
-            .Where(alias => !NameComparer.AreOne(alias, containerName))
+            .Where(alias => alias.Length > 0 && !NameComparer.AreOne(alias, containerName))
             .Distinct(NameComparer.Instance),
     ];
 

@@ -9,9 +9,8 @@ namespace MeshNet.Actors.Docker.Labels;
 /// until all of that is ready; ports are published after the inspection. Every step is idempotent, across retries and daemon restarts.
 /// </summary>
 /// <param name="process">The search for a starting container's process; null if it is already running.</param>
-/// <param name="resolverFile">The default host path of its resolv.conf; null if it has none.</param>
 internal sealed class AttachRequestActor(
-    IEngine engine, MeshActors mesh, TimeSpan timeout, LabelTarget container, Task<StartingProcess>? process, string? resolverFile)
+    IEngine engine, IContainerProcesses processes, EngineDescription description, MeshActors mesh, TimeSpan timeout, LabelTarget container, Task<StartingProcess>? process)
     : RequestActor(timeout)
 {
     private readonly LabelTarget _container = container;
@@ -21,19 +20,21 @@ internal sealed class AttachRequestActor(
     private readonly List<EndpointBound> _created = [];
     private MeshView? _view;
     private EngineContainerDetails? _details;
+    private string _hostname = "";
     private int _processId;
     private bool _hasEnded;
 
     private LabelRequest Request => _container.Request;
 
     private string? ResolverFile =>
-        _container.HasEngineResolver ? null : _details is { ResolverFile.Length: > 0 } details ? details.ResolverFile : resolverFile;
+        _container.HasEngineResolver ? null : _details is { ResolverFile.Length: > 0 } details ? details.ResolverFile : description.ResolverFile(_container.Id);
 
     protected override void PostStop() => Starts.ResumeProcess(_process);
 
     protected override void Begin() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
     {
         _view = view;
+        ReadHostname();
         if (Misplaced() is { } address)
         {
             Fail($"address {address} of the label {EngineNames.AddressLabel} is in none of its networks {Request.NetworkName}");
@@ -81,7 +82,7 @@ internal sealed class AttachRequestActor(
         _container.Endpoints[index],
         _container.Name,
         _container.Id,
-        EndpointDescription.Names(_container.Name, _container.Id, Request.Aliases),
+        EndpointDescription.Names(_container.Name, _container.Id, [.. Request.Aliases, _hostname]),
         AddressIn(Request.Networks[index]),
         index < Request.Macs.Length ? Request.Macs[index] : null);
 
@@ -117,7 +118,7 @@ internal sealed class AttachRequestActor(
     }
 
     private void WarnRanEarly(string why) =>
-        Context.System.EventStream.Publish(new Notice($"container {_container.Name} may have run briefly without its network: {why}"));
+        Context.System.EventStream.Publish(new Notice(LabelProblems.RanEarly.Raise(_container.Name, _container.Name, why)));
 
     /// <summary>Releases the process first: the inspection waits for the start to finish, and the start waits for the held process.</summary>
     private void Inspect(Action then)
@@ -235,8 +236,35 @@ internal sealed class AttachRequestActor(
             });
     }
 
+    /// <summary>Docker lists a container in its own hosts file only if it gave it an address. The domain is known only after the inspection.</summary>
+    private void AddOwnHost()
+    {
+        ReadHostname();
+        HostsEntry entry = new(_created[0].AddressText, _details?.Hostname ?? _hostname, _details?.Domainname ?? "");
+        if (_container.IsBare && entry.Hostname.Length > 0)
+        {
+            WithFiles(() => processes.AddHost(description.RootDirectory, _container.Id, entry));
+        }
+    }
+
+    /// <summary>Docker 20.10 writes the file only after it has reported the container's endpoint, but before it creates the process.</summary>
+    private void ReadHostname() => WithFiles(() => _hostname = processes.ReadHostname(description.RootDirectory, _container.Id));
+
+    private void WithFiles(Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (IOException failure)
+        {
+            Context.System.EventStream.Publish(new Notice(ContainerProblems.HostsFileUnwritable.Raise(_container.Name, _container.Name, failure.Message)));
+        }
+    }
+
     private void Complete()
     {
+        AddOwnHost();
         if (_details is not null)
         {
             End(string.Join("; ", _problems.Distinct()));

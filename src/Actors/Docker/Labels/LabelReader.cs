@@ -2,8 +2,8 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>Parses one container's labels, with an error and a remedy for each invalid one.</summary>
-internal sealed class LabelReader(string containerName, string networkMode, ImmutableSortedDictionary<string, string> labels)
+/// <summary>Parses one container's labels, with an error for each invalid one.</summary>
+internal sealed class LabelReader(string networkMode, ImmutableSortedDictionary<string, string> labels)
 {
     private const int NetworksMax = 16;
     private const int AliasesMax = 64;
@@ -35,7 +35,7 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
             Fail($"the labels {EngineNames.AddressLabel} and {EngineNames.MacLabel} have at most one entry for each network");
         }
 
-        return new(networks, addresses, macs, aliases, [.. Ports()], _error, [.. _problems.Select(WithRemedy)]);
+        return new(networks, addresses, macs, aliases, [.. Ports()], _error, [.. _problems]);
     }
 
     private void ResolveNameConflicts()
@@ -127,9 +127,5 @@ internal sealed class LabelReader(string containerName, string networkMode, Immu
     }
 
     /// <summary>Keeps only the first error: later ones may follow from it.</summary>
-    private void Fail(string reason) => _error = _error.Length == 0 ? WithRemedy(reason) : _error;
-
-    /// <summary>Appends the remedy. Docker cannot change the labels of an existing container.</summary>
-    private string WithRemedy(string reason) =>
-        $"container {containerName}: {reason}{(reason.EndsWith('?') ? "" : ".")} To fix it: 'docker rm -f {containerName}', then create it again with other labels";
+    private void Fail(string reason) => _error = _error.Length == 0 ? reason : _error;
 }

@@ -21,8 +21,8 @@ public sealed record LabelRequest(
 
     /// <summary>Null if the container has no label for attaching.</summary>
     /// <param name="networkMode">The container's network mode. Mesh networks are added to Docker's.</param>
-    public static LabelRequest? Read(string containerName, string networkMode, ImmutableSortedDictionary<string, string> labels) =>
-        labels.Keys.Any(LabelNames.IsForJoining) ? new LabelReader(containerName, networkMode, labels).Read() : null;
+    public static LabelRequest? Read(string networkMode, ImmutableSortedDictionary<string, string> labels) =>
+        labels.Keys.Any(LabelNames.IsForJoining) ? new LabelReader(networkMode, labels).Read() : null;
 
     /// <summary>The endpoint that the container has, or is to have, on each of the networks.</summary>
     public IEnumerable<EndpointId> EndpointsOf(string containerId) => Networks.Select(network => LabelEndpoint.Of(containerId, network));

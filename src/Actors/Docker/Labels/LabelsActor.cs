@@ -1,3 +1,4 @@
+using MeshNet.Actors.Health;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Labels;
@@ -13,6 +14,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
     private readonly SortedDictionary<string, LabelledContainer> _containers = new(StringComparer.Ordinal);
+    private readonly ProblemReporter _problems = new(Context.System);
     private IDisposable? _watch;
     private EngineDescription _description = new("", "/var/lib/docker");
     private MeshView? _view;
@@ -66,14 +68,12 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             Unwatched(unwatched.Message);
         }
 
-        void Unwatched(string reason) => parent.Tell(
-            new Notice(
-                $"container starts cannot be detected in time, so containers that attach by label may run briefly without their network: {reason}"),
-            self);
+        void Unwatched(string reason) => parent.Tell(new Notice(LabelProblems.StartsUnwatched.Raise("", reason)), self);
     }
 
     protected override void PostStop()
     {
+        _problems.Clear();
         _watch?.Dispose();
         _starts.ResumeAllProcesses();
     }
@@ -173,18 +173,12 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         else if (done.Error.Length == 0)
         {
             container.Failures = 0;
-            string problems = string.Join("; ", container.Request.Problems);
-            if (problems.Length > 0 && problems != container.Error)
-            {
-                Context.Parent.Tell(new Notice(problems));
-            }
-
-            Enter(container, LabelState.Attached, problems);
+            Enter(container, LabelState.Attached, string.Join("; ", container.Request.Problems));
         }
         else
         {
             container.NotBefore = Now + _options.Again.After(++container.Failures);
-            Fail(container, $"container {container.Name}: {done.Error}");
+            Fail(container, done.Error);
         }
         Schedule();
     }
@@ -198,7 +192,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
 
         container.NotBefore = Now + _options.Again.After(++container.Failures);
-        Fail(container, $"container {container.Name}: internal error, see the daemon's log");
+        Fail(container, "internal error, see the daemon's log");
         Schedule();
     }
 
@@ -265,10 +259,10 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
         Enter(container, LabelState.Attaching, container.Error);
         Task<StartingProcess>? process = starting ? _starts.Take(container.Id) : null;
-        string? file = _description.ResolverFile(container.Id);
+        EngineDescription description = _description;
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
-            PropsFactory.Create(() => new AttachRequestActor(_engine, _mesh, _options.Timeout, target, process, file))));
+            PropsFactory.Create(() => new AttachRequestActor(_engine, _processes, description, _mesh, _options.Timeout, target, process))));
     }
 
     private void Release(LabelledContainer container)
@@ -293,11 +287,6 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private void Fail(LabelledContainer container, string error)
     {
         container.NetworksKnown = KnownOf(container.Request);
-        if (container.Error != error)
-        {
-            Context.Parent.Tell(new Notice(error));
-        }
-
         Enter(container, LabelState.Failed, error);
     }
 
@@ -318,6 +307,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
 
         _reported = status;
+        _problems.Report(_containers.Values.Select(container => container.Problem).OfType<Problem>());
         Context.Parent.Tell(status);
     }
 

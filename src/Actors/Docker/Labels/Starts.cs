@@ -10,7 +10,7 @@ internal sealed class Starts(IContainerProcesses processes)
 
     /// <summary>What the container asks for; null when it asks for nothing.</summary>
     public LabelTarget? Learn(EngineContainer container) =>
-        _known[container.Id] = LabelRequest.Read(container.Name, container.NetworkMode, container.Labels) is { } request
+        _known[container.Id] = LabelRequest.Read(container.NetworkMode, container.Labels) is { } request
             ? new(container.Id, container.Name, container.NetworkMode, request)
             : null;
 

@@ -82,7 +82,7 @@ public sealed class NetworkReferences
             }
         }
 
-        LabelRequest? request = LabelRequest.Read(container.Name, container.NetworkMode, container.Labels);
+        LabelRequest? request = LabelRequest.Read(container.NetworkMode, container.Labels);
         foreach (NetworkView network in (request?.Networks ?? []).Select(_view.Networks.Values.OpenByName).OfType<NetworkView>())
         {
             yield return (network.Id, request!.Addresses.Select(network.Record.HolderOf).FirstOrDefault(address => address is not null));

@@ -1,0 +1,46 @@
+using MeshNet.Actors.Docker;
+
+namespace MeshNet.Actors.Dns;
+
+/// <summary>Finds containers without DNS. It starts from the endpoints, not from the DNS servers, so that it also finds a container for which none was ever started.</summary>
+internal sealed class DnsHealth
+{
+    private readonly OwnEndpoints _own = new();
+
+    public void Follow(MeshView view) => _own.Follow(view);
+
+    public IEnumerable<Problem> Problems(IEnumerable<Sandbox> sandboxes, RunningContainers running)
+    {
+        ILookup<EndpointId, Sandbox> byEndpoint = sandboxes.SelectMany(sandbox => sandbox.Endpoints.Keys, (sandbox, endpoint) => (sandbox, endpoint))
+            .ToLookup(pair => pair.endpoint, pair => pair.sandbox);
+        return _own.All
+            .SelectMany(own => ProblemsOf(own.Endpoint, byEndpoint[own.Endpoint.Id].FirstOrDefault(), !running.IsStale && running.ByEndpoint.ContainsKey(own.Endpoint.Id)))
+            .DistinctBy(problem => problem.Key);
+    }
+
+    private static IEnumerable<Problem> ProblemsOf(EndpointView endpoint, Sandbox? sandbox, bool isRunning)
+    {
+        string name = endpoint.Record.Name.Length > 0 ? endpoint.Record.Name : EndpointRecord.ShortId(endpoint.Record.ContainerId);
+        string? reason = sandbox?.Status.Error ?? sandbox?.State switch
+        {
+            SandboxState.Serving => null,
+            // Docker may take minutes between registering an endpoint and starting its container.
+            _ when !isRunning => null,
+            null => "the daemon does not know its network namespace",
+            _ => "its network namespace is not where Docker says it is",
+        };
+        if (reason is not null)
+        {
+            yield return DnsProblems.Missing.Raise(name, name, reason);
+        }
+        else if (sandbox?.Server?.Bypass is { } server)
+        {
+            yield return DnsProblems.Bypassed.Raise(name, name, server.ToString());
+        }
+
+        if (sandbox?.Server?.VirtualIpError is { } error)
+        {
+            yield return DnsProblems.VirtualIpsFailed.Raise(name, name, error);
+        }
+    }
+}

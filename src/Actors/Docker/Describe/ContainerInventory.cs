@@ -1,0 +1,108 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>Builds <see cref="RunningContainers"/> incrementally from the engine's inspections.</summary>
+internal sealed class ContainerInventory
+{
+    private readonly SortedDictionary<string, Entry> _containers = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, EngineNetwork> _networks = new(StringComparer.Ordinal);
+    private SortedSet<string> _listed = [];
+    private bool _hasEngineResolver = true;
+
+    public RunningContainers Current { get; private set; } = RunningContainers.None;
+
+    public bool IsRunning(string containerId) => _containers.ContainsKey(containerId) || _listed.Contains(containerId);
+
+    /// <returns>The containers to inspect, because what is known of them may be stale.</returns>
+    public IEnumerable<string> Compare(EngineListing listing)
+    {
+        _hasEngineResolver = !listing.Engine.IsPodman;
+        if (listing.First)
+        {
+            _networks.Clear();
+        }
+
+        foreach (EngineNetwork network in listing.Networks)
+        {
+            Learn(network);
+        }
+
+        _listed = new(listing.Containers.Where(container => container.Running).Select(container => container.Id), StringComparer.Ordinal);
+        return
+        [
+            .. _containers.Keys.Where(id => !_listed.Contains(id)),
+            .. listing.Containers.Where(container => container.Running && (listing.First || !_containers.ContainsKey(container.Id)) && HasNames(container))
+                .Select(container => container.Id),
+        ];
+    }
+
+    public void Learn(EngineNetwork network) => _networks[network.Id] = network;
+
+    public void ForgetNetwork(string networkId) => _networks.Remove(networkId);
+
+    public void Put(EngineContainerDetails container, MeshView view)
+    {
+        ILookup<bool, EngineEndpoint> byIsMesh = container.Endpoints.Where(endpoint => endpoint.EndpointId.Length > 0).ToLookup(endpoint =>
+            _networks.TryGetValue(endpoint.NetworkId, out EngineNetwork? network) ? network.Driver == EngineNames.Driver : view.Bindings.ContainsKey(endpoint.NetworkId));
+        EngineEndpoint[] local = [.. byIsMesh[false].Where(endpoint => _hasEngineResolver && HasNames(endpoint.NetworkName))];
+        ContainerDns dns = new()
+        {
+            Servers = container.DnsServers,
+            ResolverFile = container.ResolverFile,
+            LocalNetworks = [.. local.Select(RankOf)],
+            Priorities = byIsMesh[true].Where(endpoint => endpoint.Priority != 0)
+                .ToImmutableSortedDictionary(endpoint => endpoint.NetworkName, endpoint => endpoint.Priority, StringComparer.Ordinal),
+        };
+        Entry entry = new(
+            [
+                .. byIsMesh[true].Select(endpoint => EndpointId.Parse(endpoint.EndpointId)),
+                .. LabelRequest.Read(EngineNames.NoneMode, container.Labels)?.EndpointsOf(container.Id) ?? [],
+            ],
+            [.. local.SelectMany(endpoint => endpoint.Aliases.Append(container.Name).Select(name => (name, endpoint.NetworkName)))]);
+        Replace(container.Id, entry, dns);
+        _containers[container.Id] = entry;
+    }
+
+    public void Remove(string containerId)
+    {
+        Replace(containerId, Entry.None, ContainerDns.Default);
+        _containers.Remove(containerId);
+        _listed.Remove(containerId);
+    }
+
+    /// <summary>Docker's predefined networks have no DNS.</summary>
+    private static bool HasNames(string network) => network is not ("bridge" or "host" or EngineNames.NoneMode);
+
+    private bool HasNames(EngineContainer container) =>
+        container.Networks.Any(id => _networks.TryGetValue(id, out EngineNetwork? network) && HasNames(network.Name));
+
+    private void Replace(string containerId, Entry entry, ContainerDns dns)
+    {
+        Entry former = _containers.GetValueOrDefault(containerId, Entry.None);
+        LocalNames names = Current.LocalNames;
+        if (!former.Names.SequenceEqual(entry.Names))
+        {
+            names = former.Names.Aggregate(names, (all, one) => all.Without(one.Name, one.Network));
+            names = entry.Names.Aggregate(names, (all, one) => all.With(one.Name, one.Network));
+        }
+
+        Current = new(Current.ByEndpoint.RemoveRange(former.Endpoints).SetItems(entry.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint, dns))), names);
+    }
+
+    private NetworkRank RankOf(EngineEndpoint endpoint)
+    {
+        EngineNetwork? network = _networks.GetValueOrDefault(endpoint.NetworkId);
+        bool isDualStack = network is { EnablesIpv6: true } && network.Subnets.Any(subnet => subnet.Contains('.', StringComparison.Ordinal));
+        return new(endpoint.NetworkName, network is { Internal: true }, isDualStack, endpoint.Priority);
+    }
+
+    /// <param name="Endpoints">On mesh networks.</param>
+    /// <param name="Names">On other networks.</param>
+    private sealed record Entry(ImmutableArray<EndpointId> Endpoints, ImmutableArray<(string Name, string Network)> Names)
+    {
+        public static readonly Entry None = new([], []);
+    }
+}

@@ -1,0 +1,44 @@
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>Notices about syncing containers' names and ports to the mesh.</summary>
+public static class ContainerProblems
+{
+    public static readonly ProblemType NamesOmitted = new(
+        "container-names-omitted", Severity.Notice, "container {container} is missing some of its DNS names: {reason}", "docker inspect {container}")
+    {
+        Help = "Its name or aliases exceed the size limits. Recreate it with shorter ones.",
+    };
+
+    public static readonly ProblemType PortsOmitted = new(
+        "container-ports-omitted", Severity.Notice, "container {container} exposes {count} port ranges; only the first {limit} have SRV records", "docker inspect {container}")
+    {
+        Help = "The other ports work, but SRV queries do not find them.",
+    };
+
+    public static readonly ProblemType HostsFileUnwritable = new(
+        "container-hosts-unwritable", Severity.Notice, "container {container} may be unable to resolve its own name: {reason}", "docker restart {container}")
+    {
+        Help = "The daemon could not write the hosts file in Docker's data root, which may be full or read-only.",
+    };
+
+    public static readonly ProblemType NotInspected = new(
+        "container-not-inspected", Severity.Notice, "container {container} could not be inspected: {reason}", "docker inspect {container}")
+    {
+        Help = "Docker did not answer in time, so the container's aliases and health may be out of date. The daemon tries again.",
+    };
+
+    public static readonly ProblemType NotUpdated = new(
+        "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", "meshnet endpoint ls")
+    {
+        Help = "The mesh refused the update. The container keeps its previous names until its next change.",
+    };
+
+    public static readonly ProblemType StopsUnwatched = new(
+        "container-stops-unwatched",
+        Severity.Notice,
+        "stopping containers are removed from shared DNS names just after the stop signal instead of before it: {reason}",
+        "sysctl fs.inotify")
+    {
+        Help = "Usually the host has run out of inotify watches or instances. Raise the limit and restart the daemon.",
+    };
+}

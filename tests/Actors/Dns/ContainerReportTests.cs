@@ -1,0 +1,115 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Health;
+using MeshNet.Protocol.Dns;
+using static MeshNet.Actors.Tests.Dns.NameViews;
+
+namespace MeshNet.Actors.Tests.Dns;
+
+/// <summary>What the DNS actor makes of the engine's reports on running containers.</summary>
+public sealed class ContainerReportTests : ActorTestKit
+{
+    private static readonly ServeSandbox s_request = new(new EndpointId(9), Demo, "/var/run/docker/netns/0123456789ab", EngineResolver: true);
+    private static readonly TimeSpan s_check = TimeSpan.FromSeconds(2);
+
+    private readonly FakeNameServers _servers = new();
+    private readonly FakeSandboxMemory _memory = new();
+    private IActorRef _dns;
+
+    public ContainerReportTests() => _dns = Start();
+
+    private ImmutableArray<Problem> Checked
+    {
+        get
+        {
+            Advance(s_check);
+            return ProblemBoard.Of(Sys).Reported;
+        }
+    }
+
+    [Fact]
+    public void A_running_container_that_nobody_asked_to_serve_is_a_problem_until_it_is_served()
+    {
+        Report(ContainerDns.Default);
+        Problem problem = Assert.Single(Checked);
+        Assert.Equal((DnsProblems.Missing, "web", "docker restart web"), (problem.Type, problem.Subject, problem.Remedy));
+
+        Served();
+        Assert.Empty(Checked);
+    }
+
+    [Fact]
+    public void A_namespace_that_does_not_appear_is_a_problem_only_while_the_container_runs()
+    {
+        Do(() => _dns.Tell(s_request, TestActor));
+        Assert.Empty(Checked);
+        Report(ContainerDns.Default);
+        Assert.StartsWith("container web has no mesh DNS", Assert.Single(Checked).Message, StringComparison.Ordinal);
+        Do(() => Sys.EventStream.Publish(RunningContainers.None));
+        Assert.Empty(Checked);
+    }
+
+    [Fact]
+    public void Containers_that_may_have_stopped_with_the_engine_are_no_problem()
+    {
+        Do(() => Sys.EventStream.Publish(Running(ContainerDns.Default) with { IsStale = true }));
+        Assert.Empty(Checked);
+    }
+
+    [Fact]
+    public void Each_fault_of_a_server_has_its_code_and_names_the_container()
+    {
+        FakeNameServer server = Served();
+        server.Bypass = IPAddress.Parse("192.0.2.1");
+        server.VirtualIpError = "no module";
+        Assert.Equal([("dns-bypassed", "web"), ("virtual-ips-failed", "web")], Checked.Select(problem => problem.Key));
+        server.Error = "its loopback interface is down";
+        Assert.Equal([("dns-missing", "web"), ("virtual-ips-failed", "web")], Checked.Select(problem => problem.Key));
+    }
+
+    [Fact]
+    public void Queries_wait_for_a_report_only_while_the_engine_is_there()
+    {
+        FakeNameServer server = Served();
+        Assert.True(server.Table.Container.IsPending);
+        Do(() => Sys.EventStream.Publish(RunningContainers.None with { IsStale = true }));
+        Assert.False(server.Table.Container.IsPending);
+    }
+
+    [Fact]
+    public void The_next_daemon_keeps_the_chosen_servers_and_does_not_answer_for_local_names()
+    {
+        IPAddress chosen = IPAddress.Parse("192.0.2.53");
+        Served();
+        Report(new() { Servers = [chosen], LocalNetworks = [new("alpha", Internal: false, IsDualStack: false, Priority: 0)] });
+        Do(() => Sys.Stop(_dns));
+
+        _dns = Start();
+        Do(_servers.Last.Succeed);
+
+        Assert.Equal(2, _servers.Starts.Count);
+        Assert.Equal(chosen, Assert.Single(_servers.Last.Server.Table.Container.Servers));
+        Assert.True(_servers.Last.Server.Table.IsUndecided("web"));
+    }
+
+    private static RunningContainers Running(ContainerDns container) => RunningContainers.None with
+    {
+        ByEndpoint = RunningContainers.None.ByEndpoint.Add(s_request.Endpoint, container),
+    };
+
+    private void Report(ContainerDns container) => Do(() => Sys.EventStream.Publish(Running(container)));
+
+    private IActorRef Start()
+    {
+        IActorRef dns = Sys.ActorOf(DnsActor.Props(_servers, _memory, ActorRefs.Nobody));
+        RunUntilIdle();
+        Do(() => Sys.EventStream.Publish(View(1, Network(Demo, "demo", "web", 5))));
+        return dns;
+    }
+
+    private FakeNameServer Served()
+    {
+        Do(() => _dns.Tell(s_request, TestActor));
+        Do(_servers.Last.Succeed);
+        return _servers.Last.Server;
+    }
+}

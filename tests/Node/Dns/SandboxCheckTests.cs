@@ -1,0 +1,69 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Node.Dns;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Node.Tests.Dns;
+
+/// <summary>Containers that change their own firewall or resolv.conf.</summary>
+public sealed class SandboxCheckTests : IDisposable
+{
+    private readonly TestSandbox _sandbox = new();
+
+    public void Dispose() => _sandbox.Dispose();
+
+    [PrivilegedTheory]
+    [InlineData("flush ruleset")]
+    [InlineData("flush chain ip meshnet queries")]
+    [InlineData("delete table ip meshnet-services")]
+    [InlineData("flush table ip meshnet-services")]
+    public async Task Removed_rules_come_back(string removal)
+    {
+        await using NameServers servers = Servers();
+        INameServer server = await Serve(servers, TestTables.Demo(virtualIp: "10.50.0.200"));
+        Assert.True(Eventually.Holds(() => !VirtualIpRules.Read(_sandbox.Namespace).IsEmpty));
+
+        Assert.Equal("", _sandbox.Execute("nft", removal).Error);
+
+        Assert.True(Eventually.Holds(() => _sandbox.Dig("web") is ["10.50.0.200"]));
+        Assert.True(Eventually.Holds(() => VirtualIpRules.Read(_sandbox.Namespace) is [{ Address: 0x0A3200C8, Containers: [0x0A320005] }]));
+        Assert.True(Eventually.Holds(() => server.Error is null));
+    }
+
+    [PrivilegedTheory]
+    [InlineData("output")]
+    [InlineData("input")]
+    public async Task A_firewall_that_drops_queries_is_an_error_while_it_does(string hook)
+    {
+        await using NameServers servers = Servers();
+        INameServer server = await Serve(servers, TestTables.Demo());
+
+        Assert.Equal("", _sandbox.Execute("nft", $"add table inet own; add chain inet own everything {{ type filter hook {hook} priority 0; policy drop; }}").Error);
+        Assert.True(Eventually.Holds(() => server.Error?.Contains("firewall", StringComparison.Ordinal) == true));
+
+        Assert.Equal("", _sandbox.Execute("nft", "delete table inet own").Error);
+        Assert.True(Eventually.Holds(() => server.Error is null));
+    }
+
+    [PrivilegedFact]
+    public async Task A_resolv_conf_that_no_longer_leads_to_us_is_noticed()
+    {
+        string file = Path.GetTempFileName();
+        try
+        {
+            await using NameServers servers = Servers();
+            INameServer server = await Serve(servers, TestTables.Demo(container: new() { ResolverFile = file }));
+            await File.WriteAllTextAsync(file, "nameserver 192.0.2.1\nnameserver 127.0.0.11\n");
+            Assert.True(Eventually.Holds(() => $"{server.Bypass}" == "192.0.2.1"));
+            await File.WriteAllTextAsync(file, "nameserver 127.0.0.11\nnameserver 192.0.2.1\n");
+            Assert.True(Eventually.Holds(() => server.Bypass is null));
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
+    private static NameServers Servers() => new(new NameServerSettings { AliveInterval = TimeSpan.FromMilliseconds(50) });
+
+    private Task<INameServer> Serve(NameServers servers, NameTable table) => servers.StartAsync(new(_sandbox.Path, EngineResolver: true, ResolverFile: null), table, default);
+}
