@@ -15,7 +15,7 @@ lab_remainder() { echo "Category=Lab&$(selected_tests | sed 's/^/FullyQualifiedN
 
 # The filter for what differs from one Docker release to the next.
 lab_engine_tests() {
-  printf 'FullyQualifiedName~.%s.\n' LabelTests LabelOptionTests LabelStartTests NetworkTests ComposeTests EngineRestartTests | paste -sd '|'
+  printf 'FullyQualifiedName~.%s.\n' LabelTests LabelOptionTests LabelStartTests NetworkTests ComposeTests EngineRestartTests BridgeComparisonTests | paste -sd '|'
 }
 
 # The share whose turn it is: the next one with each commit, or with each day outside a clone.

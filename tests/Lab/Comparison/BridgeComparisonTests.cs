@@ -1,0 +1,107 @@
+using MeshNet.Lab.Tests.Oracle;
+
+namespace MeshNet.Lab.Tests.Comparison;
+
+/// <summary>
+/// A container on a mesh network behaves as on Docker's own bridge, however it was attached. Each <see cref="Case"/> runs on a bridge, by <c>--network</c>, by
+/// label and with <c>gateway = meshnet</c>. To add one, add a row to a table of cases.
+/// </summary>
+public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
+{
+    private const string OwnGateway = "meshnet.egress.gateway = meshnet";
+    private const string Settings = "/etc/meshnet/meshnet.conf";
+
+    private static readonly Network s_bridge = new("m-bridge", "10.91.0", IsMesh: false);
+    private static readonly Network s_internalBridge = new("m-bridge-internal", "10.91.1", IsMesh: false);
+    private static readonly Network s_mesh = new("m-mesh", "10.92.0", IsMesh: true);
+    private static readonly Network s_internalMesh = new("m-mesh-internal", "10.92.1", IsMesh: true);
+
+    /// <summary>Bridges whose names sort before and after those above, each with a server that shares an alias with theirs.</summary>
+    private static readonly (string Name, string Alias)[] s_localBridges = [("a-local", "db"), ("z-local", "cache")];
+
+    [Fact]
+    public Task Every_way_to_attach_behaves_as_the_bridge() => Compare([.. DnsCases.All, .. VirtualIpCases.All]);
+
+    [LongFact]
+    public Task So_it_does_in_the_cases_that_take_minutes() => Compare(VirtualIpCases.Slow);
+
+    private async Task Compare(Case[] cases)
+    {
+        Site[] sites =
+        [
+            new("bridge", Node1, s_bridge, s_internalBridge),
+            new("plugin", Node1, s_mesh, s_internalMesh),
+            new("label", Node1, s_mesh, s_internalMesh, IsByLabel: true),
+            new("gateway", Node2, s_mesh, s_internalMesh),
+        ];
+        try
+        {
+            await Configure(Node2, $"echo '{OwnGateway}' >>{Settings}");
+            await CreateNetworks();
+            string[][] outcomes = await Task.WhenAll(sites.Select(site => RunAll(site, cases)));
+            string[] differences =
+            [
+                .. from row in cases.Index()
+                   from site in sites.Index()
+                   let outcome = outcomes[site.Index][row.Index]
+                   where outcome != row.Item.OnBridge
+                   select $"{row.Item.Name}: {site.Item.Name} gives '{outcome}', not '{row.Item.OnBridge}'",
+            ];
+            Assert.True(differences.Length == 0, string.Join('\n', differences));
+            Assert.All(await Task.WhenAll(Hosts.Select(host => host.Status())), status => Assert.DoesNotContain("problem:", status, StringComparison.Ordinal));
+            await ClusterOracle.Agrees(Hosts);
+        }
+        finally
+        {
+            await Lab.Clear();
+            await Task.WhenAll(new[] { Node1, Node2 }.Select(host =>
+                host.Docker(["network", "rm", s_bridge.Name, s_internalBridge.Name, .. s_localBridges.Select(bridge => bridge.Name)])));
+            await Configure(Node2, $"sed -i '/^{OwnGateway}$/d' {Settings}");
+        }
+    }
+
+    private static async Task<string[]> RunAll(Site site, Case[] cases)
+    {
+        List<string> outcomes = [];
+        foreach (Case one in cases)
+        {
+            try
+            {
+                outcomes.Add(await one.Run(site));
+            }
+            catch (Exception failure) when (failure is Xunit.Sdk.XunitException or OperationCanceledException)
+            {
+                outcomes.Add(failure.Message);
+            }
+        }
+
+        return [.. outcomes];
+    }
+
+    /// <summary>The mesh's servers run on a host without clients, so Docker's resolver knows none of them.</summary>
+    private async Task CreateNetworks()
+    {
+        await Task.WhenAll(
+        [
+            s_bridge.Create(Node1),
+            s_internalBridge.Create(Node1, "--internal"),
+            s_mesh.Create(Node3),
+            s_internalMesh.Create(Node3, "--internal"),
+            .. s_localBridges.SelectMany(bridge => new[] { Node1, Node2 }.Select(host => CreateLocalBridge(host, bridge.Name, bridge.Alias))),
+        ]);
+        await Task.WhenAll(Hosts.Select(host => Eventually.Becomes($"the networks on {host.Name}", host.Networks, networks => networks.Length == 2)));
+    }
+
+    private static async Task CreateLocalBridge(LabHost host, string name, string alias)
+    {
+        _ = (await host.Docker("network", "create", name)).Output;
+        _ = (await host.Docker("run", "-d", "--network", name, "--network-alias", alias, "lab", "sh", "-c", Network.Serve(name))).Output;
+    }
+
+    private async Task Configure(LabHost host, string edit)
+    {
+        _ = (await host.Exec("sh", "-ec", edit)).Output;
+        _ = (await Lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
+        _ = (await Lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
+    }
+}

@@ -1,0 +1,6 @@
+namespace MeshNet.Lab.Tests.Comparison;
+
+/// <summary>One row of the comparison with Docker's bridge.</summary>
+/// <param name="OnBridge">The outcome on the bridge, stated so that a case cannot pass by failing everywhere in the same way.</param>
+/// <param name="Run">Returns the outcome, which must not contain addresses or names that differ between sites.</param>
+internal sealed record Case(string Name, string OnBridge, Func<Site, Task<string>> Run);
