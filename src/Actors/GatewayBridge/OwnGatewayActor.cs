@@ -9,9 +9,6 @@ namespace MeshNet.Actors.GatewayBridge;
 /// </summary>
 internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 {
-    /// <summary>The prefix of every refusal.</summary>
-    public const string NoEgress = "the container has no egress: ";
-
     private const string LingerTimer = "linger";
     private const string SubnetKey = "meshnet.egress.meshnet-gwbridge-subnet";
     private const string Ipv6SubnetKey = "meshnet.egress.meshnet-gwbridge-ipv6-subnet";
@@ -114,7 +111,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private void Answer(ConnectGatewayBridge request, bool isBeside, IActorRef asker)
     {
         string? refusal = Lease(request, isBeside);
-        asker.Tell(refusal is null ? Acknowledged.Instance : new Refused(NoEgress + refusal));
+        asker.Tell(refusal is null ? Acknowledged.Instance : new Refused(refusal));
     }
 
     private string? Lease(ConnectGatewayBridge request, bool isBeside)

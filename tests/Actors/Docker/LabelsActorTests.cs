@@ -169,7 +169,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     {
         Answers[typeof(ConnectGatewayBridge)] = question => ((ConnectGatewayBridge)question).Ports.IsEmpty
             ? Acknowledged.Instance
-            : new Refused("the container has no egress: host port 8080/tcp is taken");
+            : new Refused("host port 8080/tcp is taken");
         Start();
         Engine.Containers.Add(Mesh.Container('c', "web", labels: [("meshnet.network", "demo"), ("meshnet.publish", "8080:80")]));
         Engine.Details[Web] = Mesh.Details('c', "web", 77);
@@ -233,7 +233,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Engine.Details[Web] = Mesh.Details('c', "web", 41);
         Connect();
         Assert.Single(Questions<ServeSandbox>());
-        Assert.Equal("container web: port 8080 is taken by container shop", Problem.Message);
+        Assert.Equal("container web: the container has no egress: port 8080 is taken by container shop", Problem.Message);
 
         Answers.Clear();
         Advance(TimeSpan.FromSeconds(1));

@@ -177,10 +177,10 @@ public sealed class OwnGatewayTests : ActorTestKit
         _kernel.PortsInUse.Add(22);
 
         Assert.Equal(
-            $"the container has no egress: container {Container(1)[..12]} already publishes host port 8080/tcp",
+            $"container {Container(1)[..12]} already publishes host port 8080/tcp",
             Refused(2, 102, new PublishedPort("tcp", null, 8080, 80)));
         Assert.Equal(
-            "the container has no egress: host port 22/tcp is in use on this host",
+            "host port 22/tcp is in use on this host",
             Refused(2, 102, new PublishedPort("tcp", null, 22, 22)));
         Assert.Single(Status().Leases);
     }
@@ -188,7 +188,7 @@ public sealed class OwnGatewayTests : ActorTestKit
     [Fact]
     public void A_process_that_is_gone_is_refused_and_brings_no_bridge()
     {
-        Assert.Equal("the container has no egress: the container's process 999 is gone", Refused(1, 999));
+        Assert.Equal("the container's process 999 is gone", Refused(1, 999));
 
         Advance(Settings.ReconcileInterval);
         Assert.Null(_kernel.Standing);
@@ -199,7 +199,7 @@ public sealed class OwnGatewayTests : ActorTestKit
     {
         _kernel.Faults.Add(new(KernelObject.Link, GatewayLinks.NameOf(Mesh.Endpoint(1)), "create veth: No space left on device (ENOSPC)"));
 
-        Assert.Equal("the container has no egress: create veth: No space left on device (ENOSPC)", Refused(1, 101));
+        Assert.Equal("create veth: No space left on device (ENOSPC)", Refused(1, 101));
 
         _kernel.Faults.Clear();
         Assert.Empty(Status().Leases);

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker.Describe;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Labels;
@@ -181,21 +180,20 @@ internal sealed class AttachRequestActor(
         {
             if (published.Ports.IsEmpty)
             {
-                _problems.Add(reason);
+                _problems.Add($"the container has no egress: {reason}");
                 then();
                 return;
             }
 
-            string why = reason.StartsWith(OwnGatewayActor.NoEgress, StringComparison.Ordinal) ? reason[OwnGatewayActor.NoEgress.Length..] : reason;
             string repair = $"free the port, or 'docker rm -f {_container.Name}' and create it again with another";
             Action withoutPorts = () =>
             {
-                _problems.Add($"its ports are not published: {why}: {repair}");
+                _problems.Add($"its ports are not published: {reason}: {repair}");
                 then();
             };
             Connect(first.Endpoint, [], withoutPorts, _ =>
             {
-                _problems.Add(reason);
+                _problems.Add($"the container has no egress: {reason}");
                 then();
             });
         });
