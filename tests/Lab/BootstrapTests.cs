@@ -68,7 +68,7 @@ public sealed class BootstrapTests : IAsyncLifetime
 
     private static async Task<string> Shell(LabHost host, string script) => (await host.Exec("sh", "-ec", script)).Output;
 
-    private static Task Says(LabHost host, string problem) =>
+    private static Task<(CommandResult Value, TimeSpan Took)> Says(LabHost host, string problem) =>
         Eventually.Becomes($"{host.Name} says '{problem}'", () => host.MeshNet("status"), status => status.Stdout.Contains(problem, StringComparison.Ordinal), Timeout);
 
     private Task Wipe(params LabHost[] hosts) => Task.WhenAll(hosts.Select(async host =>
@@ -77,7 +77,7 @@ public sealed class BootstrapTests : IAsyncLifetime
         await Shell(host, "rm -rf /var/lib/meshnet/*");
     }));
 
-    private Task Start(params LabHost[] hosts) => Task.WhenAll(hosts.Select(async host => (await _lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output));
+    private Task<string[]> Start(params LabHost[] hosts) => Task.WhenAll(hosts.Select(async host => (await _lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output));
 
     /// <returns>The mesh's id.</returns>
     private async Task<string> OneMesh()

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Diagnosis;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 

@@ -66,8 +66,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
         Receive<Notice>(OnNotice);
         Receive<MirrorReport>(report => _mirrors = report);
         Receive<ImmutableArray<LabelStatus>>(containers => _status = _status with { Containers = containers });
-        Receive<GetDockerStatus>(_ => Sender.Tell(
-            _status with { Networks = _mirrors?.Lines ?? [], Notices = [.. ProblemBoard.Of(Context.System).Notices.Select(notice => $"{notice}")] }));
+        Receive<GetDockerStatus>(_ => Sender.Tell(_status with { Networks = _mirrors?.Lines ?? [] }));
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(refused => OnNotice(new(DockerProblems.CheckFailed.Raise("", "Docker's state could not be reconciled with the mesh", refused.Reason))));
     }
@@ -311,7 +310,7 @@ public sealed class DockerActor : ReceiveActor, IWithTimers
     {
         if (ProblemBoard.Of(Context.System).Announce(notice.Problem))
         {
-            _log.Warning("{0}", notice.Text);
+            _log.Warning("{0}", notice.Problem);
         }
     }
 

@@ -9,17 +9,15 @@ namespace MeshNet.Actors.Docker;
 /// <param name="Version">The engine's version; empty until it was reached once.</param>
 /// <param name="Networks">Sorted by name.</param>
 /// <param name="Containers">The containers that attach by label, sorted by name.</param>
-/// <param name="Notices">Recent notices for the operator, oldest first.</param>
 public sealed record DockerStatus(
     bool Reachable,
     string Error,
     string Version,
     ImmutableArray<MirrorStatus> Networks,
-    ImmutableArray<LabelStatus> Containers,
-    ImmutableArray<string> Notices)
+    ImmutableArray<LabelStatus> Containers)
 {
     /// <summary>The status before the first contact with Docker.</summary>
-    public static readonly DockerStatus Unknown = new(false, "", "", [], [], []);
+    public static readonly DockerStatus Unknown = new(false, "", "", [], []);
 }
 
 /// <summary>Reply: <see cref="DockerStatus"/>.</summary>

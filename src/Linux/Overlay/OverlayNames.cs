@@ -1,4 +1,3 @@
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Routes;
 

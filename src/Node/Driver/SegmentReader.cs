@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Netlink;

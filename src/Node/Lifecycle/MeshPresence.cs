@@ -8,7 +8,6 @@ using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
-using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Lifecycle;

@@ -1,5 +1,4 @@
 using MeshNet.Node.Api;
-using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
 

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Ipam;
-
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>Describes conflicts from concurrent claims on two hosts: the loser and the remedy (R16).</summary>

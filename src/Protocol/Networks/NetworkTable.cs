@@ -1,5 +1,4 @@
 using MeshNet.Protocol.Endpoints;
-using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Networks;

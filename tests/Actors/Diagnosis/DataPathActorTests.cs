@@ -1,5 +1,4 @@
 using MeshNet.Actors.Diagnosis;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Tests.Driver;

@@ -116,7 +116,7 @@ public sealed class ConnectionTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerDestroyed, containerId: Web));
         Assert.Single(Questions<ForgetContainer>());
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class ConnectionTests : EngineTestKit
         Assert.Contains(new ReleaseSandbox(WebEndpoint), Asked);
         Assert.Contains(new DisconnectGatewayBridge(WebEndpoint), Asked);
         // The first listing after every boot finds such endpoints.
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
     }
 
     /// <summary>The plugin may be told of its end this very moment: it is still the plugin's to remove.</summary>
@@ -177,7 +177,7 @@ public sealed class ConnectionTests : EngineTestKit
         Advance(TimeSpan.FromSeconds(2));
         Assert.Empty(Questions<ReconcileEngine>()[^1].Endpoints);
         Assert.Empty(Questions<RemoveLink>());
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
     }
 
     [Fact]
@@ -192,7 +192,7 @@ public sealed class ConnectionTests : EngineTestKit
 
         Advance(TimeSpan.FromSeconds(1));
         Assert.Contains(new RemoveLink(Demo, WebEndpoint), Asked);
-        Assert.Contains("endpoint web (10.50.0.2) of network demo was removed", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("endpoint web (10.50.0.2) of network demo was removed", Assert.Single(Notices), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -236,7 +236,7 @@ public sealed class ConnectionTests : EngineTestKit
         Start();
         Assert.Equal(
             "Docker's state could not be reconciled with the mesh: the store takes nothing: no space left on device",
-            Assert.Single(Status.Notices));
+            Assert.Single(Notices));
     }
 
     [Fact]
@@ -248,8 +248,8 @@ public sealed class ConnectionTests : EngineTestKit
             Do(() => Events.Tell(new Notice(DockerProblems.CheckFailed.Raise("", "notice", $"{number}")), TestActor));
         }
 
-        Assert.Equal(Enumerable.Range(3, ProblemBoard.NoticesMax - 2).Prepend(1).Append(2).Select(number => $"notice: {number}"), Status.Notices);
+        Assert.Equal(Enumerable.Range(3, ProblemBoard.NoticesMax - 2).Prepend(1).Append(2).Select(number => $"notice: {number}"), Notices);
         Advance(ProblemBoard.NoticeLifetime);
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
     }
 }

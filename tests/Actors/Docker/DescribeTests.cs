@@ -122,7 +122,7 @@ public sealed class DescribeTests : EngineTestKit
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Advance(TimeSpan.FromMinutes(5));
         Assert.Equal(6, Engine.Calls.Count(call => call == $"inspect {Web[0]}"));
-        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s: run 'docker inspect {Web}'", Assert.Single(Status.Notices));
+        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s: run 'docker inspect {Web}'", Assert.Single(Notices));
     }
 
     [Fact]
@@ -216,7 +216,7 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal(64, Assert.Single(Questions<DescribeEndpoint>()).Ports.Length);
-        Assert.Contains("exposes 65 port ranges", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("exposes 65 port ranges", Assert.Single(Notices), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -227,7 +227,7 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal([new("shop", "tcp", 80)], Assert.Single(Questions<DescribeEndpoint>()).Allow!.Value.AsEnumerable());
-        Assert.Contains("the label meshnet.allow has the invalid entry 'everybody'", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("the label meshnet.allow has the invalid entry 'everybody'", Assert.Single(Notices), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -238,12 +238,12 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal([new("tcp", 80, 8080)], Assert.Single(Questions<DescribeEndpoint>()).Ingress.AsEnumerable());
-        Assert.Contains("the label meshnet.ingress has the invalid entry 'http'", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("the label meshnet.ingress has the invalid entry 'http'", Assert.Single(Notices), StringComparison.Ordinal);
 
         string alone = Mesh.EngineId('d');
         Engine.Details[alone] = Mesh.Details('d', "alone") with { Labels = Mesh.Labels(("meshnet.ingress", "80")) };
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: alone));
-        Assert.Contains("container alone: the label meshnet.ingress does nothing", Status.Notices[^1], StringComparison.Ordinal);
+        Assert.Contains("container alone: the label meshnet.ingress does nothing", Notices[^1], StringComparison.Ordinal);
     }
 
     [Theory]

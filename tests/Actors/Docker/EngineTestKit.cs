@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -34,6 +35,8 @@ public abstract class EngineTestKit : ActorTestKit
             RunUntilIdle();
         }
     }
+
+    protected ImmutableArray<string> Notices => [.. ProblemBoard.Of(Sys).Notices.Select(notice => $"{notice}")];
 
     protected DockerStatus Status
     {

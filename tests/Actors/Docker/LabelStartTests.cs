@@ -130,7 +130,7 @@ public sealed class LabelStartTests : EngineTestKit
         Start();
         Do(() => Engine.Begin(Web));
         Assert.Equal("attached", Assert.Single(Status.Containers).State);
-        string notice = Assert.Single(Status.Notices);
+        string notice = Assert.Single(Notices);
         Assert.Contains("container web", notice, StringComparison.Ordinal);
         Assert.Contains("EPERM", notice, StringComparison.Ordinal);
     }
@@ -142,6 +142,6 @@ public sealed class LabelStartTests : EngineTestKit
         Start();
         Do(() => Engine.Begin(Web));
         Assert.Equal("attached", Assert.Single(Status.Containers).State);
-        Assert.Contains("driver.start-timeout", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.Contains("driver.start-timeout", Assert.Single(Notices), StringComparison.Ordinal);
     }
 }

@@ -123,7 +123,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Do(() => Engine.HideStarts("watch /run/containerd: No space left on device (ENOSPC)"));
         Assert.Contains(
             "may run briefly without their network: watch /run/containerd: No space left on device (ENOSPC)",
-            Assert.Single(Status.Notices),
+            Assert.Single(Notices),
             StringComparison.Ordinal);
     }
 

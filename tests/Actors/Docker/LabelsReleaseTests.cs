@@ -114,7 +114,7 @@ public sealed class LabelsReleaseTests : LabelsTestKit
 
         Assert.Equal(new DeleteEndpoint(Endpoint), Asked.Last(question => question is DeleteEndpoint or AttachContainer));
         Assert.Empty(Status.Containers);
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
     }
 
     private void Ended()

@@ -91,7 +91,7 @@ public sealed class MirrorActorTests : EngineTestKit
         Assert.Equal(
             "network demo, which was created on this host, was removed from Docker again: "
             + "network with name demo already exists in the mesh (created on node2)",
-            Assert.Single(Status.Notices));
+            Assert.Single(Notices));
     }
 
     [Fact]

@@ -129,7 +129,7 @@ public sealed class ReferencesTests : EngineTestKit
 
         Assert.Contains("reconnect a demo d", Engine.Calls);
         Assert.DoesNotContain("start a", Engine.Calls);
-        Assert.Contains(Status.Notices, notice => notice.Contains("web") && notice.Contains("was reconnected"));
+        Assert.Contains(Notices, notice => notice.Contains("web") && notice.Contains("was reconnected"));
     }
 
     [Fact]
@@ -236,7 +236,7 @@ public sealed class ReferencesTests : EngineTestKit
         Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('f'), "demo"));
         Do(() => Engine.Release("inspect a"));
         RunUntilIdle();
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
     }
 
     private void Break(string refusal)

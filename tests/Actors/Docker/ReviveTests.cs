@@ -21,7 +21,7 @@ public sealed class ReviveTests : EngineTestKit
         Stopped(policy, mode, error);
         Start();
         Assert.Equal(started, Engine.Calls.Contains("start c"));
-        Assert.Equal(started, Status.Notices.Any(notice => notice.StartsWith("container web was started", StringComparison.Ordinal)));
+        Assert.Equal(started, Notices.Any(notice => notice.StartsWith("container web was started", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -32,13 +32,13 @@ public sealed class ReviveTests : EngineTestKit
         Start();
         Advance(TimeSpan.FromMinutes(10));
         Assert.InRange(Engine.Calls.Count(call => call == "start c"), 15, 30);
-        Assert.Equal("container web may need to be running, but could not be started: remote: network demo is full", Assert.Single(Status.Notices));
+        Assert.Equal("container web may need to be running, but could not be started: remote: network demo is full", Assert.Single(Notices));
 
         Engine.Refusals.Clear();
         int before = Engine.Calls.Count(call => call == "start c");
         Advance(TimeSpan.FromSeconds(30));
         Assert.True(Engine.Calls.Count(call => call == "start c") > before);
-        Assert.Contains(Status.Notices, notice => notice.StartsWith("container web was started", StringComparison.Ordinal));
+        Assert.Contains(Notices, notice => notice.StartsWith("container web was started", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class ReviveTests : EngineTestKit
         Stopped("always", "demo", PluginMissing);
         Engine.Refusals["inspect c"] = "Docker did not answer within 2 s";
         Start();
-        Assert.Empty(Status.Notices);
+        Assert.Empty(Notices);
         Engine.Refusals.Clear();
         Advance(TimeSpan.FromSeconds(1));
         Assert.Contains("start c", Engine.Calls);

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Actors.Tests.Driver;
 
 /// <summary>One overlay in the fake kernel.</summary>

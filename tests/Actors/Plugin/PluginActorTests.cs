@@ -127,7 +127,7 @@ public sealed class PluginActorTests : PluginTestKit
         Answers[typeof(UnbindNetwork)] = _ => new Refused("network demo has active endpoints: web on node2");
         Ask(new UnbindNetwork(EngineDemo));
         Assert.Equal("network demo has active endpoints: web on node2", ExpectMsg<Refused>().Reason);
-        Assert.EndsWith(": network demo has active endpoints: web on node2", Assert.Single(Status.Notices), StringComparison.Ordinal);
+        Assert.EndsWith(": network demo has active endpoints: web on node2", Assert.Single(Notices), StringComparison.Ordinal);
 
         Answers.Clear();
         Ask(new UnbindNetwork(EngineDemo));

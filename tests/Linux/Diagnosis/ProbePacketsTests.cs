@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Diagnosis;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Tests.Support;
 
 namespace MeshNet.Linux.Tests.Diagnosis;
 

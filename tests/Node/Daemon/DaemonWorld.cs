@@ -297,7 +297,7 @@ internal sealed class NodeScript
         GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetIngressStatus => new IngressStatus([]),
-        GetDockerStatus => new DockerStatus(true, "", "29.1", [], [], []),
+        GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),
         _ => null,
     };
 

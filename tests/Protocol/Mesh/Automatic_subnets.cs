@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Mesh;
-
 namespace MeshNet.Protocol.Tests.Mesh;
 
 /// <summary>A network without an explicit subnet gets one that no host has a route to, in the size that was asked for.</summary>

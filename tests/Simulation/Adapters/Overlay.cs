@@ -1,5 +1,3 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Simulation.Adapters;
 
 /// <summary>One network in a host's kernel: its VXLAN, its tables, and the veths of its containers.</summary>

@@ -1,6 +1,5 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.References;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Ownership;

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Scenarios;

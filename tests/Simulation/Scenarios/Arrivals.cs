@@ -1,5 +1,4 @@
 using MeshNet.Actors;
-using MeshNet.Actors.Driver;
 using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Scenarios;

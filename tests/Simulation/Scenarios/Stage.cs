@@ -1,4 +1,3 @@
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol.Membership;
 using MeshNet.Simulation.Adapters;
