@@ -156,5 +156,6 @@ public sealed class WiringTests(RewiredLab rewired) : IClassFixture<RewiredLab>,
         Assert.Contains(underlay, status, StringComparison.Ordinal);
         Assert.DoesNotContain("problem:", status, StringComparison.Ordinal);
         await Eventually.Prints("trace works", () => Node1.MeshNet("trace", "c1", "c2"), text => text.Contains("it works", StringComparison.Ordinal), Probed);
+        Assert.DoesNotContain("WRONG", (await Node1.MeshNet("doctor")).Output, StringComparison.Ordinal);
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using MeshNet.Actors.Transport;
 using MeshNet.Linux.Host;
 using MeshNet.Node.Transport;
@@ -10,6 +11,7 @@ public delegate bool SideReceiver(IPEndPoint source, ReadOnlySpan<byte> packet);
 /// <summary>
 /// The gossip port for datagrams that are not gossip, so that no other port has to be open. In a mesh it shares the transport's socket; before that it has its own.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Its own socket lives only between Listen and StopListening.")]
 public sealed class SidePort
 {
     private readonly Lock _gate = new();

@@ -21,7 +21,7 @@ public sealed record AddressPattern(string Text, IPNetwork? Subnet)
             ? new(text, null)
         : null;
 
-    public bool Matches(IPAddress address, string link) => Subnet?.Contains(address) ?? link == Text;
+    public bool Matches(IPAddress address, string link) => Subnet?.Contains(address) ?? (link == Text);
 
     /// <summary>The first match, IPv4 before IPv6. Addresses without a subnet come last, because they are often floating IPs.</summary>
     public HostAddress? Choose(IEnumerable<HostAddress> addresses) => addresses

@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 using MeshNet.Node.Api;
 using MeshNet.Node.Api.AkkaManagement;
 using MeshNet.Node.Contracts;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using MeshNet.Actors.Health;
-using MeshNet.Linux.Netlink;
 using MeshNet.Node.Health;
 using MeshNet.Protocol.Membership;
 
