@@ -63,7 +63,8 @@ public sealed class FirewallTests : IAsyncLifetime
         await Eventually.Prints("the problem shows", () => Host.MeshNet("status"), said => said.Contains(RestartDocker, StringComparison.Ordinal), s_promised);
         Assert.Equal("hi", (await _lab.Outside("curl", "-sS", "-m", "5", $"{Host.Address}:8081")).Output);
         Assert.Equal(Host.Address, await AddressSeenOutside("labelled"));
-        Assert.Matches($"WRONG +firewall: +{RestartDocker}", (await Host.MeshNet("doctor")).Stdout);
+        string doctor = (await Host.MeshNet("doctor")).Stdout;
+        Assert.True(doctor.Contains($"WRONG   firewall: {RestartDocker}", StringComparison.Ordinal), doctor);
         bool isCalledRepaired = (await Host.Status()).Contains("docker_gwbridge: ", StringComparison.Ordinal);
         Assert.True(!isCalledRepaired || await AddressSeenOutside("plugged") == Host.Address);
 

@@ -51,7 +51,9 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
     private async Task<Diagnosis> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerPath> paths)
     {
         using GatewayHost host = GatewayHost.OpenCurrent(settings.RunDirectory);
-        HostFirewall firewall = new(host, engine);
+
+        // The doctor has no earlier answer of the engine to fall back on, so it waits longer than the daemon.
+        HostFirewall firewall = new(host, engine) { EngineTimeout = TimeSpan.FromSeconds(15) };
         await firewall.RefreshAsync().ConfigureAwait(false);
         try
         {

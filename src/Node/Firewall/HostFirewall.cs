@@ -16,14 +16,14 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
     private const string DockerTable = "ip docker-bridges";
     private const int SendersMax = 3;
 
-    /// <summary>Inspecting a container waits while it starts or stops.</summary>
-    private static readonly TimeSpan EngineTimeout = TimeSpan.FromSeconds(3);
-
     private readonly EgressProbe _probe = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
 
     /// <summary>Null while the engine is unreachable or has no docker_gwbridge.</summary>
     private volatile DockerSide? _docker;
+
+    /// <summary>Inspecting a container waits while it starts or stops. The daemon then goes on with the engine's last answer.</summary>
+    public TimeSpan EngineTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     public string ReadLayout() => string.Join('\n', IptablesBackends.InUse(host).SelectMany(iptables => iptables.Rules(Filter, ForwardChain) ?? [])
         .Concat(NftablesTable.Names(host.Namespace).Where(table => table.Contains(" meshnet_", StringComparison.Ordinal))));
@@ -49,7 +49,10 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         catch (Exception slow) when (slow is OperationCanceledException or EngineException { Fault: EngineFault.TimedOut })
         {
             // A busy engine must not end a problem, so what it said last still holds.
-            return;
+            if (_docker is not null)
+            {
+                return;
+            }
         }
         catch (EngineException)
         {
