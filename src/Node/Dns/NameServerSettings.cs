@@ -1,4 +1,5 @@
 using MeshNet.Node.Daemon;
+using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.Dns;
 
@@ -19,9 +20,9 @@ public sealed record NameServerSettings
 
     public string HostResolverFile { get; init; } = "/etc/resolv.conf";
 
-    public string DockerdPidFile { get; init; } = "/var/run/docker.pid";
+    public string DockerdPidFile { get; init; } = DockerdConfiguration.PidFile;
 
-    public string DockerdConfigFile { get; init; } = "/etc/docker/daemon.json";
+    public string DockerdConfigFile { get; init; } = DockerdConfiguration.ConfigFile;
 
     /// <summary>For all attempts together. Docker's resolver takes up to 12 s; resolver libraries give up between 5 and 30 s.</summary>
     public TimeSpan ForwardTimeout { get; init; } = TimeSpan.FromSeconds(15);
