@@ -20,10 +20,25 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     private static readonly (string Name, string Alias)[] s_localBridges = [("a-local", "db"), ("z-local", "cache")];
 
     [Fact]
-    public Task Every_way_to_attach_behaves_as_the_bridge() => Compare([.. DnsCases.All, .. VirtualIpCases.All]);
+    public Task Every_way_to_attach_behaves_as_the_bridge() => Compare([.. DnsCases.All, .. VirtualIpCases.All, .. new FirewallCases(Lab).All]);
 
     [LongFact]
     public Task So_it_does_in_the_cases_that_take_minutes() => Compare(VirtualIpCases.Slow);
+
+    [LongFact]
+    public async Task So_it_does_without_dockers_userland_proxy()
+    {
+        const string Configuration = "/etc/docker/daemon.json";
+        try
+        {
+            await Task.WhenAll(new[] { Node1, Node2 }.Select(host => Configure(host, $$"""echo '{"userland-proxy": false}' >{{Configuration}}""", LabHost.DockerDaemon)));
+            await Compare(new FirewallCases(Lab).All);
+        }
+        finally
+        {
+            await Task.WhenAll(new[] { Node1, Node2 }.Select(host => Configure(host, $"rm -f {Configuration}", LabHost.DockerDaemon)));
+        }
+    }
 
     private async Task Compare(Case[] cases)
     {
@@ -98,10 +113,10 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
         _ = (await host.Docker("run", "-d", "--network", name, "--network-alias", alias, "lab", "sh", "-c", Network.Serve(name))).Output;
     }
 
-    private async Task Configure(LabHost host, string edit)
+    private async Task Configure(LabHost host, string edit, string daemon = LabHost.MeshNetDaemon)
     {
         _ = (await host.Exec("sh", "-ec", edit)).Output;
-        _ = (await Lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
-        _ = (await Lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
+        _ = (await Lab.Script("stop", [$"{host.Number}", daemon])).Output;
+        _ = (await Lab.Script("start", [$"{host.Number}", daemon])).Output;
     }
 }
