@@ -27,7 +27,8 @@ internal sealed class AutomaticSubnets(MeshContext context, Func<Block, SubnetOb
 
     public void Obtain(byte prefix, Action<Block?, string> done)
     {
-        if (obstacle(Whole) is { } all && all.Subnet.Contains(Whole))
+        // Asks about one address, because the whole pool overlaps every network in it.
+        if (obstacle(Block.Single(Whole.Last)) is { } all && all.Subnet.Contains(Whole))
         {
             FallBack(prefix, all, done);
             return;
