@@ -11,6 +11,12 @@ public static class GatewayProblems
         Help = "Docker's gateway bridge overlaps a network, differs from the settings, or lacks isolation or NAT.",
     };
 
+    public static readonly ProblemType ConnectFailed = new(
+        "egress-not-connected", Severity.Notice, "container {container} has no egress and no published ports: {reason}", "docker restart {container}")
+    {
+        Help = "With `egress.gateway = meshnet`, the container is connected after Docker has started it, so `docker run` cannot report this.",
+    };
+
     public static readonly ProblemType ForwardingOff = new(
         "ip-forwarding-off", Severity.Critical, "net.ipv4.ip_forward is 0, so no container can reach the outside", "sysctl -w net.ipv4.ip_forward=1")
     {

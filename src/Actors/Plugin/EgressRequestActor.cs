@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -38,7 +39,23 @@ internal sealed class EgressRequestActor(
     }
 
     private void Connect(int process) => Ask<Acknowledged>(
-        gateway, new ConnectGatewayBridge(sandbox.Endpoint, sandbox.ContainerId, process, sandbox.Ports), _ => Finish());
+        gateway, new ConnectGatewayBridge(sandbox.Endpoint, sandbox.ContainerId, process, sandbox.Ports), _ => Finish(), OnRefused);
+
+    /// <summary>A container that has ended meanwhile is no reason for a notice.</summary>
+    private void OnRefused(string reason)
+    {
+        processes.FindAsync(sandbox.ContainerId, CancellationToken.None).PipeTo(NextReply, success: process => new ProcessFound(process));
+        Await<ProcessFound>("the container's process", found =>
+        {
+            if (found.Process != 0)
+            {
+                string container = EndpointRecord.ShortId(sandbox.ContainerId);
+                Context.System.EventStream.Publish(new Notice(GatewayProblems.ConnectFailed.Raise(container, container, reason)));
+            }
+
+            Fail(reason);
+        });
+    }
 
     private sealed record ProcessFound(int Process);
 }

@@ -60,7 +60,7 @@ public static class ProblemRegistry
         new("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.WireGuardBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
         new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
-        new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
+        new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
         new("Firewall",
         [
             FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,

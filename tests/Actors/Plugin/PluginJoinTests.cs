@@ -230,4 +230,16 @@ public sealed class PluginJoinTests : PluginTestKit
         ConnectGatewayBridge request = Questions<ConnectGatewayBridge>().Single();
         Assert.Equal((Endpoint, Web, 41, 8080), (request.Endpoint, request.ContainerId, request.ProcessId, request.Ports.Single().HostPort));
     }
+
+    [Fact]
+    public void A_running_container_that_our_gateway_refuses_gets_a_notice()
+    {
+        MakeInside(new() { OwnGateway = true });
+        Attach(containerId: Web);
+        Engine.Processes[Web] = 41;
+        Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken");
+        Ask(Join);
+        ExpectMsg(new SandboxJoined("mn1", true));
+        Assert.Contains("has no egress and no published ports: port 8080 is taken", Assert.Single(Notices), StringComparison.Ordinal);
+    }
 }
