@@ -167,6 +167,11 @@ public static class HostComparison
                from endpoint in state.Mesh.Endpoints
                where endpoint.Container == container.Id && endpoint.Network == first
                select $"mng{endpoint.Id[..9]}",
+            .. from container in state.Containers
+               where state.HasOwnGateway
+               from endpoint in state.Mesh.Endpoints
+               where endpoint.Container == container.Id && container.Networks.ContainsKey(endpoint.Network) && !insides.Contains(endpoint.Network)
+               select $"mng{endpoint.Id[..9]}",
         ];
         IEnumerable<string> ours = state.Links.Select(link => link.Name).Where(name => name.StartsWith("mn", StringComparison.Ordinal));
         bool lingers = ours.Contains(Gateway) && state.Tables.Contains(GatewayTable);

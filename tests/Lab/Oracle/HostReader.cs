@@ -71,6 +71,7 @@ internal static class HostReader
             NamesOf(ours.Where(network => Json.Text(network.GetProperty("Options"), "mode") == "routed")),
             NamesOf(ours.Where(network => network.GetProperty("Options").TryGetProperty("encrypted", out _))))
         {
+            HasOwnGateway = Section("settings").Contains("gateway = meshnet", StringComparison.Ordinal),
             HasFastPath = !Section("settings").Contains("fast-path = off", StringComparison.Ordinal),
             FastPath = FastPathReader.Read(host.NetworkNamespace, links),
         };

@@ -30,6 +30,9 @@ public sealed record KernelLink(string Name, string Master, bool IsUp, int Mtu, 
 /// <param name="Closed">The links of containers that do not let in everything, `nft list set`.</param>
 public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Neighbours, string[] Routes, string[] Direct, string[] Closed)
 {
+    /// <summary>With <c>egress.gateway = meshnet</c>, containers of the plugin use our bridge too.</summary>
+    public bool HasOwnGateway { get; init; }
+
     /// <summary>Null where the kernel has no tcx.</summary>
     public FastPathState? FastPath { get; init; }
 
@@ -76,6 +79,9 @@ public sealed record HostState(
 {
     /// <summary>Its settings allow a fast path.</summary>
     public bool HasFastPath { get; init; }
+
+    /// <summary>With <c>egress.gateway = meshnet</c>, containers of the plugin use our bridge too.</summary>
+    public bool HasOwnGateway { get; init; }
 
     /// <summary>Null where the kernel has no tcx.</summary>
     public FastPathState? FastPath { get; init; }
