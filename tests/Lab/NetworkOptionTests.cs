@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
 {
     [Theory]
-    [InlineData("encrypted=yes", "true or false")]
+    [InlineData("encrypted=always", "true or false")]
     [InlineData("vni=51", "assigns VNIs itself")]
     [InlineData("com.docker.network.driver.mut=1400", "did you mean com.docker.network.driver.mtu?")]
     [InlineData("mtu=12", "from 576 to 65485")]
