@@ -77,7 +77,7 @@ public sealed partial class LabelOptionTests(DockerLab lab) : LabTest(lab)
             text.Contains("docker network create -d meshnet --ipam-driver meshnet nowhere", StringComparison.Ordinal)
             && text.Contains("did you mean meshnet.network?", StringComparison.Ordinal)
             && text.Contains("did you mean meshnet.alias?", StringComparison.Ordinal))).Value;
-        Assert.Contains("'docker rm -f typo', then create it again", status);
+        Assert.Contains("recreate it with other labels): run 'docker rm -f typo'", status);
 
         await Node2.RunIdle("client", "--network", "demo");
         await Eventually.Prints("half is attached", () => Node2.In("client", "ping", "-c", "1", "-W", "2", "half"), _ => true);
@@ -85,6 +85,20 @@ public sealed partial class LabelOptionTests(DockerLab lab) : LabTest(lab)
         await Eventually.Becomes("lost is attached", Node1.Status, text => !ProblemOfLost().IsMatch(text));
         _ = (await Node1.Docker("rm", "-f", "typo", "half")).Output;
         await Eventually.Becomes("no problem", Node1.Status, text => !text.Contains("problem:", StringComparison.Ordinal));
+    }
+
+    /// <summary>The network comes last, so that the container is attached long after Docker's last event about it.</summary>
+    [Fact]
+    public async Task Policy_and_ingress_apply_to_a_container_that_is_attached_late()
+    {
+        await Node1.RunIdle("late", "--label", "meshnet.network=demo", "--label", "meshnet.allow=tcp/81", "--label", "meshnet.ingress=9031:81");
+        await CreateNetworkEverywhere("demo");
+        await Node2.RunIdle("client", "--network", "demo");
+        _ = (await Node1.Docker("exec", "-d", "late", "sh", "-c", "httpd -p 80; httpd -p 81")).Output;
+
+        await Eventually.Prints("the allowed port answers", () => Node2.In("client", "curl", "-s", "--max-time", "2", "http://late:81"), _ => true);
+        Assert.False((await Node2.In("client", "curl", "-s", "--max-time", "1", "http://late:80")).Ok);
+        await Eventually.Prints("its ingress port answers", () => Lab.Outside("curl", "-s", "--max-time", "2", $"http://{Node2.Address}:9031"), _ => true);
     }
 
     [GeneratedRegex("problem: +container lost")]

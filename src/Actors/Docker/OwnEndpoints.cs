@@ -9,17 +9,27 @@ internal sealed class OwnEndpoints
     public IEnumerable<(NetworkView Network, EndpointView Endpoint)> All =>
         _all.Select(own => (_networks[own.Network], _networks[own.Network].Endpoints[own.Endpoint]));
 
-    public void Follow(MeshView view)
+    /// <returns>Those that are new.</returns>
+    public List<EndpointView> Follow(MeshView view)
     {
+        List<EndpointView> added = [];
         foreach (NetworkId network in view.Networks.ChangedSince(_networks))
         {
             foreach (ItemChange<EndpointId, EndpointView> change in
                 NetworkView.EndpointChanges(_networks.GetValueOrDefault(network), view.Networks.GetValueOrDefault(network)))
             {
-                _ = change.New?.Owner == view.Self ? _all.Add((network, change.Key)) : _all.Remove((network, change.Key));
+                if (change.New?.Owner != view.Self)
+                {
+                    _all.Remove((network, change.Key));
+                }
+                else if (_all.Add((network, change.Key)))
+                {
+                    added.Add(change.New);
+                }
             }
         }
 
         _networks = view.Networks;
+        return added;
     }
 }

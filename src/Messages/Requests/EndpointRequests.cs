@@ -59,4 +59,8 @@ public sealed record AttachContainer(
     string ContainerId,
     ImmutableArray<string> Aliases,
     uint? Address,
-    MacAddress? Mac = null) : IMeshRequest;
+    MacAddress? Mac = null) : IMeshRequest
+{
+    /// <inheritdoc cref="EndpointRecord.Allow"/>
+    public ImmutableArray<AllowRule>? Allow { get; init; }
+}

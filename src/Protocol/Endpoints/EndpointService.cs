@@ -161,8 +161,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         {
             context.Outbox.Refuse(
                 request,
-                ShellCommand.Of($"network {asked.NetworkName} not found: see 'meshnet network ls', or make it with ")
-                    + ShellCommand.Of($"'docker network create -d meshnet --ipam-driver meshnet {asked.NetworkName}'"));
+                ShellCommand.Of($"network {asked.NetworkName} not found: see 'meshnet network ls', or make it with 'docker network create -d meshnet --ipam-driver meshnet ")
+                    + $"{(asked.NetworkName.StartsWith('-') ? "-- " : "")}{ShellCommand.Word(asked.NetworkName)}'");
             return;
         }
 
@@ -184,7 +184,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, allocator, granted, asked.Mac);
             endpoint = endpoint with
             {
-                Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases },
+                Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases, Allow = asked.Allow },
             };
             Publish(endpoint);
             Confirm(request, endpoint);

@@ -177,6 +177,19 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     [Fact]
+    public void A_labelled_container_that_is_attached_after_its_inspection_is_described_then()
+    {
+        Engine.Details[Web] = Mesh.Details('c', "web") with { Labels = Mesh.Labels(("meshnet.network", "demo"), ("meshnet.ingress", "9031:80")) };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Empty(Questions<DescribeEndpoint>());
+
+        Do(() => Sys.EventStream.Publish(View.WithEndpoint(Demo, LabelEndpoint.Of(Web, "demo"), Web, "web")));
+
+        Assert.Equal(9031, Assert.Single(Assert.Single(Questions<DescribeEndpoint>()).Ingress).Port);
+    }
+
+    [Fact]
     public void Services_are_names_on_a_network_of_docker_and_on_one_of_a_label()
     {
         EndpointId labelled = LabelEndpoint.Of(Web, "other");

@@ -19,6 +19,9 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private readonly SortedSet<string> _inspecting = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
     private readonly OwnEndpoints _own = new();
+
+    /// <summary>Running containers that attach by label, as last inspected. Docker sends no event when they are attached, which may be after the inspection.</summary>
+    private readonly SortedDictionary<string, EngineContainerDetails> _labelled = new(StringComparer.Ordinal);
     private readonly ContainerInventory _inventory = new();
 
     /// <summary>The containers of the first listing that are still to be inspected; null while the engine is not connected.</summary>
@@ -70,6 +73,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         Receive<EngineAway>(_ =>
         {
             _wanted.Clear();
+            _labelled.Clear();
             ForgetSignals();
             _awaited = null;
             Context.System.EventStream.Publish(_inventory.Current with { IsStale = true });
@@ -138,6 +142,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.ContainerDied:
                 _runtimes.Forget(happened.ContainerId);
                 ForgetSignal(happened.ContainerId);
+                _labelled.Remove(happened.ContainerId);
                 _inventory.Remove(happened.ContainerId);
                 PublishInventory();
                 break;
@@ -161,7 +166,13 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private void See(MeshView view)
     {
         _view = view;
-        _own.Follow(view);
+        foreach (string container in _own.Follow(view).Select(endpoint => endpoint.Record.ContainerId).Distinct())
+        {
+            if (_labelled.TryGetValue(container, out EngineContainerDetails? details))
+            {
+                Describe(details);
+            }
+        }
     }
 
     /// <summary>Docker 28 connects a container some milliseconds before its first instruction.</summary>
@@ -262,11 +273,17 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 _runtimes.Check(details);
             }
 
+            if (details.Labels.ContainsKey(EngineNames.NetworkLabel))
+            {
+                _labelled[inspected.Id] = details;
+            }
+
             Describe(details);
             _inventory.Put(details, _view!);
         }
         else
         {
+            _labelled.Remove(inspected.Id);
             _inventory.Remove(inspected.Id);
         }
 

@@ -83,7 +83,10 @@ internal sealed class AttachRequestActor(
         _container.Id,
         EndpointDescription.Names(_container.Name, _container.Id, [.. Request.Aliases, _hostname]),
         AddressIn(Request.Networks[index]),
-        index < Request.Macs.Length ? Request.Macs[index] : null);
+        index < Request.Macs.Length ? Request.Macs[index] : null)
+    {
+        Allow = Request.Allow,
+    };
 
     private uint? AddressIn(string network) => Named(network) is { } known
         ? Request.Addresses.Select(known.Record.HolderOf).FirstOrDefault(address => address is not null)
