@@ -44,7 +44,11 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
         Receive<RunningContainers>(OnRunning);
-        Receive<CheckHealth>(_ => _problems.Report(_health.Problems(_sandboxes.Values, _running)));
+        Receive<CheckHealth>(_ =>
+        {
+            _problems.Report(_health.Problems(_sandboxes.Values, _running));
+            ReportRepairs();
+        });
         Receive<Started>(OnStarted);
         Receive<StartFailed>(OnStartFailed);
         Receive<Ended>(OnEnded);
@@ -169,6 +173,27 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             {
                 Publish(sandbox);
                 Advance(sandbox);
+            }
+        }
+    }
+
+    /// <summary>A repair counts once the container's DNS probe passes again (I10).</summary>
+    private void ReportRepairs()
+    {
+        foreach (Sandbox sandbox in _sandboxes.Values)
+        {
+            if (sandbox.Server is { Error: null, Repairs: var repairs } && repairs != sandbox.ReportedRepairs)
+            {
+                // A new server counts from zero again.
+                if (repairs > sandbox.ReportedRepairs)
+                {
+                    string text = $"the DNS rules in the sandbox {sandbox.Place.Path} were deleted outside meshnet and repaired";
+                    RepairCounters.Of(Context.System).Add("dns", repairs - sandbox.ReportedRepairs);
+                    _log.Warning("{0}", text);
+                    Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, "dns", text));
+                }
+
+                sandbox.ReportedRepairs = repairs;
             }
         }
     }

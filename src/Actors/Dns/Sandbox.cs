@@ -6,6 +6,9 @@ namespace MeshNet.Actors.Dns;
 internal sealed class Sandbox(NameSandbox place)
 {
     /// <summary>How the next server will be started.</summary>
+    /// <summary>How many of its server's repairs have been reported.</summary>
+    public long ReportedRepairs { get; set; }
+
     public NameSandbox Place { get; set; } = place;
 
     /// <summary>The endpoints in it. A sandbox without any needs no server.</summary>

@@ -64,7 +64,7 @@ internal sealed class NameServer : INameServer
 
     public string Path => _sandbox.Path;
 
-    public string? Error => _error ?? (_isProbeLost ? "a firewall inside it drops queries to 127.0.0.12 on its loopback, or their replies" : null);
+    public string? Error => _error ?? (_isProbeLost ? "its loopback is down, or a firewall inside it drops queries to 127.0.0.12 or their replies" : null);
 
     public string? VirtualIpError => _virtual.Error;
 

@@ -133,6 +133,7 @@ internal sealed class SandboxRules : IDisposable
                     ct zone {{zone}} udp dport 53 dnat to {{datagrams}}
                     ct zone {{zone}} tcp dport 53 dnat to {{streams}}
                     meta mark {{ForwardedMark}} ct mark set {{ForwardedMark}}
+            {{string.Concat(fallbacks.Select(Fallback))}}
                 }
                 # The fourth byte of a DNS message ends with the response code. On the loopback no checksum is verified, and a TCP segment
                 # begins with a message and its length.
@@ -146,18 +147,26 @@ internal sealed class SandboxRules : IDisposable
                     type filter hook input priority -110; policy accept;
                     ct original ip daddr {{servers}} ct zone != {{zone}} ct mark != {{ForwardedMark}} meta protocol @served goto foreign
                 }
+            {{Sources(fallbacks)}}
             }
-            {{string.Concat(fallbacks.Select(Fallback))}}
             """;
     }
 
-    /// <summary>The source address was picked for the route to the proxy address, and the server may be behind another interface.</summary>
-    private static string Fallback(DnsFallback fallback) => $$"""
-        add rule ip {{Table}} queries ip daddr {{fallback.Proxy}} udp dport 53 dnat to {{fallback.Server}}
-        add rule ip {{Table}} queries ip daddr {{fallback.Proxy}} tcp dport 53 dnat to {{fallback.Server}}
-        add chain ip {{Table}} sources { type nat hook postrouting priority 90; policy accept; }
-        add rule ip {{Table}} sources ct original ip daddr {{fallback.Proxy}} oif != lo masquerade
+    private static string Fallback(DnsFallback fallback) => $"""
+        ip daddr {fallback.Proxy} udp dport 53 dnat to {fallback.Server}
+        ip daddr {fallback.Proxy} tcp dport 53 dnat to {fallback.Server}
 
+        """;
+
+    /// <summary>
+    /// The source address was picked for the route to the proxy address, and the server may be behind another interface. The chain is part of the table's block,
+    /// because libnftables 0.9.8 crashes on separate commands for a table that the same transaction defines.
+    /// </summary>
+    private static string Sources(ImmutableArray<DnsFallback> fallbacks) => fallbacks.IsEmpty ? "" : $$"""
+        chain sources {
+            type nat hook postrouting priority 90; policy accept;
+            ct original ip daddr { {{string.Join(", ", fallbacks.Select(fallback => fallback.Proxy))}} } oif != lo masquerade
+        }
         """;
 
     private static string Timer(string set, string life) => $$"""

@@ -121,7 +121,7 @@ public static class Instruments
         read.Counter("meshnet.netlink.requests", "Netlink requests sent to the kernel.", _ => new() { NetlinkCounters.Requests });
         read.Counter("meshnet.netlink.errors", "Netlink requests that failed. ENOENT and EEXIST are often expected.", _ =>
             Values.Of(NetlinkCounters.Refusals, refused => new() { { refused.Value, "error", refused.Key } }));
-        read.Counter("meshnet.repairs", "Kernel objects restored after an outside change.", now =>
+        read.Counter("meshnet.repairs", "Kernel objects restored after an outside change; part guard is the VXLAN firewall, and tunnel is WireGuard.", now =>
             Values.Of(now.Told?.Repairs, repairs => new() { { repairs.Value, "part", repairs.Key } }));
         read.Counter("meshnet.refused.packets", "Packets dropped: sent to the VXLAN port by a non-member (stranger) or a container, or spoofed.", now => new()
         {

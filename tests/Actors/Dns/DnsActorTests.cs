@@ -36,6 +36,18 @@ public sealed class DnsActorTests : ActorTestKit
     }
 
     [Fact]
+    public void Restored_rules_are_one_repair_event()
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(MeshEvent));
+        Served(1).Repairs = 1;
+
+        Advance(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(EventKind.Repaired, ExpectMsg<MeshEvent>().Kind);
+        ExpectNoMsg(TimeSpan.Zero);
+    }
+
+    [Fact]
     public void Each_change_of_its_networks_reaches_the_server_at_once()
     {
         FakeNameServer server = Served(1);
