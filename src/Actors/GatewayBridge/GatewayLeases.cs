@@ -62,7 +62,7 @@ internal sealed class GatewayLeases
         _lastAddress = chosen;
         All = All.SetItem(
             request.Endpoint,
-            new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports) { IsBeside = isBeside });
+            new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports) { IsBeside = isBeside, FirstInterface = request.FirstInterface });
         return null;
     }
 

@@ -31,6 +31,9 @@ public sealed record GatewayLease(
     /// <summary>The container has another default route, so published ports use SNAT to the bridge's address to get the replies back.</summary>
     public bool IsBeside { get; init; }
 
+    /// <inheritdoc cref="ConnectGatewayBridge.FirstInterface"/>
+    public int FirstInterface { get; init; } = 1;
+
     public bool Equals(GatewayLease? other) =>
         other is not null
         && (Endpoint, ContainerId, Address, ProcessId, Namespace, IsBeside)

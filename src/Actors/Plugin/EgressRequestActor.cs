@@ -5,7 +5,7 @@ namespace MeshNet.Actors.Plugin;
 
 /// <summary>Connects a plugin container to MeshNet's gateway bridge once its process exists, which is after Docker's Join.</summary>
 internal sealed class EgressRequestActor(
-    IActorRef gateway, IContainerProcesses processes, PluginOptions options, SandboxWithoutGateway sandbox)
+    IActorRef gateway, IEngine engine, IContainerProcesses processes, PluginOptions options, SandboxWithoutGateway sandbox)
     : RequestActor(options.Timeout)
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -17,6 +17,13 @@ internal sealed class EgressRequestActor(
             Fail("Docker did not identify the container");
             return;
         }
+
+        engine.FindContainerAsync(sandbox.ContainerId, CancellationToken.None).PipeTo(NextReply, success: container => new NetworksCounted(container?.NetworkCount ?? 0));
+        Await<NetworksCounted>("Docker", counted => AwaitProcess(counted.Count), otherwise: _ => AwaitProcess(networks: 1));
+    }
+
+    private void AwaitProcess(int networks)
+    {
         processes.FindAsync(sandbox.ContainerId, CancellationToken.None)
             .PipeTo(NextReply, success: process => new ProcessFound(process));
         Await<ProcessFound>("the container's process", found =>
@@ -27,7 +34,7 @@ internal sealed class EgressRequestActor(
             }
             else
             {
-                Connect(found.Process);
+                Connect(found.Process, networks);
             }
         });
     }
@@ -38,8 +45,8 @@ internal sealed class EgressRequestActor(
         Finish();
     }
 
-    private void Connect(int process) => Ask<Acknowledged>(
-        gateway, new ConnectGatewayBridge(sandbox.Endpoint, sandbox.ContainerId, process, sandbox.Ports), _ => Finish(), OnRefused);
+    private void Connect(int process, int networks) => Ask<Acknowledged>(
+        gateway, new ConnectGatewayBridge(sandbox.Endpoint, sandbox.ContainerId, process, sandbox.Ports) { FirstInterface = Math.Max(1, networks) }, _ => Finish(), OnRefused);
 
     /// <summary>A container that has ended meanwhile is no reason for a notice.</summary>
     private void OnRefused(string reason)
@@ -56,6 +63,8 @@ internal sealed class EgressRequestActor(
             Fail(reason);
         });
     }
+
+    private sealed record NetworksCounted(int Count);
 
     private sealed record ProcessFound(int Process);
 }

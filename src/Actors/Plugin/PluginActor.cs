@@ -125,7 +125,7 @@ public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
         Receive<JoinSandbox>(join => Join(mesh, join));
         Receive<LeaveSandbox>(leave => Leave(mesh, leave));
         Receive<SandboxWithoutGateway>(sandbox =>
-            Context.ActorOf(PropsFactory.Create(() => new EgressRequestActor(mesh.Gateway, _processes, _options, sandbox))));
+            Context.ActorOf(PropsFactory.Create(() => new EgressRequestActor(mesh.Gateway, _engine, _processes, _options, sandbox))));
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(refused => _log.Warning("cleaning up after a container: {0}", refused.Reason));
     }

@@ -1,7 +1,11 @@
 namespace MeshNet.Messages;
 
 /// <summary>To the gateway bridge: give the process's namespace egress. Answer: <see cref="Acknowledged"/> or a refusal.</summary>
-public sealed record ConnectGatewayBridge(EndpointId Endpoint, string ContainerId, int ProcessId, ImmutableArray<PublishedPort> Ports);
+public sealed record ConnectGatewayBridge(EndpointId Endpoint, string ContainerId, int ProcessId, ImmutableArray<PublishedPort> Ports)
+{
+    /// <summary>The lowest number for its interface. Docker may still be adding eth0 and up, and fails the start if one of those names is taken.</summary>
+    public int FirstInterface { get; init; } = 1;
+}
 
 /// <summary>One <c>-p</c> of a container.</summary>
 /// <param name="Protocol">tcp, udp or sctp.</param>

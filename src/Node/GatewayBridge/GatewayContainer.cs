@@ -11,8 +11,6 @@ namespace MeshNet.Node.GatewayBridge;
 /// <summary>Connects one container to the gateway bridge: adds its veth, address and default route if they are missing.</summary>
 internal static class GatewayContainer
 {
-    private const int FirstInterface = 1;
-
     /// <summary>Docker adds a bridge's default route with metric 0, and fails the container's start if such a route exists.</summary>
     private const uint DefaultRouteMetric = 100;
 
@@ -36,7 +34,7 @@ internal static class GatewayContainer
                 devices.Delete(name);
             }
 
-            string interfaceName = container.InterfaceFor(mac, FirstInterface);
+            string interfaceName = container.InterfaceFor(mac, lease.FirstInterface);
             devices.CreateVeth(lease, bridge, interfaceName, container.Namespace);
             inside = container.Netlink.Links.Get(interfaceName);
             isNew = true;

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Plugin;
@@ -238,8 +239,9 @@ public sealed class PluginJoinTests : PluginTestKit
         Attach(containerId: Web);
         Engine.Processes[Web] = 41;
         Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken");
+        Sys.EventStream.Subscribe(TestActor, typeof(Notice));
         Ask(Join);
         ExpectMsg(new SandboxJoined("mn1", true));
-        Assert.Contains("has no egress and no published ports: port 8080 is taken", Assert.Single(Notices), StringComparison.Ordinal);
+        Assert.Contains("has no egress and no published ports: port 8080 is taken", ExpectMsg<Notice>().Problem.Message, StringComparison.Ordinal);
     }
 }
