@@ -100,7 +100,8 @@ internal sealed class HoconParser
         else if (separator.Kind != TokenKind.OpenBrace)
         {
             // Do not quote the key: if only the separator is missing it may contain a password, and this message is logged.
-            throw new HoconException(first.Origin, $"the key that begins here must be followed by =, : or {{, not by {separator.Describe()}");
+            throw new HoconException(first.Origin, $"the key that begins here must be followed by =, : or {{, not by {separator.Describe()}"
+                + (char.IsAsciiDigit(first.Text.FirstOrDefault()) ? ": a comma ends a value, so write numbers without one" : ""));
         }
 
         HoconValue value = _values.Parse(inside);

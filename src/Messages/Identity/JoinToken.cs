@@ -28,7 +28,7 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
             string token = text.Trim();
             throw new FormatException(token.StartsWith(AnyPrefix, StringComparison.OrdinalIgnoreCase)
                 ? $"the token begins with '{token[..Math.Min(6, token.Length)]}', which this version of meshnet does not know; it knows {Prefix}…"
-                : $"this is not a join token: one begins with {Prefix}; copy it from the line that 'meshnet init' printed");
+                : $"this is not a join token: one begins with {Prefix}; copy it from the line that 'meshnet token' prints on a member");
         }
 
         if (body.Length != TextLength)

@@ -76,7 +76,7 @@ public static class DoctorCommand
 
             foreach (Finding finding in diagnosis.Findings)
             {
-                output.WriteLine($"{(finding.IsHarmless ? "note  " : "WRONG ")}  {diagnosis.Matter}: {finding.What}");
+                output.WriteLine($"{(finding.IsHarmless ? "note  " : "WRONG ")}  {diagnosis.Matter}: {finding.What}{(finding.Code.Length > 0 ? $" [{finding.Code}]" : "")}");
                 output.WriteLine($"        fix: {finding.Repair}");
             }
         }

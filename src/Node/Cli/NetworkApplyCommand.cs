@@ -77,7 +77,7 @@ internal static class NetworkApplyCommand
 
         if (wrong.Count > 0)
         {
-            throw new CliException($"not as in the file: {string.Join(", ", wrong)}. A network cannot be changed: correct the file, or remove the network and apply it again");
+            throw new CliException($"not as in the file: {string.Join(", ", wrong)}. The lines above say why. To change a network that exists, remove it first");
         }
     }
 

@@ -20,7 +20,9 @@ internal static class NetworkFile
         }
         catch (JsonException error)
         {
-            string what = error.Message.Split(" Path: ")[0].Replace($"{typeof(NetworkSpec).Namespace}.", "", StringComparison.Ordinal).TrimEnd('.');
+            // The serializer's own messages name .NET types.
+            string what = error.InnerException is JsonException ? "this is not valid JSON"
+                : $"the field at {error.Path} is unknown or of another type (values of Options and Labels go in quotes, and a network needs a Name)";
             throw new CliException($"{source}:{error.LineNumber + 1}: {what}; {Expected}");
         }
 

@@ -39,7 +39,7 @@ internal static class BootstrapSection
         bool replacesFormer = bootstrap.Flag("replace-former");
         if (seeds.IsEmpty && command.Length == 0)
         {
-            return hasFile ? throw bootstrap.Refuse("secret-file", "set together with seeds or seed-command") : null;
+            return hasFile ? throw bootstrap.Refuse("secret-file", "set together with seeds or seed-command, which are both missing or misspelt") : null;
         }
 
         return !hasFile

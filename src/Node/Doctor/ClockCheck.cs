@@ -13,7 +13,8 @@ public static class ClockCheck
     public static Diagnosis Evaluate(bool isSynchronized, ImmutableArray<PeerPath> peers)
     {
         int compared = peers.Count(peer => peer.Paths?.ClockAheadMilliseconds is not null);
-        string seen = compared == 0 ? "synchronized" : $"synchronized, and within {AheadMillisecondsMax / 1000} s of the clocks of {compared} other hosts";
+        string own = isSynchronized ? "synchronized" : "not synchronized";
+        string seen = compared == 0 ? own : $"{own}, and within {AheadMillisecondsMax / 1000} s of the clocks of {compared} other hosts";
         return new("clock", seen, [.. Own(isSynchronized), .. peers.SelectMany(Against)]);
     }
 

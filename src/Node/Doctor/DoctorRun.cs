@@ -116,9 +116,9 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
                    where subnet is not null
                    select ($"Docker's network {network.Name}", subnet.Value);
         }
-        catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
+        catch (EngineException)
         {
-            // The daemon's status already reports the unreachable engine, whose networks then have no routes either.
+            // The daemon's status already reports an engine that is down or hangs. The routes of its networks are still checked.
             return [];
         }
     }

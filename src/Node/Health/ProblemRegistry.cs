@@ -92,8 +92,8 @@ public static class ProblemRegistry
         new(KeyProblems.LeftOut, [MemberProblems.Unreachable]),
         // Its remedy, init, would found the second mesh that the bootstrap waits to avoid.
         .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
-        // After a boot the containers are gone, which only Docker can confirm.
-        new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing]),
+        // After a boot the containers are gone, which only Docker can confirm. Nor can a Docker that hangs create a network.
+        new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing, DockerProblems.NetworkMissing]),
         new(LabelProblems.AttachFailed, [DnsProblems.Missing]) { IsPerSubject = true },
         new(RuntimeProblems.Unsupported, [DnsProblems.Missing, DnsProblems.VirtualIpsFailed]) { IsPerSubject = true },
     ];

@@ -213,7 +213,8 @@ public sealed class BlockRequester
         ];
         string what = want.Wanted is { } block ? Text(block) : "a free one";
         string who = unreachable.Length > 0
-            ? $"{string.Join(", ", unreachable)} may have {what} but cannot be reached"
+            ? $"{string.Join(", ", unreachable)} may have {what} but cannot be reached "
+                + "(if it is gone for good or was re-imaged, find its id with 'meshnet node ls' and use 'meshnet node rm')"
             : "every owner was asked and has none";
         return want.Wanted is not null && unreachable.Length == 0 ? $"no host is known to own {what}" : who;
     }

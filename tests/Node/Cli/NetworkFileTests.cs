@@ -44,8 +44,8 @@ public sealed class NetworkFileTests
 
     [Theory]
     [InlineData("", "file:1: ")]
-    [InlineData("[\n{\"Name\": \"a\",\n\"Subent\": \"10.0.0.0/24\"}]", "file:3: The JSON property 'Subent'")]
-    [InlineData("[{\"Subnet\": \"10.0.0.0/24\"}]", "'Name'")]
+    [InlineData("[\n{\"Name\": \"a\",\n\"Subent\": \"10.0.0.0/24\"}]", "file:3: the field at $[0].Subent is unknown")]
+    [InlineData("[{\"Subnet\": \"10.0.0.0/24\"}]", "a network needs a Name")]
     [InlineData("[{\"Name\": \"a\"}, {\"Name\": \"A\"}]", "two networks named a")]
     [InlineData("[{\"Name\": \"a\", \"Labels\": {\"b\": null}}]", "has a null")]
     [InlineData("[null]", "has a null")]

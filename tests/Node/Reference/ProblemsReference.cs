@@ -31,9 +31,9 @@ internal static partial class ProblemsReference
     private static string Entry(ProblemType type)
     {
         string severity = type.Severity == Severity.Notice ? "" : $" ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})";
-        string message = Placeholder().Replace(type.Message, "…");
+        string message = Placeholder().Replace(type.Message, name => name.Groups["name"].Value.ToUpperInvariant());
         string beginning = Beginning().Match(message).Value;
-        string quoted = !message.Any(char.IsLetter) ? "" : $" `{beginning}{(beginning.Length < message.Length && !beginning.EndsWith('…') ? " …" : "")}`.";
+        string quoted = !message.Any(char.IsLower) ? "" : $" `{beginning}{(beginning.Length < message.Length ? " …" : "")}`.";
         string remedy = type.Remedy.Length == 0 ? "" : $" Command: `{Placeholder().Replace(type.Remedy, name => name.Groups["name"].Value.ToUpperInvariant())}`";
         return $"**{type.Code}**{severity}:{quoted} {InstalledPage().Replace(type.Help, page => $"[{page.Groups["name"].Value}](../{page.Groups["path"]})")}{remedy}";
     }
@@ -43,7 +43,7 @@ internal static partial class ProblemsReference
     [GeneratedRegex(@"\{(?<name>\w+)\}")]
     private static partial Regex Placeholder();
 
-    [GeneratedRegex(@"^.{1,70}(?= |$)")]
+    [GeneratedRegex(@"^.{1,150}(?= |$)")]
     private static partial Regex Beginning();
 
     [GeneratedRegex(@"/usr/share/doc/meshnet/docs/(?<path>\w+/(?<name>[\w-]+)\.md)")]
