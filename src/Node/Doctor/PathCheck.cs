@@ -92,7 +92,8 @@ public static class PathCheck
                 $"UDP {ports.Vxlan} from {peer.Name}, which carries the containers' packets,",
                 "here",
                 $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT",
-                isHere: true) with { Code = DataPathProblems.VxlanBlocked.Code };
+                isHere: true) with
+            { Code = DataPathProblems.VxlanBlocked.Code };
         }
 
         if (paths.VxlanOut == false)
@@ -101,7 +102,8 @@ public static class PathCheck
                 $"UDP {ports.Vxlan} from this host, which carries the containers' packets,",
                 $"at {peer.Name}",
                 $"iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT",
-                isHere: false) with { Code = DataPathProblems.VxlanBlocked.Code };
+                isHere: false) with
+            { Code = DataPathProblems.VxlanBlocked.Code };
         }
     }
 
