@@ -162,7 +162,8 @@ public sealed class TunnelTests
             Assert.StartsWith("UDP port 7949 is taken", Assert.Throws<IOException>(() => Join(lab)).Message, StringComparison.Ordinal);
         }
 
-        Join(lab);
+        // A child process that another test has just forked holds a copy of the socket until its exec.
+        Assert.True(SpinWait.SpinUntil(() => Record.Exception(() => Join(lab)) is null, TimeSpan.FromSeconds(10)), "the port stays taken");
         lab.Attach();
         Assert.True(Ping(lab).IsSuccess);
     }

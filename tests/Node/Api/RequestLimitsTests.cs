@@ -72,7 +72,11 @@ public sealed class RequestLimitsTests
         await using Served served = await Served.StartAsync();
         using FormUrlEncodedContent form = new([new("operation", new string('x', 1024 * 1024))]);
 
-        using HttpResponseMessage response = await served.Connect(Served.Token).PutAsync(new Uri("/cluster", UriKind.Relative), form);
+        // Without waiting for the server's consent, the client may still be writing when the connection is closed.
+        HttpClient client = served.Connect(Served.Token, new() { Expect100ContinueTimeout = TimeSpan.FromMinutes(1) });
+        client.DefaultRequestHeaders.ExpectContinue = true;
+
+        using HttpResponseMessage response = await client.PutAsync(new Uri("/cluster", UriKind.Relative), form);
 
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, response.StatusCode);
     }
