@@ -29,6 +29,9 @@ public sealed record DockerOptions
     /// <summary>How many containers are inspected, adopted or started at once: each is a call to the engine.</summary>
     public int ContainersMax { get; init; } = 16;
 
+    /// <summary>Container labels that begin with one of these are replicated.</summary>
+    public ImmutableArray<string> LabelPrefixes { get; init; } = [];
+
     /// <summary>For simulations only.</summary>
     public Sabotage Sabotage { get; init; }
 }

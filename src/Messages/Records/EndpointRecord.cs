@@ -31,6 +31,9 @@ public sealed record EndpointRecord(
     /// <summary>Its ingress ports, published on every host; an earlier version does not write them.</summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 
+    /// <summary>Its container's labels that the mesh's Docker API serves. Written only if there are any; an earlier version relays them unread.</summary>
+    public ContainerLabels Labels { get; init; }
+
     /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
     public static string ShortId(string containerId) => containerId[..Math.Min(ShortIdLength, containerId.Length)];
 
@@ -70,6 +73,11 @@ public sealed record EndpointRecord(
             port.Write(writer);
         }
 
+        if (!Labels.IsEmpty)
+        {
+            Labels.Write(writer);
+        }
+
         return writer.ToArray();
     }
 
@@ -90,6 +98,7 @@ public sealed record EndpointRecord(
             Ports = reader.AtEnd ? [] : PortRange.ReadAll(ref reader),
             Allow = !reader.AtEnd && reader.Boolean() ? ReadAllow(ref reader) : null,
             Ingress = reader.AtEnd ? [] : ReadIngress(ref reader),
+            Labels = reader.AtEnd ? default : ContainerLabels.Read(ref reader),
         };
     }
 

@@ -44,6 +44,9 @@ public sealed record DescribeEndpoint(
 
     /// <summary>Its ingress ports; the mesh state machine fills in <see cref="IngressPort.Since"/>.</summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
+
+    /// <inheritdoc cref="EndpointRecord.Labels"/>
+    public ContainerLabels Labels { get; init; }
 }
 
 /// <summary>NetworkDriver.DeleteEndpoint, or the end of a labelled container: the address is held, then free (R4). Answer: <see cref="Acknowledged"/>.</summary>
@@ -61,6 +64,9 @@ public sealed record AttachContainer(
     uint? Address,
     MacAddress? Mac = null) : IMeshRequest
 {
+    /// <summary>Its health until <see cref="DescribeEndpoint"/> follows.</summary>
+    public EndpointHealth Health { get; init; }
+
     /// <inheritdoc cref="EndpointRecord.Allow"/>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 }

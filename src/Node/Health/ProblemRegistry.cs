@@ -79,7 +79,7 @@ public static class ProblemRegistry
             "Containers",
             [
                 ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
-                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched,
+                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted,
             ]),
     ];
 

@@ -103,6 +103,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
                 Health = asked.Health,
                 Ports = asked.Ports,
                 Allow = asked.Allow,
+                Labels = asked.Labels,
             };
             Publish(endpoint with
             {
@@ -184,7 +185,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, allocator, granted, asked.Mac);
             endpoint = endpoint with
             {
-                Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases, Allow = asked.Allow },
+                Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases, Allow = asked.Allow, Health = asked.Health },
             };
             Publish(endpoint);
             Confirm(request, endpoint);

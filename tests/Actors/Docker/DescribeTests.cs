@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Health;
 
@@ -344,6 +345,60 @@ public sealed class DescribeTests : EngineTestKit
         Do(() => Engine.EmitSignal(Web, 15));
         Advance(TimeSpan.FromMinutes(6));
         Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy], Healths().Distinct());
+    }
+
+    [Fact]
+    public void Only_labels_with_a_configured_prefix_are_replicated()
+    {
+        Labelled(("traefik.enable", "true"), ("Traefik.tags", "a"), ("db.password", "secret"), ("my.traefik.x", "y"));
+        Start(ForTraefik);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal(["Traefik.tags", "traefik.enable"], Assert.Single(Questions<DescribeEndpoint>()).Labels.Decode().Keys);
+        Assert.Empty(Reported());
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void The_largest_label_is_omitted_beyond_the_limit_which_is_a_problem_while_the_container_runs(int excess, bool isOmitted)
+    {
+        Labelled(("traefik.a", new string('s', LabelSelection.BytesMax - "traefik.atraefik.zé".Length - 1 + excess)), ("traefik.z", "é"));
+        Start(ForTraefik);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        Assert.Equal(isOmitted ? ["traefik.z"] : ["traefik.a", "traefik.z"], Assert.Single(Questions<DescribeEndpoint>()).Labels.Decode().Keys);
+        Assert.Equal(
+            isOmitted ? ["the replicated labels of container web exceed 16384 bytes, so the mesh's Docker API lacks traefik.a"] : [],
+            Reported().Select(problem => problem.Message.Split(':')[0]));
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Assert.Empty(Reported());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_container_with_labels_is_drained_at_its_signal_and_before_if_it_has_a_replica(bool hasReplica)
+    {
+        ContainerLabels labels = ContainerLabels.Of(Mesh.Labels(("traefik.enable", "true")));
+        View = View.WithEndpoint(Demo, new EndpointId(5), Mesh.EngineId('d'), "other", owner: new NodeId(99));
+        foreach (EndpointView known in View.Networks[Demo].Endpoints.Values.Where(known => hasReplica || known.Id == Endpoint))
+        {
+            View = View.With(View.Networks[Demo] with { Endpoints = View.Networks[Demo].Endpoints.Put(known with { Record = known.Record with { Labels = labels } }) });
+        }
+
+        Start(ForTraefik);
+        Do(() => Engine.NoteSignal(Web));
+        Assert.Equal(hasReplica ? [EndpointHealth.Stopping] : [], Healths());
+        Do(() => Engine.EmitSignal(Web, 15));
+        Assert.Equal((EndpointHealth.Stopping, labels), Questions<DescribeEndpoint>().Select(described => (described.Health, described.Labels)).Single());
+    }
+
+    private static DockerOptions ForTraefik => new() { LabelPrefixes = ["traefik."] };
+
+    private void Labelled(params (string, string)[] labels)
+    {
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { Labels = Mesh.Labels(labels) };
     }
 
     /// <summary>A container of another host answers to the same name.</summary>

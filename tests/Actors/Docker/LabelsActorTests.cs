@@ -25,6 +25,17 @@ public sealed class LabelsActorTests : LabelsTestKit
             Asked.SkipWhile(question => question is not AttachLink));
     }
 
+    [Theory]
+    [InlineData("meshnet.", EndpointHealth.Joining)]
+    [InlineData("traefik.", EndpointHealth.None)]
+    public void A_container_with_replicated_labels_is_joining_until_it_is_described(string prefix, EndpointHealth health)
+    {
+        Start(new() { LabelPrefixes = [prefix] });
+        Starting(process: 41);
+        Connect();
+        Assert.Equal(health, Assert.Single(Questions<AttachContainer>()).Health);
+    }
+
     /// <summary>It makes no resolver file for a container without a network, and has no network "none" that it could be connected to.</summary>
     [Fact]
     public void A_container_that_podman_starts_is_attached_before_it_runs()

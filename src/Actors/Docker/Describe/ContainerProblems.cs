@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>Notices about syncing containers' names and ports to the mesh.</summary>
+/// <summary>Problems with syncing containers' names, ports and labels to the mesh.</summary>
 public static class ContainerProblems
 {
     public static readonly ProblemType NamesOmitted = new(
@@ -13,6 +13,17 @@ public static class ContainerProblems
         "container-ports-omitted", Severity.Notice, "container {container} exposes {count} port ranges; only the first {limit} have SRV records", "docker inspect {container}")
     {
         Help = "The other ports work, but SRV queries do not find them.",
+    };
+
+    public static readonly ProblemType LabelsOmitted = new(
+        "container-labels-omitted",
+        Severity.Warning,
+        "the replicated labels of container {container} exceed {limit} bytes, so the mesh's Docker API lacks {labels}: recreate it with shorter labels, or narrow "
+            + "meshnet.docker-api.label-prefixes",
+        "docker inspect {container}")
+    {
+        MessageHasAdvice = true,
+        Help = "The largest labels are left out first. A proxy may route to the container wrongly or not at all; its networks are unaffected.",
     };
 
     public static readonly ProblemType HostsFileUnwritable = new(

@@ -5,7 +5,7 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>Syncs container names, aliases and health from Docker to the mesh, and reports the running containers to DNS. A burst of events costs one inspection.</summary>
+/// <summary>Syncs container names, aliases, labels and health from Docker to the mesh, and reports the running containers to DNS. A burst of events costs one inspection.</summary>
 internal sealed class DescribeActor : TaskActor, IWithTimers
 {
     private const string RetryTimer = "retry";
@@ -46,6 +46,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
     private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
     private readonly RuntimeCheck _runtimes = new(new(Context.System));
+    private readonly OmittedLabels _omitted = new(new(Context.System));
     private IDisposable? _signals;
 
     public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -103,6 +104,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     {
         _signals?.Dispose();
         _runtimes.Clear();
+        _omitted.Clear();
     }
 
     private void OnEvent(EngineEvent happened)
@@ -133,7 +135,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.NetworkDestroyed:
                 _inventory.ForgetNetwork(happened.NetworkId);
                 break;
-            case EngineEventKind.ContainerSignalled when EndpointsSharingNames(happened.ContainerId).Any():
+            case EngineEventKind.ContainerSignalled when EndpointsToDrain(happened.ContainerId).Any():
                 OnSignal(happened.ContainerId, happened.Signal);
                 break;
             case EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && _runtimes.Forget(happened.ContainerId):
@@ -141,6 +143,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 break;
             case EngineEventKind.ContainerDied:
                 _runtimes.Forget(happened.ContainerId);
+                _omitted.Forget(happened.ContainerId);
                 ForgetSignal(happened.ContainerId);
                 _labelled.Remove(happened.ContainerId);
                 _inventory.Remove(happened.ContainerId);
@@ -283,6 +286,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
         else
         {
+            _omitted.Forget(inspected.Id);
             _labelled.Remove(inspected.Id);
             _inventory.Remove(inspected.Id);
         }
@@ -299,8 +303,10 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             details.Labels.TryGetValue(EngineNames.AllowLabel, out string? label) ? AllowLabel.Read(label) : null;
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
+        LabelSelection labels = LabelSelection.Of(details.Labels, IsOnMesh(details) ? _options.LabelPrefixes : []);
+        _omitted.Put(details, labels.Omitted);
         DescribeEndpoint[] changes =
-            [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], _view!)];
+            [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);
         foreach (EngineEndpoint linked in details.Endpoints.Where(endpoint => endpoint is { Links.IsEmpty: false, EndpointId.Length: > 0 }))
         {
@@ -374,7 +380,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
     private sealed record Retry;
 
-    // Drain a stopping container from shared DNS names, if possible before the signal. Docker's state write announces a signal; its event says which.
+    // Drain a stopping container from shared DNS names and the Docker API, if possible before the signal. Docker's state write announces a signal; its event says which.
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     private void WatchSignals(string engineRoot)
@@ -398,9 +404,10 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         void Unwatched(string reason) => parent.Tell(new Notice(ContainerProblems.StopsUnwatched.Raise("", reason)), self);
     }
 
+    /// <summary>The signal may turn out to be a reload, so only a container whose replicas can take over is drained this early.</summary>
     private void OnNoted(string id)
     {
-        if (!_stopping.ContainsKey(id) && !_survivors.Contains(id) && EndpointsSharingNames(id).Any())
+        if (!_stopping.ContainsKey(id) && !_survivors.Contains(id) && EndpointsOf(id).Any(own => HasReplica(own.Network, own.Endpoint)))
         {
             Drain(id);
             Timers.StartSingleTimer(id, new NoSignal(id), s_signalTimeout);
@@ -443,7 +450,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             return;
         }
 
-        foreach (EndpointView endpoint in EndpointsSharingNames(id))
+        foreach (EndpointView endpoint in EndpointsToDrain(id))
         {
             EndpointRecord record = endpoint.Record;
             _mesh.Mesh.Tell(new DescribeEndpoint(endpoint.Id, record.Name, id, record.Aliases, EndpointHealth.Stopping)
@@ -451,6 +458,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 Ports = record.Ports,
                 Allow = record.Allow,
                 Ingress = record.Ingress,
+                Labels = record.Labels,
             });
         }
     }
@@ -487,16 +495,20 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>Only these need draining. Most containers share no DNS name, so their removal is enough.</summary>
-    private IEnumerable<EndpointView> EndpointsSharingNames(string containerId) =>
-        from own in _own.All
-        where own.Endpoint.Record.ContainerId == containerId && SharesName(own.Network, own.Endpoint)
+    private IEnumerable<(NetworkView Network, EndpointView Endpoint)> EndpointsOf(string containerId) => _own.All.Where(own => own.Endpoint.Record.ContainerId == containerId);
+
+    /// <summary>Most containers share no DNS name and have no labels for a proxy, so their removal is enough.</summary>
+    private IEnumerable<EndpointView> EndpointsToDrain(string containerId) =>
+        from own in EndpointsOf(containerId)
+        where !own.Endpoint.Record.Labels.IsEmpty || HasReplica(own.Network, own.Endpoint)
         select own.Endpoint;
 
-    private static bool SharesName(NetworkView network, EndpointView one)
+    /// <summary>Whether another container shares one of its DNS names, or has the same replicated labels.</summary>
+    private static bool HasReplica(NetworkView network, EndpointView one)
     {
         HashSet<string> names = new(NamesOf(one), NameComparer.Instance);
-        return network.Endpoints.Values.Any(other => other.Id != one.Id && NamesOf(other).Any(names.Contains));
+        ContainerLabels labels = one.Record.Labels;
+        return network.Endpoints.Values.Any(other => other.Id != one.Id && (NamesOf(other).Any(names.Contains) || (!labels.IsEmpty && other.Record.Labels == labels)));
     }
 
     private static IEnumerable<string> NamesOf(EndpointView endpoint) =>

@@ -11,11 +11,13 @@ public static class EndpointDescription
     /// <param name="ports">The ports that the container exposes.</param>
     /// <param name="allow">Its allow rules; null if it has no policy label.</param>
     /// <param name="ingress">Its ingress ports, which every host forwards to it.</param>
+    /// <param name="labels">Its labels that are replicated.</param>
     public static IEnumerable<DescribeEndpoint> Of(
         EngineContainerDetails container,
         ImmutableArray<PortRange> ports,
         ImmutableArray<AllowRule>? allow,
         ImmutableArray<IngressPort> ingress,
+        ContainerLabels labels,
         MeshView view)
     {
         // The container is already running, so omit oversized names rather than reject the whole description.
@@ -57,6 +59,7 @@ public static class EndpointDescription
                 Ports = ports,
                 Allow = allow,
                 Ingress = ingress,
+                Labels = labels,
             };
     }
 
@@ -81,6 +84,7 @@ public static class EndpointDescription
             && endpoint.Record is var record
             && record.Name == described.Name
             && record.ContainerId == described.ContainerId
+            && record.Labels == described.Labels
             && record.Health == described.Health
             && record.Aliases.SequenceEqual(described.Aliases)
             && record.Ports.SequenceEqual(described.Ports)

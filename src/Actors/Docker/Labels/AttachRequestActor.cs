@@ -9,8 +9,8 @@ namespace MeshNet.Actors.Docker.Labels;
 /// </summary>
 /// <param name="process">The search for a starting container's process; null if it is already running.</param>
 internal sealed class AttachRequestActor(
-    IEngine engine, IContainerProcesses processes, EngineDescription description, MeshActors mesh, TimeSpan timeout, LabelTarget container, Task<StartingProcess>? process)
-    : RequestActor(timeout)
+    IEngine engine, IContainerProcesses processes, EngineDescription description, MeshActors mesh, DockerOptions options, LabelTarget container, Task<StartingProcess>? process)
+    : RequestActor(options.Timeout)
 {
     private readonly LabelTarget _container = container;
     private readonly Task<StartingProcess> _process = process ?? Task.FromResult(new StartingProcess(0));
@@ -86,6 +86,8 @@ internal sealed class AttachRequestActor(
         index < Request.Macs.Length ? Request.Macs[index] : null)
     {
         Allow = Request.Allow,
+        // A proxy must not see the container before its labels and health are known.
+        Health = LabelSelection.Of(Request.Labels, options.LabelPrefixes).Replicated.IsEmpty ? EndpointHealth.None : EndpointHealth.Joining,
     };
 
     private uint? AddressIn(string network) => Named(network) is { } known

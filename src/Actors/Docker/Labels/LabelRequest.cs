@@ -21,6 +21,9 @@ public sealed record LabelRequest(
     /// <summary>Null without a policy label. The endpoint has these rules from its creation on, so it is never open.</summary>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
+    /// <summary>All of the container's labels.</summary>
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     /// <summary>The network names, joined for display.</summary>
     public string NetworkName => string.Join(',', Networks);
 
@@ -29,7 +32,7 @@ public sealed record LabelRequest(
     public static LabelRequest? Read(string networkMode, ImmutableSortedDictionary<string, string> labels)
     {
         ImmutableArray<AllowRule>? allow = labels.TryGetValue(EngineNames.AllowLabel, out string? text) ? AllowLabel.Read(text).Rules : null;
-        return labels.Keys.Any(LabelNames.IsForJoining) ? new LabelReader(networkMode, labels).Read() with { Allow = allow } : null;
+        return labels.Keys.Any(LabelNames.IsForJoining) ? new LabelReader(networkMode, labels).Read() with { Allow = allow, Labels = labels } : null;
     }
 
     /// <summary>The endpoint that the container has, or is to have, on each of the networks.</summary>

@@ -262,7 +262,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         EngineDescription description = _description;
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
-            PropsFactory.Create(() => new AttachRequestActor(_engine, _processes, description, _mesh, _options.Timeout, target, process))));
+            PropsFactory.Create(() => new AttachRequestActor(_engine, _processes, description, _mesh, _options, target, process))));
     }
 
     private void Release(LabelledContainer container)

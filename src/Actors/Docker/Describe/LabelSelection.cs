@@ -1,0 +1,35 @@
+using System.Text;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>The labels of a container that are replicated for the mesh's Docker API. Labels can hold secrets, so only those with a configured prefix are.</summary>
+/// <param name="Omitted">The keys of labels that have such a prefix but do not fit.</param>
+public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<string> Omitted)
+{
+    /// <summary>UTF-8 bytes of all keys and values of one container.</summary>
+    public const int BytesMax = 16 * 1024;
+
+    private static readonly LabelSelection s_none = new(default, []);
+
+    /// <summary>The largest are omitted first: the labels that disable a route or put authentication in front of it are short.</summary>
+    public static LabelSelection Of(ImmutableSortedDictionary<string, string> labels, ImmutableArray<string> prefixes)
+    {
+        KeyValuePair<string, string>[] wanted =
+            [.. labels.Where(label => prefixes.Any(prefix => label.Key.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))).OrderBy(SizeOf)];
+        if (wanted.Length == 0)
+        {
+            return s_none;
+        }
+
+        int fitting = 0;
+        for (int room = BytesMax; fitting < wanted.Length && SizeOf(wanted[fitting]) <= room; fitting++)
+        {
+            room -= SizeOf(wanted[fitting]);
+        }
+
+        return new(
+            ContainerLabels.Of(wanted.Take(fitting).ToImmutableSortedDictionary(StringComparer.Ordinal)), [.. wanted.Skip(fitting).Reverse().Select(label => label.Key)]);
+    }
+
+    private static int SizeOf(KeyValuePair<string, string> label) => Encoding.UTF8.GetByteCount(label.Key) + Encoding.UTF8.GetByteCount(label.Value);
+}

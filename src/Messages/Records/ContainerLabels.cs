@@ -1,0 +1,52 @@
+namespace MeshNet.Messages;
+
+/// <summary>A container's replicated labels. They stay encoded, because endpoint records are decoded often and only the Docker API reads labels.</summary>
+public readonly struct ContainerLabels : IEquatable<ContainerLabels>
+{
+    private readonly byte[]? _encoded;
+
+    private ContainerLabels(byte[] encoded) => _encoded = encoded;
+
+    public bool IsEmpty => _encoded is null;
+
+    public static ContainerLabels Of(ImmutableSortedDictionary<string, string> labels)
+    {
+        if (labels.IsEmpty)
+        {
+            return default;
+        }
+
+        WireWriter writer = new();
+        writer.Map(labels);
+        return new(writer.ToArray());
+    }
+
+    public ImmutableSortedDictionary<string, string> Decode() =>
+        _encoded is null ? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal) : new WireReader(_encoded).Map();
+
+    internal void Write(WireWriter writer) => writer.Bytes(_encoded);
+
+    /// <summary>Checks the encoding, so that <see cref="Decode"/> cannot fail.</summary>
+    internal static ContainerLabels Read(ref WireReader reader)
+    {
+        ReadOnlySpan<byte> encoded = reader.Bytes();
+        WireReader map = new(encoded);
+        int count = map.AtEnd ? 0 : map.Count(2);
+        for (int text = 0; text < 2 * count; text++)
+        {
+            map.Bytes();
+        }
+
+        return count == 0 ? default : new(encoded.ToArray());
+    }
+
+    public bool Equals(ContainerLabels other) => _encoded.AsSpan().SequenceEqual(other._encoded);
+
+    public override bool Equals(object? obj) => obj is ContainerLabels other && Equals(other);
+
+    public override int GetHashCode() => _encoded?.Length ?? 0;
+
+    public static bool operator ==(ContainerLabels left, ContainerLabels right) => left.Equals(right);
+
+    public static bool operator !=(ContainerLabels left, ContainerLabels right) => !left.Equals(right);
+}
