@@ -3,10 +3,11 @@ using MeshNet.Hocon;
 
 namespace MeshNet.Node.Configuration;
 
-/// <summary>Reads the adapters' sections: <c>driver</c>, <c>overlay</c>, <c>dns</c>, <c>egress</c> and <c>management</c>.</summary>
+/// <summary>Reads the adapters' sections: <c>driver</c>, <c>overlay</c>, <c>dns</c>, <c>egress</c>, <c>docker-api</c> and <c>management</c>.</summary>
 internal static class AdapterSections
 {
     private const int TokenLengthMin = 16;
+    private const int LabelPrefixesMax = 64;
 
     private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
@@ -107,6 +108,28 @@ internal static class AdapterSections
             RequestsPerSecond = section.Number("requests-per-second", 1, 1_000_000),
             StreamsMax = section.Number("streams-max", 1, 10_000),
         };
+    }
+
+    public static DockerApiSettings ReadDockerApi(SettingsReader root)
+    {
+        SettingsReader section = root.Section("docker-api");
+        string socket = section.Text("socket").Length == 0 ? Path.Combine(root.AbsolutePath("run-dir"), "docker-api", "docker.sock") : section.AbsolutePath("socket");
+        if (Path.EndsInDirectorySeparator(socket))
+        {
+            throw section.Refuse("socket", "the path of a socket, not of its directory");
+        }
+
+        // Whoever mounts the directory would get the other socket too.
+        string?[] shared = [Path.GetDirectoryName(root.Text("docker-socket")), Path.GetDirectoryName(root.Text("plugin-socket")), root.Text("run-dir").TrimEnd('/'), "/run"];
+        if (shared.Contains(Path.GetDirectoryName(socket)))
+        {
+            throw section.Refuse("socket", "in a directory of its own, which containers can mount without getting other sockets");
+        }
+
+        ImmutableArray<string> prefixes = [.. section.Texts("label-prefixes")];
+        return prefixes.Length <= LabelPrefixesMax && prefixes.All(prefix => prefix.Length > 0 && !prefix.Contains('*', StringComparison.Ordinal))
+            ? new(socket, prefixes)
+            : throw section.Refuse("label-prefixes", $"a list of at most {LabelPrefixesMax} beginnings of label keys, such as \"traefik.\", none empty or with a *");
     }
 
     private static string ReadBasePath(SettingsReader section)

@@ -63,9 +63,15 @@ public sealed record MeshNetSettings
 
     public required ManagementSettings Management { get; init; }
 
+    public required DockerApiSettings DockerApi { get; init; }
+
     /// <summary>This host takes part in mesh-wide commands.</summary>
     public required bool Admin { get; init; }
 }
+
+/// <summary>The mesh's read-only Docker API: <c>meshnet.docker-api</c>.</summary>
+/// <param name="LabelPrefixes">Labels of this host's containers that begin with one of these are replicated.</param>
+public sealed record DockerApiSettings(string Socket, ImmutableArray<string> LabelPrefixes);
 
 /// <summary>The tunnels of encrypted networks: <c>meshnet.overlay</c>.</summary>
 /// <param name="Port">Their UDP port on this host.</param>

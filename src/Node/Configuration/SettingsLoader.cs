@@ -102,6 +102,7 @@ public static class SettingsLoader
             Dns = AdapterSections.ReadDns(root.Section("dns")),
             GatewayBridge = AdapterSections.ReadGatewayBridge(root.Section("egress"), mesh.AutomaticPool),
             Management = AdapterSections.ReadManagement(root.Section("management"), gossipPort),
+            DockerApi = AdapterSections.ReadDockerApi(root),
             Admin = root.Section("admin").Flag("enabled"),
         };
     }

@@ -17,6 +17,7 @@ using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
+using MeshNet.Node.DockerApi;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
@@ -106,13 +107,7 @@ public static class DaemonHost
         CancellationToken stop)
     {
         ContainerProcesses processes = ContainerProcesses.OfThisHost(settings.Driver.StartTimeout);
-        bool ownGateway = settings.GatewayBridge.Gateway == GatewayKind.MeshNet;
-        PluginOptions pluginBehaviour = new()
-        {
-            OwnGateway = ownGateway,
-            HasIpv6Egress = (ownGateway ? settings.GatewayBridge.Bridges.OwnIpv6Subnet : settings.GatewayBridge.Bridges.EngineIpv6Subnet) is not null,
-        };
-        IActorRef plugin = system.ActorOf(PluginActor.Props(engine, processes, pluginBehaviour), "plugin");
+        IActorRef plugin = system.ActorOf(PluginActor.Props(engine, processes, PluginBehaviour(settings.GatewayBridge)), "plugin");
         ILoggingAdapter log = system.Log;
         using BackgroundFailures failures = new(log);
         string cliSocket = Path.Combine(settings.RunDirectory, CliContext.SocketName);
@@ -121,7 +116,8 @@ public static class DaemonHost
         PluginServer pluginServer = await ServePluginAsync(settings, system, plugin, stop).ConfigureAwait(false);
         await using (pluginServer.ConfigureAwait(false))
         {
-            ManagementPort port = new(log, PortInterval);
+            RetriedListener port = new("the management API", DaemonProblems.ApiClosed, log, PortInterval);
+            RetriedListener dockerSocket = new("the mesh's Docker API", DaemonProblems.DockerApiClosed, log, PortInterval);
             DaemonContext context = new(
                 system,
                 settings,
@@ -133,6 +129,7 @@ public static class DaemonHost
             {
                 Reload = reload,
                 Port = port,
+                DockerApi = dockerSocket,
                 Failures = failures,
                 Events = events,
                 Admin = settings.Admin ? (node, parts) => AdminSystem.Start(system, node, parts.Transport, parts.Membership, cliSocket) : null,
@@ -146,9 +143,14 @@ public static class DaemonHost
                 HostWatch watch = new(daemon, system, HostWatchInterval);
                 await using ConfiguredAsyncDisposable watching = watch.ConfigureAwait(false);
                 ManagementServer management = await ManagementServer.StartAsync(cliSocket, null, daemon, RequestLog.On(log)).ConfigureAwait(false);
+                DockerApiServer dockerApi = new(
+                    settings.DockerApi.Socket, new(daemon.WatchViews, TimeProvider.System), defect => log.Error(defect, "a call of the mesh's Docker API failed"));
                 await using (management.ConfigureAwait(false))
                 await using (port.ConfigureAwait(false))
+                await using (dockerApi.ConfigureAwait(false))
+                await using (dockerSocket.ConfigureAwait(false))
                 {
+                    await dockerSocket.OpenAsync(dockerApi.StartAsync).ConfigureAwait(false);
                     await port.OpenAsync(() => management.ServeAsync(settings.Management, daemon)).ConfigureAwait(false);
                     log.Info("meshnet {0} serves Docker at {1} and its command line at {2}", ProductVersion.Text, settings.PluginSocket, cliSocket);
                     manager.NotifyReady();
@@ -158,6 +160,12 @@ public static class DaemonHost
                 }
             }
         }
+    }
+
+    private static PluginOptions PluginBehaviour(GatewayBridgeSettings egress)
+    {
+        bool ownGateway = egress.Gateway == GatewayKind.MeshNet;
+        return new() { OwnGateway = ownGateway, HasIpv6Egress = (ownGateway ? egress.Bridges.OwnIpv6Subnet : egress.Bridges.EngineIpv6Subnet) is not null };
     }
 
     private static Task<PluginServer> ServePluginAsync(MeshNetSettings settings, ActorSystem system, IActorRef plugin, CancellationToken stop)

@@ -21,7 +21,9 @@ internal readonly record struct DescriptorBudget(int Limit)
     public int UpstreamQueries => Math.Min(4096, Limit / 16);
 
     /// <summary>Even an idle connection costs memory. Excess connections are closed without a response.</summary>
-    public int ManagementConnections => Math.Min(1000, Limit / 16);
+    public int ManagementConnections => Math.Min(1000, 3 * (Limit / 64));
+
+    public int DockerApiConnections => Math.Min(256, Limit / 64);
 
     public int GossipConnections => Limit / 8;
 

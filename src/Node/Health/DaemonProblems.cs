@@ -48,6 +48,11 @@ public static class DaemonProblems
         Help = "The management API's port is taken, its address is wrong or its certificate is bad. Containers and the CLI are unaffected, and the daemon retries.",
     };
 
+    public static readonly ProblemType DockerApiClosed = new("docker-api-not-listening", Severity.Warning, "{error}", "meshnet config")
+    {
+        Help = "Something else is at the path of the setting docker-api.socket, or it is unwritable. Proxies on this host learn of no changes. The daemon retries.",
+    };
+
     public static readonly ProblemType FewDescriptors = new(
         "file-descriptors-low",
         Severity.Warning,

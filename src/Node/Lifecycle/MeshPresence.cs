@@ -8,6 +8,7 @@ using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
+using MeshNet.Node.DockerApi;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Lifecycle;
@@ -127,6 +128,14 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     {
         IActorRef membership = Mesh().Parts.Membership;
         return new Watched(context.System.ActorOf(PropsFactory.Create(() => new MemberWatch(membership, changed))));
+    }
+
+    /// <summary>Passes every view to a callback until this host leaves its mesh, and then null.</summary>
+    /// <exception cref="ControlException">This host is in no mesh.</exception>
+    public void WatchViews(Action<MeshView?> changed)
+    {
+        IActorRef mesh = Mesh().Parts.Actors.Mesh;
+        context.System.ActorOf(PropsFactory.Create(() => new ViewWatch(mesh, changed)));
     }
 
     public Task<GossipStatus> GossipAsync(CancellationToken cancellation) =>

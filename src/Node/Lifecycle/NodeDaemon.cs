@@ -174,6 +174,9 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public IDisposable WatchMembers(Action<MembershipView?> changed) => _presence.WatchMembers(changed);
 
+    /// <inheritdoc cref="MeshPresence.WatchViews"/>
+    public void WatchViews(Action<MeshView?> changed) => _presence.WatchViews(changed);
+
     public Task<PathReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)

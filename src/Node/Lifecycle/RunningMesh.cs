@@ -48,7 +48,11 @@ public sealed record DaemonContext(
     /// <summary>The effective settings and the result of the last reload.</summary>
     public required SettingsReload Reload { get; init; }
 
-    public required ManagementPort Port { get; init; }
+    /// <summary>The management API's TCP listener.</summary>
+    public required RetriedListener Port { get; init; }
+
+    /// <summary>The socket of the mesh's Docker API; null if none is opened.</summary>
+    public RetriedListener? DockerApi { get; init; }
 
     /// <summary>The gossip port, for hosts that are not members yet.</summary>
     public SidePort SidePort { get; } = new();
@@ -222,7 +226,7 @@ public sealed class RunningMesh : IAsyncDisposable
             settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
             settings.Driver,
             settings.GatewayBridge.Bridges,
-            new DockerOptions(),
+            new DockerOptions { LabelPrefixes = settings.DockerApi.LabelPrefixes },
             _ => new CryptoRandom(),
             adapters)
         {

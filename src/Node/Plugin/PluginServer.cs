@@ -33,7 +33,7 @@ public sealed class PluginServer : IAsyncDisposable
     {
         if (options.InheritedDescriptor is null)
         {
-            SocketFile.MakeFree(options.SocketPath);
+            SocketFile.MakeFree(options.SocketPath, "plugin-socket");
         }
 
         // Bare Kestrel: a WebApplication around it would account for a third of the time until Docker's first response.

@@ -5,8 +5,9 @@ namespace MeshNet.Node.Plugin;
 /// <summary>Frees a unix socket's path: removes a stale socket file, but never one that a process is listening on.</summary>
 public static class SocketFile
 {
+    /// <param name="setting">The setting that names the path, for messages.</param>
     /// <exception cref="PluginSocketException">Another process is listening, the file is not a socket, or access is denied.</exception>
-    public static void MakeFree(string path)
+    public static void MakeFree(string path, string setting)
     {
         try
         {
@@ -20,7 +21,7 @@ public static class SocketFile
             using Socket probe = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             probe.Connect(endPoint);
             throw new PluginSocketException(
-                $"another process is listening on {path}: stop it (is another 'meshnet node' running?), or choose another plugin-socket.");
+                $"another process is listening on {path}: stop it (is another 'meshnet node' running?), or choose another {setting}.");
         }
         catch (SocketException failure) when (failure.SocketErrorCode == SocketError.ConnectionRefused && IsSocket(path))
         {
@@ -32,7 +33,7 @@ public static class SocketFile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new PluginSocketException($"the plugin socket {path} cannot be created: {failure.Message}", failure);
+            throw new PluginSocketException($"the socket {path} ({setting}) cannot be created: {failure.Message}", failure);
         }
     }
 

@@ -25,6 +25,18 @@ public sealed class SettingsTests : IDisposable
     }
 
     [Fact]
+    public void The_docker_api_follows_the_run_directory() => Assert.Equal("/run/two/docker-api/docker.sock", Load("meshnet.run-dir = /run/two").DockerApi.Socket);
+
+    [Theory]
+    [InlineData("socket = /var/run/docker.sock", "a directory of its own")]
+    [InlineData("socket = /run/meshnet/docker.sock", "a directory of its own")]
+    [InlineData("socket = /run/api/", "not of its directory")]
+    [InlineData("label-prefixes = [\"\"]", "none empty")]
+    [InlineData("label-prefixes = [\"traefik.*\"]", "with a *")]
+    public void A_docker_api_setting_that_would_expose_or_lose_something_is_refused(string setting, string message) =>
+        Assert.Contains(message, Assert.Throws<HoconException>(() => Load($"meshnet.docker-api.{setting}")).Message, StringComparison.Ordinal);
+
+    [Fact]
     public void The_file_may_refer_to_the_reference()
     {
         MeshNetSettings settings = Load("meshnet.vxlan-port = ${meshnet.management.port}");

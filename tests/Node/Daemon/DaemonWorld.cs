@@ -18,6 +18,7 @@ using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Storage;
 using MeshNet.Node.Tests.Storage;
@@ -47,14 +48,14 @@ internal sealed class DaemonWorld : IDisposable
 
     public DaemonTimes Times { get; set; } = new();
 
-    public ManagementPort Port { get; }
+    public RetriedListener Port { get; }
 
     /// <summary>The daemon has an admin system, which finds nobody.</summary>
     public bool HasAdmin { get; set; }
 
     public NodeIdentityStore Identities => new(Disk, new StartWitnessFile(_directory.Path));
 
-    public DaemonWorld() => Port = new(_system.Log, TimeSpan.FromMilliseconds(1));
+    public DaemonWorld() => Port = new("the management API", DaemonProblems.ApiClosed, _system.Log, TimeSpan.FromMilliseconds(1));
 
     /// <summary>A daemon on this host, as after a start of the process.</summary>
     public NodeDaemon Start()

@@ -13,7 +13,8 @@ public sealed class DescriptorBudgetTests
     public void All_that_others_can_open_leaves_over_a_third_of_the_limit(int limit)
     {
         DescriptorBudget budget = new(limit);
-        long taken = (2L * budget.IngressConnections) + (2L * budget.DnsConnections) + budget.UpstreamQueries + budget.ManagementConnections + budget.GossipConnections;
+        long taken = (2L * budget.IngressConnections) + (2L * budget.DnsConnections) + budget.UpstreamQueries + budget.ManagementConnections + budget.GossipConnections
+            + budget.DockerApiConnections;
         Assert.InRange(taken, 1, limit * 5L / 8);
     }
 

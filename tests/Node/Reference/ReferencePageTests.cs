@@ -16,7 +16,8 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_settings_pages_are_current()
     {
-        ReferencePage.Check("settings.md", SettingsReference.Of(section => !IsGossip(section)));
+        ReferencePage.Check("settings.md", SettingsReference.Of(section => !IsGossip(section) && section != "docker-api"));
+        ReferencePage.Check("docker-api.md", SettingsReference.Of(section => section == "docker-api"));
         ReferencePage.Check("gossip-settings.md", SettingsReference.Of(IsGossip));
     }
 

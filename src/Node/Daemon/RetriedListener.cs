@@ -1,14 +1,15 @@
 using Akka.Event;
 using MeshNet.Node.Api;
-using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Daemon;
 
 /// <summary>
-/// Opens the management API's TCP listener, with retries. A port in use, a missing address or a bad certificate must not delay containers, so it is reported as a problem
+/// Opens an API's listener, with retries. A port in use, a missing address or a bad certificate must not delay containers, so it is reported as a problem
 /// until a retry succeeds.
 /// </summary>
-public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAsyncDisposable
+/// <param name="name">The API's name in the log.</param>
+/// <param name="closed">The problem to report, which takes the error.</param>
+public sealed class RetriedListener(string name, ProblemType closed, ILoggingAdapter log, TimeSpan interval) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private Task _repeating = Task.CompletedTask;
@@ -49,7 +50,7 @@ public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAs
             await open().ConfigureAwait(false);
             if (_problem is not null)
             {
-                log.Info("the management API is listening now");
+                log.Info("{0} is listening now", name);
             }
 
             _problem = null;
@@ -57,7 +58,7 @@ public sealed class ManagementPort(ILoggingAdapter log, TimeSpan interval) : IAs
         }
         catch (ControlException failure)
         {
-            Problem problem = DaemonProblems.ApiClosed.Raise("", failure.Message);
+            Problem problem = closed.Raise("", failure.Message);
             if (_problem != problem)
             {
                 _problem = problem;

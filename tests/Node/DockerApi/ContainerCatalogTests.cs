@@ -1,0 +1,96 @@
+using MeshNet.Node.DockerApi;
+using static MeshNet.Node.Tests.DockerApi.TestMesh;
+
+namespace MeshNet.Node.Tests.DockerApi;
+
+public sealed class ContainerCatalogTests
+{
+    private readonly ContainerCatalog _catalog = new();
+
+    public ContainerCatalogTests() => _catalog.Follow(View([]));
+
+    [Fact]
+    public void A_container_is_shown_from_its_description_until_it_begins_to_stop()
+    {
+        (EndpointHealth Health, string Events)[] life =
+        [
+            (EndpointHealth.Joining, ""), (EndpointHealth.Starting, "connect,start"), (EndpointHealth.Healthy, "health_status: healthy"), (EndpointHealth.Healthy, ""),
+            (EndpointHealth.Paused, "pause,health_status: unhealthy"), (EndpointHealth.None, "unpause,health_status: healthy"), (EndpointHealth.Stopping, "die,disconnect"),
+        ];
+
+        Assert.Equal(life.Select(step => step.Events), life.Select(step => Follow(View([Endpoint('a', "web", step.Health)]))));
+        Assert.Empty(_catalog.Current!.Containers);
+        Assert.Equal("", Follow(View([])));
+    }
+
+    [Fact]
+    public void A_dead_host_s_containers_go_and_return_with_it()
+    {
+        EndpointView web = Endpoint('a', "web");
+        Follow(View([web]));
+        Assert.Equal("die,disconnect", Follow(View([web with { IsOnDeadHost = true }])));
+        Assert.Equal("connect,start", Follow(View([web])));
+    }
+
+    [Fact]
+    public void A_new_container_waits_for_all_its_networks_and_a_running_one_stays_while_it_joins_another()
+    {
+        (EndpointView front, EndpointView back) = (Endpoint('a', "web"), Endpoint('a', "web", network: 2));
+        EndpointView joining = Endpoint('a', "web", EndpointHealth.Joining, network: 2);
+
+        Assert.Equal("", Follow(View([front], joining)));
+        Assert.Equal("connect,connect,start", Follow(View([front], back)));
+        Assert.Equal("disconnect,start", Follow(View([front])));
+        Assert.Equal("", Follow(View([front], joining)));
+        Assert.Equal("connect,start", Follow(View([front], back)));
+    }
+
+    [Fact]
+    public void Labels_that_arrive_late_and_a_new_name_make_a_proxy_reload()
+    {
+        Follow(View([Endpoint('a', "web")]));
+        Assert.Equal("start", Follow(View([Endpoint('a', "web", tier: "one")])));
+        Assert.Equal("rename,start", Follow(View([Endpoint('a', "shop", tier: "one")])));
+    }
+
+    [Fact]
+    public void An_address_that_two_containers_claim_is_shown_once()
+    {
+        EndpointView old = Endpoint('a', "old");
+        Follow(View([old, Endpoint('b', "new") with { Record = Endpoint('b', "new").Record with { Address = old.Address, BlockVersion = 2 } }]));
+        Assert.Equal("new", Assert.Single(_catalog.Current!.Containers.Values).Name);
+    }
+
+    [Fact]
+    public void A_change_rebuilds_only_its_own_container()
+    {
+        MeshView view = View([Endpoint('a', "web")]);
+        Follow(view);
+        MeshContainer web = _catalog.Current!.Containers.Values.Single();
+        NetworkView front = view.Networks.Values.First();
+
+        Follow(view with { Networks = view.Networks.SetItem(front.Id, front with { Endpoints = front.Endpoints.Put(Endpoint('b', "db")) }) });
+        Assert.Same(web, _catalog.Current.Containers[web.Id]);
+        Assert.Equal("destroy,destroy,die,disconnect,die,disconnect", Follow(view with { Networks = view.Networks.Clear() }));
+    }
+
+    [Fact]
+    public void A_reader_that_falls_behind_the_ring_is_ended_and_the_others_miss_nothing()
+    {
+        CatalogFeed feed = new(TimeProvider.System);
+        feed.Follow(View([]));
+        long position = 0;
+        for (int change = 0; change <= CatalogFeed.EventsMax / 2; change++)
+        {
+            Assert.Equal(2 * change, feed.Read(0)?.Events.Length);
+            feed.Follow(View(change % 2 == 0 ? [Endpoint('a', "web")] : []));
+            EventBatch batch = feed.Read(position)!;
+            Assert.Equal(change % 2 == 0 ? ["connect", "start"] : ["die", "disconnect"], batch.Events.Select(happened => happened.Action));
+            position = batch.Position;
+        }
+
+        Assert.Null(feed.Read(0));
+    }
+
+    private string Follow(MeshView view) => string.Join(',', _catalog.Follow(view).Select(happened => happened.Action));
+}
