@@ -48,6 +48,8 @@ missing_packages() {
   done
   # A long test moves a network away from it.
   [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P etcd >/dev/null || echo etcd-server
+  # A long test follows its guide.
+  [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P caddy >/dev/null || echo caddy
   # A long test shifts the clock of a daemon with it.
   [ -z "${MESHNET_TESTS_LONG:-}" ] || compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || echo libfaketime
 }

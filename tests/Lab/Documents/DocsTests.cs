@@ -27,12 +27,13 @@ public sealed class DocsTests(DocsLab lab) : IClassFixture<DocsLab>
 
     private static readonly string Root = DockerLab.RepositoryRoot();
 
-    /// <summary>All that have blocks to run.</summary>
+    /// <summary>All that have blocks to run, and no test of their own.</summary>
     private static readonly string[] Followed =
     [
         .. Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Append(Path.Combine(Root, "README.md"))
             .Select(path => Path.GetRelativePath(Root, path))
+            .Except(DiscoveryGuideTests.Guides)
             .Where(path => DocsLab.BlocksOf(path).Any(block => block.Runs))
             .Order(StringComparer.Ordinal),
     ];

@@ -1,0 +1,137 @@
+using System.Text.Json;
+
+namespace MeshNet.Lab.Tests;
+
+/// <summary>Unchanged Traefik and Prometheus on the first host, pointed at the mesh's read-only Docker API.</summary>
+public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
+{
+    private const string Directory = "/run/meshnet/docker-api";
+
+    /// <summary>Answers with its host name, and serves on for two seconds after the stop signal.</summary>
+    private const string Serve = "hostname >/tmp/index.html; touch /tmp/well; httpd -p 80 -h /tmp; trap 'sleep 2; exit 0' TERM; sleep 100000 & wait";
+
+    private const string Scrape = """
+        scrape_configs:
+          - job_name: mesh
+            docker_sd_configs: [{host: "unix:///mesh/docker.sock", refresh_interval: 1s, filters: [{name: label, values: [prometheus.scrape]}]}]
+        """;
+
+    private static readonly string[] s_labels =
+    [
+        "--label", "traefik.enable=true", "--label", "traefik.http.routers.shop.rule=PathPrefix(`/`)", "--label", "traefik.http.services.shop.loadbalancer.server.port=80",
+        "--label", "prometheus.scrape", "--label", "password=secret", "--env", "TOKEN=secret",
+    ];
+
+    private static readonly string[] s_checked = ["--health-cmd", "test -e /tmp/well", "--health-interval", "1s", "--health-retries", "1"];
+
+    [TraefikFact]
+    public async Task Traefik_and_prometheus_see_all_hosts_and_a_rolling_restart_loses_no_request()
+    {
+        await CreateNetworkEverywhere("demo");
+        await Task.WhenAll([StartTraefik(), StartPrometheus(), .. Hosts.Select(host => Start(host, ["--network", "demo", .. s_checked]))]);
+        await Serves(1, 2, 3);
+        Assert.DoesNotContain("secret", (await Api(Node1, "inspect", "shop2")).Output, StringComparison.Ordinal);
+        (await Api(Node1, "kill", "shop2")).Complains("read-only Docker API");
+        await Scrapes(1, 2, 3);
+
+        Task<CommandResult> load = Node1.In(
+            "traefik", "sh", "-c", "for round in $(seq 2000); do [ -e /tmp/end ] && break; curl -s -m 2 -w '%{http_code}\\n' 'http://localhost/?[1-20]'; done");
+        foreach (LabHost host in Hosts)
+        {
+            _ = (await host.Docker("restart", $"shop{host.Number}")).Output;
+            await Serves(1, 2, 3);
+        }
+
+        _ = (await Node1.In("traefik", "touch", "/tmp/end")).Output;
+        string[] outcomes = [.. (await load).Lines.Where(line => !line.StartsWith("shop", StringComparison.Ordinal))];
+        Figures.Print($"discovery: {outcomes.Count(code => code != "200")} of {outcomes.Length} requests through Traefik were lost while 3 containers were restarted in turn");
+        Assert.InRange(outcomes.Length, 100, int.MaxValue);
+        Assert.Equal(["200"], outcomes.Distinct());
+
+        _ = (await Node2.In("shop2", "rm", "/tmp/well")).Output;
+        await Serves(1, 3);
+        await Scrapes(1, 3);
+    }
+
+    [TraefikFact(isLong: true)]
+    public async Task Traefik_follows_a_pause_a_dead_host_and_a_restart_of_its_own_daemon()
+    {
+        await CreateNetworkEverywhere("demo");
+        await Task.WhenAll(StartTraefik(), Start(Node1, "--network", "demo"));
+        await Serves(1);
+        await Start(Node2, "--network", "none", "--label", "meshnet.network=demo");
+        Figures.Print($"discovery: Traefik served a container of another host {Figures.Milliseconds(await Serves(1, 2))} after docker run, at most");
+
+        _ = (await Node2.Docker("pause", "shop2")).Output;
+        await Serves(1);
+        _ = (await Node2.Docker("unpause", "shop2")).Output;
+        await Serves(1, 2);
+
+        _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon, "KILL"])).Output;
+        await Start(Node3, "--network", "demo");
+        await Serves(1, 2);
+        _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
+        await Serves(1, 2, 3);
+
+        // Its container still answers, so only the API can have taken it out.
+        _ = (await Lab.Script("stop", ["3", LabHost.MeshNetDaemon, "KILL"])).Output;
+        try
+        {
+            await Serves(1, 2);
+        }
+        finally
+        {
+            _ = (await Lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+        }
+
+        await Serves(1, 2, 3);
+    }
+
+    [LongFact]
+    public async Task Large_labels_reach_other_hosts_and_one_beyond_the_limit_is_reported()
+    {
+        await CreateNetworkEverywhere("demo");
+        await Node2.RunIdle("big", "--network", "demo", "--label", $"traefik.fits={new string('x', 16_000)}", "--label", $"traefik.large={new string('y', 20_000)}");
+
+        await Eventually.Prints(
+            "the label that fits is replicated",
+            () => Api(Node1, "inspect", "-f", "{{range $key, $value := .Config.Labels}}{{$key}}:{{len $value}} {{end}}", "big"),
+            labels => labels == "meshnet.host:12 traefik.fits:16000");
+        Assert.Contains("Docker API lacks traefik.large", await Node2.Status(), StringComparison.Ordinal);
+    }
+
+    private static Task<CommandResult> Api(LabHost host, params string[] arguments) => host.Exec(["docker", "-H", $"unix://{Directory}/docker.sock", .. arguments]);
+
+    private static async Task Start(LabHost host, params string[] options) => _ = (await host.Docker(
+        ["run", "-d", "--name", $"shop{host.Number}", "--hostname", $"shop{host.Number}", .. s_labels, .. options, "lab", "sh", "-c", Serve])).Output;
+
+    private Task StartTraefik() => StartClient(
+        "traefik",
+        TraefikFactAttribute.Program!,
+        "exec /program --entrypoints.web.address=:80 --providers.docker.endpoint=unix:///mesh/docker.sock --providers.docker.exposedbydefault=false "
+            + "--providers.providersthrottleduration=100ms --global.checknewversion=false");
+
+    private Task StartPrometheus() =>
+        StartClient("prometheus", "/usr/bin/prometheus", $"echo '{Scrape}' >/tmp/conf; exec /program --config.file=/tmp/conf --storage.tsdb.path=/tmp/data");
+
+    private async Task StartClient(string name, string program, string script) => _ = (await Node1.Docker(
+        "run", "-d", "--name", name, "--network", "demo", "-v", $"{Directory}:/mesh:ro", "-v", $"{program}:/program:ro", "lab", "sh", "-c", script)).Output;
+
+    /// <summary>Waits until Traefik's round robin covers exactly the containers of these hosts.</summary>
+    private async Task<TimeSpan> Serves(params int[] hosts) => (await Eventually.Becomes(
+        $"Traefik serves the containers of hosts {string.Join(", ", hosts)}",
+        () => Node1.In("traefik", "curl", "-s", "-m", "1", "--fail-early", "http://localhost/?[1-24]"),
+        answers => answers.Ok && answers.Lines.ToHashSet().SetEquals(hosts.Select(host => $"shop{host}")),
+        TimeSpan.FromSeconds(40))).Took;
+
+    private async Task Scrapes(params int[] hosts)
+    {
+        string[] expected = await Task.WhenAll(hosts.Select(async host => $"{await Hosts[host - 1].AddressOf($"shop{host}", "demo")}:80 docker-node{host}"));
+        await Eventually.Prints(
+            $"Prometheus has the targets {string.Join(", ", expected)}",
+            () => Node1.In("prometheus", "curl", "-fs", "http://localhost:9090/api/v1/targets"),
+            json => JsonElement.Parse(json).GetProperty("data").GetProperty("activeTargets").EnumerateArray().Select(target => target.GetProperty("discoveredLabels"))
+                .Select(labels => $"{labels.GetProperty("__address__")} {labels.GetProperty("__meta_docker_container_label_meshnet_host")}").ToHashSet().SetEquals(expected),
+            TimeSpan.FromSeconds(30));
+    }
+}
