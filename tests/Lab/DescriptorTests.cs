@@ -36,6 +36,10 @@ public sealed class DescriptorTests(DockerLab lab) : LabTest(lab)
             flood.ForEach(socket => socket.Dispose());
             _ = (await Node1.Exec("sh", "-c", $"prlimit {Daemon} --nofile={limits[0]}:")).Output;
         }
+
+        // The problem outlasts the flood, and the next test expects none.
+        _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon])).Output;
+        _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
     }
 
     /// <summary>The reset of a connection above the bound may arrive before the connect has returned.</summary>

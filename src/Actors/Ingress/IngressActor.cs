@@ -12,6 +12,9 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     /// <summary>Of resyncs, and of attempts to bind a port that another program has.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long refused connections stay a problem: longer than the usual interval of a scrape.</summary>
+    private static readonly TimeSpan RefusalsLinger = TimeSpan.FromMinutes(2);
+
     private readonly IIngressKernel _kernel;
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
@@ -25,6 +28,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private MeshView? _followed;
     private bool _hasApplied;
     private ImmutableArray<PortRange>? _announced;
+    private (long Count, int Limit) _refusals;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeIngress"/>.</param>
     /// <param name="membership">Answers <see cref="GetMembershipView"/>.</param>
@@ -35,6 +39,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Receive<MembershipView>(OnMembers);
         Receive<Found>(OnFound);
         Receive<GetIngressStatus>(_ => Sender.Tell(new IngressStatus([.. Ports()])));
+        Receive<RefusalsEnded>(_ => _refusals = default);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _announced = null);
     }
@@ -76,6 +81,12 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             return;
         }
 
+        if (pass == Pass.Periodic && _kernel.TakeRefusals() is { Count: > 0 } latest)
+        {
+            _refusals = (_refusals.Count + latest.Count, latest.Limit);
+            Timers.StartSingleTimer(nameof(RefusalsEnded), new RefusalsEnded(), RefusalsLinger);
+        }
+
         _known.Follow(view);
 
         // A host that has left the mesh forwards nothing.
@@ -94,7 +105,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         ? IngressProblems.PortUnavailable.Raise(service.Place, service.Place, service.Name, fault.Message)
         : null;
 
-    protected override IEnumerable<Problem> Problems() => _services.SelectMany(ProblemsOf);
+    protected override IEnumerable<Problem> Problems() => _services.SelectMany(ProblemsOf).Concat(_refusals.Count == 0 ? [] :
+        [IngressProblems.ConnectionLimit.Raise("", _refusals.Limit.ToString(CultureInfo.InvariantCulture), _refusals.Count.ToString(CultureInfo.InvariantCulture))]);
 
     private IEnumerable<Problem> ProblemsOf(IngressService service)
     {
@@ -188,6 +200,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     private string ErrorOf(string place) => string.Join("; ", Faults.Where(fault => fault.Key == place).Select(fault => fault.Message));
 
+    private sealed record RefusalsEnded;
+
     private sealed record Found(EndpointId Endpoint, int Process, string Reason);
 }
 
@@ -203,6 +217,9 @@ public interface IIngressKernel : IBlockingAdapter
 
     /// <summary>Applies the routes and also checks for drift.</summary>
     KernelResult Reconcile(ImmutableArray<IngressRoute> routes);
+
+    /// <summary>How many connections the userspace proxy has refused since the last call, and its limit.</summary>
+    (long Count, int Limit) TakeRefusals();
 }
 
 /// <summary>The address at which this host reaches a container.</summary>

@@ -36,4 +36,14 @@ public static class IngressProblems
         MessageHasAdvice = true,
         Help = "Two services ask for the same ingress port, and only one of them gets it.",
     };
+
+    public static readonly ProblemType ConnectionLimit = new(
+        "ingress-connection-limit",
+        Severity.Warning,
+        "the ingress proxy's limit of {limit} connections was reached, and it refused {count}: have containers connect to the service by name, and other clients over IPv4",
+        "meshnet ingress ls")
+    {
+        MessageHasAdvice = true,
+        Help = "Connections that NAT cannot forward pass through the daemon, whose limit of open files bounds them. The problem ends 2 minutes after the last refusal.",
+    };
 }

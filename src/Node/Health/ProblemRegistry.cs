@@ -66,7 +66,7 @@ public static class ProblemRegistry
             FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
             FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
         ]),
-        new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict]),
+        new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit]),
         new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
         new("DNS and virtual IPs", [DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.StateUnsaved]),
         new(

@@ -51,6 +51,8 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
 
     public KernelResult Reconcile(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: false);
 
+    public (long Count, int Limit) TakeRefusals() => (ConnectionLimit.TakeRefused(), ConnectionLimit.Max);
+
     /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
     public void Dispose()
     {
@@ -86,15 +88,6 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
         }
 
         result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
-        if (!isIncremental && ConnectionLimit.TakeRefused() is > 0 and var refused)
-        {
-            string count = string.Create(CultureInfo.InvariantCulture, $"the proxy's limit of {ConnectionLimit.Max} connections was reached, and {refused} were");
-            result.Failed(
-                KernelObject.Setting,
-                "proxy",
-                $"{count} refused just now: have containers connect to the service by name, and other clients over IPv4");
-        }
-
         return result;
     }
 

@@ -15,6 +15,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     private readonly List<ImmutableArray<IngressRoute>> _applied = [];
     private readonly List<string> _edits = [];
     private KernelFault? _fault;
+    private long _refused;
     private readonly TaskCompletionSource<int> _process = new();
     private IngressLocation _place = new(0x0A090001);
     private MeshView _view = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
@@ -90,6 +91,23 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Advance(TimeSpan.FromSeconds(6));
         Assert.Equal((1, "restored table"), Repairs("ingress"));
     }
+
+    [Fact]
+    public void Refused_connections_are_a_problem_for_long_enough_to_be_scraped()
+    {
+        Serve();
+        foreach (int refused in new[] { 3, 4 })
+        {
+            _refused = refused;
+            Advance(TimeSpan.FromSeconds(100));
+        }
+
+        Assert.Contains("limit of 128 connections was reached, and it refused 7", Assert.Single(Problems), StringComparison.Ordinal);
+        Advance(TimeSpan.FromSeconds(30));
+        Assert.Empty(Problems);
+    }
+
+    public (long Count, int Limit) TakeRefusals() => (Interlocked.Exchange(ref _refused, 0), 128);
 
     public IngressLocation Locate(int processId)
     {

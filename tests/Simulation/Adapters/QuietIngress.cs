@@ -11,4 +11,6 @@ internal sealed class QuietIngress : IIngressKernel
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => new();
 
     public KernelResult Reconcile(ImmutableArray<IngressRoute> routes) => new();
+
+    public (long Count, int Limit) TakeRefusals() => default;
 }
