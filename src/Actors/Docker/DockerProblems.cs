@@ -38,7 +38,7 @@ public static class DockerProblems
         "network-not-removed", Severity.Warning, "network {network} was deleted but still exists in Docker on this host: {error}", "docker network inspect {id}")
     {
         Delay = TimeSpan.FromSeconds(5),
-        Help = "Remove its local containers.",
+        Help = "Remove its local containers. If it has none, dockerd has miscounted its endpoints (moby#42119): restart dockerd.",
     };
 
     public static readonly ProblemType NetworkNotEvicted = new(

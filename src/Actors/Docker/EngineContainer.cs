@@ -20,6 +20,9 @@ public sealed record EngineContainer(
     /// <summary>Its process has ended, and the engine is about to start it again.</summary>
     public bool Restarting { get; init; }
 
+    /// <summary>It has never run, or is being removed, so no restart policy applies to it.</summary>
+    public bool IsNewOrRemoved { get; init; }
+
     /// <summary>Its configured networks, whether it runs or not.</summary>
     public ImmutableArray<EngineReference> References { get; init; } = [];
 }

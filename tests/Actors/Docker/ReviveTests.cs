@@ -50,6 +50,17 @@ public sealed class ReviveTests : EngineTestKit
         Assert.Contains("start c", Engine.Calls);
     }
 
+    /// <summary>Docker holds its lock meanwhile, so an inspection would time out and be reported.</summary>
+    [Fact]
+    public void One_that_is_starting_for_the_first_time_or_is_being_removed_is_not_inspected()
+    {
+        Stopped("always", "demo", "");
+        Engine.Containers[0] = Engine.Containers[0] with { IsNewOrRemoved = true };
+        Start();
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.DoesNotContain("inspect c", Engine.Calls);
+    }
+
     [Fact]
     public void One_that_docker_does_not_restart_is_looked_at_once()
     {

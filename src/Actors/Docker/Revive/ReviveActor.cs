@@ -58,7 +58,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         ImmutableSortedSet<string> shared = listing.Containers.Where(IsInMesh)
             .SelectMany(container => new[] { $"container:{container.Id}", $"container:{container.Name}" }).ToImmutableSortedSet(StringComparer.Ordinal);
         ImmutableSortedSet<string> ended = listing.Containers
-            .Where(container => !container.Running && (IsInMesh(container) || shared.Contains(container.NetworkMode)))
+            .Where(container => container is { Running: false, IsNewOrRemoved: false } && (IsInMesh(container) || shared.Contains(container.NetworkMode)))
             .Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal);
         _leftStopped.IntersectWith(ended);
         foreach (string id in _failures.Keys.Where(id => !ended.Contains(id)).ToArray())
