@@ -1,4 +1,5 @@
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Health;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Node.Doctor;
@@ -29,7 +30,7 @@ public static class HostChecks
 
     public static Diagnosis Subnets(SubnetFacts facts) => new(
         "subnets",
-        $"{facts.Overlays.DistinctBy(overlay => overlay.Name).Count()} networks, {facts.Others.Length} other uses of addresses",
+        $"networks: {facts.Overlays.DistinctBy(overlay => overlay.Name).Count()}, other uses of addresses: {facts.Others.Length}",
         [
             .. from overlay in facts.Overlays
                from other in facts.Others
@@ -51,7 +52,7 @@ public static class HostChecks
         ];
         return new(
             "left over",
-            $"{facts.Namespaces.Length} overlays and {facts.Links.Length} links, all in use",
+            $"all in use (overlays: {facts.Namespaces.Length}, links: {facts.Links.Length})",
             left.IsEmpty
                 ? []
                 :
@@ -69,7 +70,11 @@ public static class HostChecks
     public static Diagnosis Status(string state, ImmutableArray<ProblemDetail> problems, ImmutableArray<Finding> checks) => new(
         "daemon", state, [.. problems.Where(problem => problem.Code.Length == 0 || checks.All(finding => finding.Code != problem.Code)).Select(Of)]);
 
-    private static Finding Of(ProblemDetail problem) => problem.Remedy.Length > 0
+    /// <summary>The doctor does not prescribe itself.</summary>
+    private static Finding Of(ProblemDetail problem) => problem.Remedy is not ("" or "meshnet doctor")
         ? Finding.Fix(problem.Message, problem.Remedy) with { Code = problem.Code }
-        : new(problem.Text, "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there") { Code = problem.Code };
+        : new(problem.Remedy.Length > 0 ? problem.Message : problem.Text, Help(problem.Code)) { Code = problem.Code };
+
+    private static string Help(string code) => ProblemRegistry.Types.FirstOrDefault(type => type.Code == code)?.Help
+        ?? "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there";
 }

@@ -88,22 +88,22 @@ public static class PathCheck
 
         if (!paths.VxlanIn)
         {
-            yield return Lost(
+            Finding lost = Lost(
                 $"UDP {ports.Vxlan} from {peer.Name}, which carries the containers' packets,",
                 "here",
                 $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT",
-                isHere: true) with
-            { Code = DataPathProblems.VxlanBlocked.Code };
+                isHere: true);
+            yield return lost with { Code = DataPathProblems.VxlanBlocked.Code };
         }
 
         if (paths.VxlanOut == false)
         {
-            yield return Lost(
+            Finding lost = Lost(
                 $"UDP {ports.Vxlan} from this host, which carries the containers' packets,",
                 $"at {peer.Name}",
                 $"iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT",
-                isHere: false) with
-            { Code = DataPathProblems.VxlanBlocked.Code };
+                isHere: false);
+            yield return lost with { Code = DataPathProblems.VxlanBlocked.Code };
         }
     }
 

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Membership;
+
 namespace MeshNet.Protocol.Events;
 
 /// <summary>The events between two membership views of one node. Suspicions raise none: most end within a second.</summary>
@@ -11,7 +13,7 @@ public static class MemberEvents
         {
             if (Change(before.Members.GetValueOrDefault(member.Id), member) is var (kind, what))
             {
-                yield return new(kind, member.Name, $"{member.Name} ({member.Address}) {what}");
+                yield return new(kind, member.Name, $"{member.Name} ({member.Address}) {what}") { Code = kind == EventKind.MemberLost ? MemberProblems.Unreachable.Code : null };
             }
         }
     }

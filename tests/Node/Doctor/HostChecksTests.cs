@@ -84,7 +84,7 @@ public sealed class HostChecksTests
     public void A_network_with_several_subnets_is_one_network()
     {
         Diagnosis diagnosis = HostChecks.Subnets(new([("demo", Parse("10.1.0.0/16")), ("demo", Parse("10.2.0.0/16")), ("other", Parse("10.3.0.0/16"))], []));
-        Assert.StartsWith("2 networks, ", diagnosis.Seen, StringComparison.Ordinal);
+        Assert.StartsWith("networks: 2, ", diagnosis.Seen, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class HostChecksTests
     {
         Assert.Equal("", Only(HostChecks.Status("ready", [ProblemDetail.OfText("container a: run 'docker rm a'")], [])).Command);
         Finding finding = Only(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", "node2", "192.0.2.2"))], []));
-        Assert.Equal(("host-unreachable", "meshnet doctor", "meshnet doctor"), (finding.Code, finding.Repair, finding.Command));
+        Assert.Equal(("host-unreachable", MemberProblems.Unreachable.Help, ""), (finding.Code, finding.Repair, finding.Command));
     }
 
     [Fact]
