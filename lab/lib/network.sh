@@ -17,7 +17,7 @@ has_ipv4() { [ "$underlay" != ipv6 ]; }
 has_ipv6() { [ "$underlay" != ipv4 ]; }
 
 make_switch() {
-  ip netns add "$switch"
+  flock /run/lock ip netns add "$switch"
   ip netns exec "$switch" sysctl -q -w net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
   # No snooping: the switch must not drop neighbour discovery before it has learnt who listens.
   ip -n "$switch" link add "${prefix}br" up mtu "$mtu" type bridge stp_state 0 forward_delay 0 mcast_snooping 0

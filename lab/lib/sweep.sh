@@ -18,7 +18,8 @@ sweep() {
 
 # `ip netns` mounts /run/netns over itself on first use. The last one out takes that away too.
 release_netns_directory() {
-  if mountpoint -q /run/netns && [ -z "$(ls -A /run/netns)" ]; then umount /run/netns && rmdir /run/netns; fi
+  # Other labs come and go meanwhile: make_switch takes the same lock.
+  flock /run/lock sh -c 'if mountpoint -q /run/netns && [ -z "$(ls -A /run/netns)" ]; then umount /run/netns && rmdir /run/netns; fi'
 }
 
 remove_directory() {
