@@ -162,20 +162,30 @@ public sealed class DockerLab : IAsyncLifetime
     }
 
     /// <summary>
-    /// No promise is tried here: engines that have just removed hundreds of containers take their time. One that still counts an endpoint that is
-    /// gone refuses until it is restarted. That must fail this test, but not all that follow.
+    /// No promise is tried here: engines that have just removed hundreds of containers take their time. Containers that start and stop at once can make
+    /// dockerd count an endpoint that it does not have (moby#42119), and it then keeps the network until it restarts.
     /// </summary>
     private async Task LoseNetworks(LabHost host)
     {
-        try
+        TimeSpan timeout = TimeSpan.FromMinutes(1);
+        (_, bool hasMiscounted) = (await Eventually.Becomes($"no network of meshnet's on {host.Name}", Look, seen => seen.Networks == "" || seen.HasMiscounted, timeout)).Value;
+        if (hasMiscounted)
         {
-            await Eventually.Becomes($"no network of meshnet's on {host.Name}", host.Networks, networks => networks.Length == 0, TimeSpan.FromMinutes(1));
-        }
-        catch (Xunit.Sdk.XunitException)
-        {
+            Figures.Print($"dockerd on {host.Name} miscounted its endpoints and was restarted");
             _ = (await Script("stop", [$"{host.Number}", "dockerd"])).Output;
             _ = (await Script("start", [$"{host.Number}", "dockerd"])).Output;
-            throw;
+            await Task.WhenAll((await host.Networks()).Select(network => host.Docker("network", "rm", network)));
+            await Eventually.Becomes($"no network of meshnet's on {host.Name}", host.Networks, networks => networks.Length == 0, timeout);
+        }
+
+        async Task<(string Networks, bool HasMiscounted)> Look()
+        {
+            string[] networks = await host.Networks();
+            bool isUnused = networks.Length > 0 && await host.Docker("network", "inspect", "--format", "{{len .Containers}}", networks[0]) is { Ok: true, Output: "0" };
+
+            // "remote:" would be MeshNet's own refusal.
+            return (string.Join(' ', networks), isUnused && (await host.Docker("network", "rm", networks[0])).Stderr is var refusal
+                && refusal.Contains("has active endpoints", StringComparison.Ordinal) && !refusal.Contains("remote:", StringComparison.Ordinal));
         }
     }
 

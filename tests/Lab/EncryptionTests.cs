@@ -68,6 +68,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
         }
 
         await Eventually.Prints("a container starts", () => Node3.Docker("run", "--rm", "--network", "secret", "lab", "true"), _ => true, Timeout);
+        await Eventually.Prints("the host creates encrypted networks again", () => Node3.CreateNetwork("other", "-o", "encrypted"), _ => true, Timeout);
     }
 
     [Fact]

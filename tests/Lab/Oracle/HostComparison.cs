@@ -159,6 +159,7 @@ public static class HostComparison
     private static IEnumerable<string> OwnObjects(HostState state, List<MeshNetwork> used)
     {
         HashSet<string> insides = state.Mesh.Networks.Where(network => network.Internal).Select(network => network.Name).ToHashSet();
+        IEnumerable<string> ours = state.Links.Select(link => link.Name).Where(name => name.StartsWith("mn", StringComparison.Ordinal));
         List<string> leases =
         [
             .. from container in state.Containers
@@ -171,9 +172,11 @@ public static class HostComparison
                where state.HasOwnGateway
                from endpoint in state.Mesh.Endpoints
                where endpoint.Container == container.Id && container.Networks.ContainsKey(endpoint.Network) && !insides.Contains(endpoint.Network)
+
+               // A container that already has a bridge's default route needs no link of ours.
+               where !container.IsOnBridge || ours.Contains($"mng{endpoint.Id[..9]}")
                select $"mng{endpoint.Id[..9]}",
         ];
-        IEnumerable<string> ours = state.Links.Select(link => link.Name).Where(name => name.StartsWith("mn", StringComparison.Ordinal));
         bool lingers = ours.Contains(Gateway) && state.Tables.Contains(GatewayTable);
         string[] bridge = leases.Count > 0 || lingers ? [Gateway] : [];
         string[] tables = [.. bridge.Length > 0 ? [GatewayTable, "bridge meshnet_gwbridge"] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];

@@ -102,5 +102,6 @@ internal static class HostReader
             .Where(network => ours.Contains(network.Name))
             .ToDictionary(network => network.Name, network => Json.Text(network.Value, "IPAddress")),
         Json.Text(row.GetProperty("Labels"), "meshnet.network").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
-        Json.Text(row.GetProperty("HostConfig"), "NetworkMode") == "none" || Json.Text(row.GetProperty("Labels"), "meshnet.publish").Length > 0);
+        Json.Text(row.GetProperty("HostConfig"), "NetworkMode") == "none" || Json.Text(row.GetProperty("Labels"), "meshnet.publish").Length > 0,
+        row.GetProperty("NetworkSettings").GetProperty("Networks").EnumerateObject().Any(network => network.Name is not ("none" or "bridge") && !ours.Contains(network.Name)));
 }

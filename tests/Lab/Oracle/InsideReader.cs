@@ -31,7 +31,7 @@ internal static class InsideReader
         int step = (all.Count + ContainersMax - 1) / ContainersMax;
         List<MeshEndpoint> locals = all.Where((_, index) => index % step == 0).ToList();
 
-        string names = string.Join(' ', mesh.Endpoints.SelectMany(endpoint => endpoint.Addresses.Select(address => $"{mesh.ClearName(endpoint)} {TypeOf(address)}")).Distinct());
+        string names = string.Join(' ', mesh.Endpoints.SelectMany(endpoint => endpoint.Addresses.Select(address => $"{NameOf(state, endpoint)} {TypeOf(address)}")).Distinct());
         List<string> arguments = [];
         foreach (string container in locals.Select(local => local.Container).Distinct())
         {
@@ -45,7 +45,7 @@ internal static class InsideReader
             .ToDictionary(section => section[0].Trim(), section => section.ElementAtOrDefault(1) ?? "");
         return
         [
-            .. locals.SelectMany(local => Inside(mesh, local, containers[local.Container])
+            .. locals.SelectMany(local => Inside(state, local, containers[local.Container])
                 .Select(text => $"{state.Host}, container {local.Name}: {text}")),
         ];
     }
@@ -56,8 +56,9 @@ internal static class InsideReader
             ? JsonDocument.Parse(json).RootElement.GetProperty("State").GetProperty("Pid").ToString()
             : "0";
 
-    private static IEnumerable<string> Inside(MeshState mesh, MeshEndpoint local, string text)
+    private static IEnumerable<string> Inside(HostState state, MeshEndpoint local, string text)
     {
+        MeshState mesh = state.Mesh;
         if (text.Split("\n@@") is not [var links, var routes, var routes6, var tables, var answers])
         {
             return [$"cannot be looked into: {text}"];
@@ -67,7 +68,7 @@ internal static class InsideReader
         IEnumerable<string> addresses = Json.Rows(links).SelectMany(link => link.GetProperty("addr_info").EnumerateArray()
             .Select(address => $"{Json.Text(address, "local")} at {Json.Text(link, "address")}"));
         IEnumerable<string> peers = mesh.Endpoints.Where(endpoint => endpoint.Network == local.Network)
-            .SelectMany(endpoint => endpoint.Addresses.Select(address => $"{mesh.ClearName(endpoint)} is {address}"));
+            .SelectMany(endpoint => endpoint.Addresses.Select(address => $"{NameOf(state, endpoint)} is {address}"));
         string[] subnets = [.. new[] { network.Subnet, network.IPv6Subnet }.Where(subnet => subnet.Length > 0)];
         IEnumerable<string> destinations = Json.Rows(routes).Concat(Json.Rows(routes6)).Select(row => Json.Text(row, "dst"));
         return
@@ -79,6 +80,10 @@ internal static class InsideReader
             .. peers.Except(Answers(answers)).Select(peer => $"the name server does not say that {peer}"),
         ];
     }
+
+    /// <summary>The bare name of a container that is on a local bridge too may resolve to its address there, as it would with two bridges.</summary>
+    private static string NameOf(HostState state, MeshEndpoint endpoint) =>
+        state.Containers.Any(container => container.Id == endpoint.Container && container.IsOnBridge) ? $"{endpoint.Name}.{endpoint.Network}" : state.Mesh.ClearName(endpoint);
 
     private static string TypeOf(string address) => address.Contains(':', StringComparison.Ordinal) ? "AAAA" : "A";
 

@@ -30,9 +30,6 @@ public sealed record KernelLink(string Name, string Master, bool IsUp, int Mtu, 
 /// <param name="Closed">The links of containers that do not let in everything, `nft list set`.</param>
 public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Neighbours, string[] Routes, string[] Direct, string[] Closed)
 {
-    /// <summary>With <c>egress.gateway = meshnet</c>, containers of the plugin use our bridge too.</summary>
-    public bool HasOwnGateway { get; init; }
-
     /// <summary>Null where the kernel has no tcx.</summary>
     public FastPathState? FastPath { get; init; }
 
@@ -55,8 +52,9 @@ public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Ne
 /// <param name="Networks">The networks of driver meshnet that Docker has put it on: name and address.</param>
 /// <param name="Labels">The networks that its label asks for.</param>
 /// <param name="UsesGateway">It has no network of Docker's, or a label that publishes ports.</param>
+/// <param name="IsOnBridge">It is also on a network of another driver, which may give it its default route and resolves its names too.</param>
 public sealed record RunningContainer(
-    string Id, string Name, IReadOnlyDictionary<string, string> Networks, string[] Labels, bool UsesGateway);
+    string Id, string Name, IReadOnlyDictionary<string, string> Networks, string[] Labels, bool UsesGateway, bool IsOnBridge);
 
 /// <summary>One host: what its kernel, its engine and its replica say.</summary>
 /// <param name="Tables">The nftables tables of the host's own namespace: family and name.</param>

@@ -80,8 +80,10 @@ public sealed class AdminSystemTests : IAsyncLifetime
         await AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status"));
         _hosts.Remove(asked);
         await asked.DisposeAsync();
-        await Assert.ThrowsAsync<ActorNotFoundException>(
-            () => asking.Admin.AskAsync(Second, HostQuestion.Get("/meshnet/status"), TimeSpan.FromMilliseconds(100), default));
+        Exception? silence = await Record.ExceptionAsync(() => asking.Admin.AskAsync(Second, HostQuestion.Get("/meshnet/status"), TimeSpan.FromMilliseconds(100), default));
+
+        // Which one depends on whether the stream's end has been noticed yet.
+        Assert.True(silence is ActorNotFoundException or AskTimeoutException, $"{silence}");
 
         await StartAsync(Second);
 
