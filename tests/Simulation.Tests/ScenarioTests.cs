@@ -1,4 +1,5 @@
 using MeshNet.Simulation.Scenarios;
+using MeshNet.Testing;
 
 namespace MeshNet.Simulation.Tests;
 
@@ -21,6 +22,7 @@ public sealed class ScenarioTests
     {
         "converge" => 66,
         "many-endpoints" => 4,
+        "newcomer" => Math.Max(scenario.Least, Effort.Of(scenario.Nodes)),
         "join-storm" => 30,
         _ => scenario.Nodes,
     };

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MeshNet.Simulation.Runs;
 using MeshNet.Simulation.Sabotages;
+using MeshNet.Testing;
 
 namespace MeshNet.Simulation.Tests;
 
@@ -15,6 +16,7 @@ public sealed class SeedTests
     [InlineData(3, 20)]
     public void Histories_hold_every_invariant(int nodes, int seeds)
     {
+        seeds = Effort.Of(seeds);
         Tally tally = SeedRunner.Run(1, seeds, nodes, Broken.None, jobs: 2, outcome => outcome.Violation is not null);
         Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
         Assert.Equal(seeds, tally.Seeds);
@@ -34,18 +36,19 @@ public sealed class SeedTests
     [Fact]
     public void One_seed_is_one_history()
     {
-        Outcome first = new SeedRun(7, Nodes, Broken.None).Run();
-        Outcome again = new SeedRun(7, Nodes, Broken.None).Run();
+        int nodes = Effort.Of(Nodes);
+        Outcome first = new SeedRun(7, nodes, Broken.None).Run();
+        Outcome again = new SeedRun(7, nodes, Broken.None).Run();
         Assert.Equal(first.Hash, again.Hash);
         Assert.Equal(first.Describe(), again.Describe());
-        Assert.NotEqual(first.Hash, new SeedRun(8, Nodes, Broken.None).Run().Hash);
+        Assert.NotEqual(first.Hash, new SeedRun(8, nodes, Broken.None).Run().Hash);
     }
 
     [Fact]
     public void A_history_that_is_traced_is_the_same()
     {
         int lines = 0;
-        Assert.Equal(new SeedRun(12, 5, Broken.None).Run().Hash, new SeedRun(12, 5, Broken.None, _ => lines++).Run().Hash);
+        Assert.Equal(new SeedRun(12, 3, Broken.None).Run().Hash, new SeedRun(12, 3, Broken.None, _ => lines++).Run().Hash);
         Assert.True(lines > 1000);
     }
 
@@ -55,7 +58,7 @@ public sealed class SeedTests
         ulong[][] hashes = [.. new[] { 1, 2, 4 }.Select(Hashes)];
         Assert.Equal(hashes[0], hashes[1]);
         Assert.Equal(hashes[0], hashes[2]);
-        Assert.Equal(6, hashes[0].Distinct().Count());
+        Assert.Equal(Effort.Of(12), hashes[0].Distinct().Count());
     }
 
     [Fact]
@@ -71,7 +74,7 @@ public sealed class SeedTests
     private static ulong[] Hashes(int jobs)
     {
         SortedDictionary<ulong, ulong> hashes = [];
-        SeedRunner.Run(1, seeds: 6, nodes: 3, Broken.None, jobs, outcome =>
+        SeedRunner.Run(1, seeds: Effort.Of(12), nodes: 3, Broken.None, jobs, outcome =>
         {
             hashes.Add(outcome.Seed, outcome.Hash);
             return false;

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.AdminCluster;
+using MeshNet.Testing;
 using Xunit.Abstractions;
 
 namespace MeshNet.Protocol.Tests.AdminCluster;
@@ -10,18 +11,19 @@ public sealed class AdminSupervisorTests(ITestOutputHelper output)
     [Fact]
     public void Every_history_ends_in_one_clean_cluster_of_all_live_hosts()
     {
-        (TimeSpan? Took, string Log)[] histories = new (TimeSpan?, string)[Seeds];
-        Parallel.For(0, Seeds, index => histories[index] = AdminSupervisorHistory.Play((ulong)index));
+        int seeds = Effort.Of(Seeds);
+        (TimeSpan? Took, string Log)[] histories = new (TimeSpan?, string)[seeds];
+        Parallel.For(0, seeds, index => histories[index] = AdminSupervisorHistory.Play((ulong)index));
 
         string[] failed = [.. histories.Select((history, seed) => (history, seed))
             .Where(one => one.history.Took is null)
             .Select(one => $"seed {one.seed}:\n{one.history.Log}")];
-        Assert.True(failed.Length == 0, $"{failed.Length} of {Seeds} do not, such as {failed.MinBy(one => one.Length)}");
+        Assert.True(failed.Length == 0, $"{failed.Length} of {seeds} do not, such as {failed.MinBy(one => one.Length)}");
 
         double[] seconds = [.. histories.Select(history => history.Took!.Value.TotalSeconds).Order()];
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"after membership agreed: half within {seconds[Seeds / 2]:0.0} s, 99 % within {seconds[Seeds * 99 / 100]:0.0} s, all within {seconds[^1]:0.0} s"));
+            $"after membership agreed: half within {seconds[seeds / 2]:0.0} s, 99 % within {seconds[seeds * 99 / 100]:0.0} s, all within {seconds[^1]:0.0} s"));
     }
 
     [Theory]

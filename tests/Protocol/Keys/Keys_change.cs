@@ -1,6 +1,7 @@
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Replication;
 using MeshNet.Protocol.Tests.Mesh;
+using MeshNet.Testing;
 
 namespace MeshNet.Protocol.Tests.Keys;
 
@@ -225,7 +226,7 @@ public sealed class Keys_change
     [Fact]
     public void Whatever_happens_meanwhile_all_use_one_key_in_the_end()
     {
-        for (ulong seed = 1; seed <= 40; seed++)
+        for (ulong seed = 1; seed <= (ulong)Effort.Of(40); seed++)
         {
             SplitMix64 random = new(seed);
             StateMachineCluster cluster = new(2 + random.Next(4));

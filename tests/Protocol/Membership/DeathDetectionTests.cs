@@ -1,3 +1,4 @@
+using MeshNet.Testing;
 using Xunit.Abstractions;
 
 namespace MeshNet.Protocol.Tests.Membership;
@@ -9,7 +10,7 @@ public sealed class DeathDetectionTests(ITestOutputHelper output)
     {
         List<TimeSpan> first = [];
         List<TimeSpan> last = [];
-        for (ulong seed = 1; seed <= 12; seed++)
+        for (ulong seed = 1; seed <= (ulong)Effort.Of(12); seed++)
         {
             SwimCluster cluster = SwimCluster.Formed(seed, 100);
             SplitMix64 chance = new(seed);
@@ -36,7 +37,7 @@ public sealed class DeathDetectionTests(ITestOutputHelper output)
     [InlineData(64)]
     public void A_dead_host_of_a_smaller_cluster_is_known_to_all_within_6_seconds(int nodes)
     {
-        for (ulong seed = 1; seed <= 10; seed++)
+        for (ulong seed = 1; seed <= (ulong)Effort.Of(10); seed++)
         {
             SwimCluster cluster = SwimCluster.Formed(seed, nodes);
             cluster.Nodes[0].Crash();

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Membership;
+using MeshNet.Testing;
 using Xunit.Abstractions;
 
 namespace MeshNet.Protocol.Tests.Membership;
@@ -17,13 +18,15 @@ public sealed class FalseAlarmTests(ITestOutputHelper output)
         ForgivesOwnStalls = false,
     };
 
+    private static int Seeds => Effort.Of(2);
+
     [Theory]
     [InlineData(0.10)]
     [InlineData(0.20)]
     public void Loss_alone_kills_nobody(double loss)
     {
         (int deaths, double bytes) = Run(SwimOptions.Default, loss, slow: 0);
-        output.WriteLine($"loss {loss:P0}, 50 nodes, 60 s, 2 seeds: {deaths} false deaths, {bytes:0} B/s of messages from each node");
+        output.WriteLine($"loss {loss:P0}, 50 nodes, 60 s, {Seeds} seeds: {deaths} false deaths, {bytes:0} B/s of messages from each node");
         Assert.Equal(0, deaths);
     }
 
@@ -32,7 +35,7 @@ public sealed class FalseAlarmTests(ITestOutputHelper output)
     {
         (int with, _) = Run(SwimOptions.Default, loss: 0.1, slow: 5);
         (int without, _) = Run(WithoutLifeguard, loss: 0.1, slow: 5);
-        output.WriteLine($"10 % loss and 5 of 50 nodes slow, 60 s, 2 seeds: {with} false deaths with Lifeguard, {without} without");
+        output.WriteLine($"10 % loss and 5 of 50 nodes slow, 60 s, {Seeds} seeds: {with} false deaths with Lifeguard, {without} without");
         Assert.True(without > 0, "the network is too good to tell the two apart");
         Assert.True(with * 5 <= without, $"{with} with Lifeguard, {without} without");
     }
@@ -44,7 +47,7 @@ public sealed class FalseAlarmTests(ITestOutputHelper output)
         const int seconds = 60;
         int deaths = 0;
         double bytes = 0;
-        for (ulong seed = 1; seed <= 2; seed++)
+        for (ulong seed = 1; seed <= (ulong)Seeds; seed++)
         {
             SwimCluster cluster = SwimCluster.Formed(seed, nodes, options);
             long before = cluster.Nodes.Sum(node => node.BytesSent);
@@ -58,7 +61,7 @@ public sealed class FalseAlarmTests(ITestOutputHelper output)
             cluster.RunFor(TimeSpan.FromSeconds(seconds));
             SortedSet<NodeId> healthy = [.. cluster.Nodes.Skip(slow).Select(node => node.Id)];
             deaths += cluster.Nodes.Sum(node => node.Deaths.Count(death => healthy.Contains(death.Id)));
-            bytes += (cluster.Nodes.Sum(node => node.BytesSent) - before) / (double)nodes / seconds / 2;
+            bytes += (cluster.Nodes.Sum(node => node.BytesSent) - before) / (double)nodes / seconds / Seeds;
         }
 
         return (deaths, bytes);

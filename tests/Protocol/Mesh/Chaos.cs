@@ -1,3 +1,5 @@
+using MeshNet.Testing;
+
 namespace MeshNet.Protocol.Tests.Mesh;
 
 /// <summary>Random containers, crashes and cuts over a network that loses, doubles and reorders.</summary>
@@ -6,7 +8,7 @@ public sealed class Chaos
     private const int Nodes = 5;
     private const int Steps = 300;
 
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 40).Select(seed => (ulong)seed)];
+    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Effort.Of(40)).Select(seed => (ulong)seed)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

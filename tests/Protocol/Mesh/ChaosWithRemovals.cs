@@ -1,3 +1,5 @@
+using MeshNet.Testing;
+
 namespace MeshNet.Protocol.Tests.Mesh;
 
 /// <summary>Containers, crashes, cuts, joins and removals, even of live hosts, over a bad network. Nobody lies about who is off.</summary>
@@ -12,7 +14,7 @@ public sealed class ChaosWithRemovals
     private readonly SortedSet<int> _off = [];
     private readonly SortedSet<int> _targets = [];
 
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 40).Select(seed => (ulong)seed)];
+    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Effort.Of(40)).Select(seed => (ulong)seed)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
