@@ -4,7 +4,6 @@ version: "2.4"
 services:
   node:
     image: nginx
-    container_name: node-${HOST}
     networks: [both]
 
 networks:

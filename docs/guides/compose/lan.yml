@@ -4,7 +4,6 @@ version: "2.4"
 services:
   printer:
     image: nginx
-    container_name: printer-${HOST}
     networks: [lan]
 
 networks:

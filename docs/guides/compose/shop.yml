@@ -4,12 +4,7 @@ version: "2.4"
 services:
   web:
     image: nginx
-    # A name is taken once in the whole mesh, so each host's container needs its own.
-    container_name: web-${HOST}
-    networks:
-      shop:
-        # All of them together: a client finds those that are well.
-        aliases: [web]
+    networks: [shop]
     labels:
       # Every host of the mesh answers on port 8000, whether it has such a container or not.
       meshnet.ingress: "8000:80/tcp"

@@ -5,8 +5,9 @@ namespace MeshNet.Actors.Dns;
 /// <summary>The DNS tables of this host's networks in the latest view. An unchanged network keeps its table.</summary>
 internal sealed class NameTables
 {
-    private readonly SortedDictionary<NetworkId, (NetworkView View, NetworkNames Names)> _networks = [];
+    private readonly SortedDictionary<NetworkId, (NetworkView View, HostLabels Hosts, NetworkNames Names)> _networks = [];
     private MeshView? _view;
+    private HostLabels _hosts = HostLabels.None;
 
     /// <summary>False until the first view.</summary>
     public bool AreKnown => _view is not null;
@@ -23,6 +24,12 @@ internal sealed class NameTables
 
         MeshView? last = _view;
         _view = view;
+        if (!ReferenceEquals(last?.Nodes, view.Nodes))
+        {
+            _hosts = HostLabels.Of(view);
+            changed.UnionWith(_networks.Keys);
+        }
+
         foreach (NetworkId network in view.Networks.KeysChangedSince(last?.Networks, HaveSameNames))
         {
             changed.Add(network);
@@ -50,16 +57,17 @@ internal sealed class NameTables
             sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty);
     }
 
-    private NetworkNames? Names(NetworkId network)
+    /// <summary>Null for a network that the view does not hold.</summary>
+    public NetworkNames? Names(NetworkId network)
     {
         if (_view?.Networks.GetValueOrDefault(network) is not { } view)
         {
             return null;
         }
 
-        if (!_networks.TryGetValue(network, out (NetworkView View, NetworkNames Names) known) || !HaveSameNames(known.View, view))
+        if (!_networks.TryGetValue(network, out (NetworkView View, HostLabels Hosts, NetworkNames Names) known) || !HaveSameNames(known.View, view) || known.Hosts != _hosts)
         {
-            _networks[network] = known = (view, new(view, known.Names));
+            _networks[network] = known = (view, _hosts, new(view, known.Names, _hosts));
         }
 
         return known.Names;

@@ -20,6 +20,9 @@ internal sealed class LocalPorts
     /// <summary>The local endpoints whose address and MAC are known.</summary>
     public ImmutableArray<OverlayLink> Links { get; private set; } = [];
 
+    /// <inheritdoc cref="OverlayPlan.Host"/>
+    public OverlayLink? Host { get; private set; }
+
     /// <param name="locals">The endpoints whose veths belong on this host.</param>
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
     public void Follow(NetworkView network, ImmutableSortedSet<EndpointId> locals, ImmutableSortedDictionary<EndpointId, OverlayLink> claimed)
@@ -50,6 +53,7 @@ internal sealed class LocalPorts
                where link is not null
                select link with { AllowEntries = policy.Of(endpoint) },
         ];
+        Host = known.FirstOrDefault(endpoint => endpoint.IsHost) is { } host ? Links.First(link => link.Endpoint == host.Id) : null;
     }
 
     private bool Concerns(ItemChange<EndpointId, EndpointView> change) =>

@@ -1,3 +1,5 @@
+using MeshNet.Actors.Expose;
+
 namespace MeshNet.Actors.Driver;
 
 /// <summary>Reconciles one overlay on this host with the replica, and makes its containers' veths. Level-triggered: every plan comes from the newest view.</summary>
@@ -67,6 +69,11 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         if (Applied is null)
         {
             Log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", _network.ToShortString(), desired.Remotes.Count);
+        }
+
+        if (desired.Host is not null && result.Count > 0)
+        {
+            Context.System.EventStream.Publish(new HostLinksChanged());
         }
 
         LogChange(desired, OverlayChange.Between(Applied ?? desired, desired));
@@ -185,8 +192,9 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         _hasPorts = _state.Ports.Any(port => !review.Doomed.Contains(port.Name));
         RemoveDoomed();
 
-        // A missing veth may belong to a container that is just ending; only one that stays missing is recreated.
-        _missing = review.Missing.ToImmutableSortedDictionary(endpoint => endpoint, endpoint => _missing.GetValueOrDefault(endpoint, ""));
+        // A missing veth may belong to a container that is just ending; only one that stays missing is recreated. The host's own comes with a resync.
+        _missing = review.Missing.Where(endpoint => endpoint != _plan?.Host?.Endpoint)
+            .ToImmutableSortedDictionary(endpoint => endpoint, endpoint => _missing.GetValueOrDefault(endpoint, ""));
         if (!_missing.IsEmpty)
         {
             StartOnce(MissingTimer, new ConfirmMissing(), _settings.MissingLinkDelay);

@@ -34,6 +34,7 @@ public sealed class NetworkPlanner
         return new(network.Id, network.Record.Name, network.Record.Ipv4Subnets, network.Record.Vni, self.Vtep, Mtu(view, network, options))
         {
             Locals = _localPorts.Links,
+            Host = _localPorts.Host,
             Remotes = _remotes.Reached,
             Withheld = _remotes.Withheld,
 

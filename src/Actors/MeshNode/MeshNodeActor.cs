@@ -2,6 +2,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Expose;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.HostSubnets;
@@ -49,7 +50,10 @@ public sealed class MeshNodeActor : ReceiveActor
             PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
         Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
         IActorRef tunnel = Context.ActorOf(PropsFactory.Create(() => new TunnelActor(adapters.Tunnel, gossip)), "tunnel");
-        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, tunnel, RepairCounters.Of(Context.System));
+        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, tunnel, RepairCounters.Of(Context.System))
+        {
+            Expose = adapters.Expose is { } expose ? Context.ActorOf(PropsFactory.Create(() => new ExposeActor(expose, gossip)), "expose") : ActorRefs.Nobody,
+        };
 
         Receive<GetMeshNodeParts>(_ => Sender.Tell(_parts));
     }
@@ -62,4 +66,7 @@ public sealed record GetMeshNodeParts;
 
 /// <summary>A host's actors, for callers outside the actor tree.</summary>
 public sealed record MeshNodeParts(
-    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Tunnel, RepairCounters Repairs);
+    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Tunnel, RepairCounters Repairs)
+{
+    public IActorRef Expose { get; init; } = ActorRefs.Nobody;
+}

@@ -2,6 +2,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Expose;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
@@ -28,4 +29,5 @@ public sealed record MeshNodeAdapters(
     IIngressKernel Ingress,
     IBridgeKernel Bridges,
     ITunnelKernel Tunnel,
-    IHostFirewall? Firewall = null);
+    IHostFirewall? Firewall = null,
+    IExposeKernel? Expose = null);

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -60,7 +61,7 @@ internal sealed class JoinRequestActor(
     }
 
     private void Join(Action<string> otherwise) => Ask<EndpointBound>(
-        mesh.Mesh, new JoinEndpoint(join.Endpoint, _container.Name, _container.Id), Prepare, otherwise);
+        mesh.Mesh, new JoinEndpoint(join.Endpoint, _container.Name, _container.Id) { IsNameGenerated = _container.IsNameGenerated }, Prepare, otherwise);
 
     /// <summary>
     /// The name may belong to a stale local endpoint, whose container stopped while the plugin was down. Docker lists all of its endpoints, so an unlisted one is deleted
@@ -185,11 +186,13 @@ internal sealed class JoinRequestActor(
             return ContainerFound.None with { Failure = "Docker does not list it" };
         }
 
-        string id = attachment.ContainerId.Length != 0
-            ? attachment.ContainerId
-            : (await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None))?.Id ?? "";
+        EngineContainer? container = attachment.ContainerId.Length == 0 || ComposeNames.MayBeGenerated(attachment.ContainerName)
+            ? await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None)
+            : null;
+        string id = attachment.ContainerId.Length != 0 ? attachment.ContainerId : container?.Id ?? "";
         return new(attachment.ContainerName, id, [.. network!.Attachments.Select(listed => EndpointId.Parse(listed.EndpointId))])
         {
+            IsNameGenerated = container is not null && ComposeNames.IsGenerated(container.Name, container.Labels),
             Unpublished = network.Internal && await CannotPublishAsync(id) ? network.Name : null,
         };
     }
@@ -208,6 +211,8 @@ internal sealed class JoinRequestActor(
         public static readonly ContainerFound None = new("", "", []);
 
         public string Failure { get; init; } = "";
+
+        public bool IsNameGenerated { get; init; }
 
         /// <summary>The container's only network, if that is internal and so cannot publish its ports.</summary>
         public string? Unpublished { get; init; }

@@ -70,6 +70,7 @@ internal static class UnderlayRules
         # the VXLAN flag, such as a probe of `meshnet doctor`, is never decapsulated.
         chain sockets {
             @th,64,8 & 0x8 == 0x0 accept
+            meta mark & {{ExposeMark.Value}} != 0 accept
             counter name {{Containers}} drop
         }
         chain output {

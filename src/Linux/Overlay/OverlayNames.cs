@@ -64,13 +64,14 @@ public static class OverlayNames
     /// <summary>True for the bridge port of a container.</summary>
     public static bool IsPort(Link link) => link.Kind == "veth" && OverlayLinks.IsName(link.Name);
 
-    /// <summary>True for a route that MeshNet made, or that the kernel made for a gateway of ours.</summary>
+    /// <summary>True for a route that MeshNet made, or that the kernel made for an address of ours.</summary>
     /// <param name="links">The host's links, by index.</param>
     public static bool IsOurs(Route route, IReadOnlyDictionary<int, Link> links)
     {
         ArgumentNullException.ThrowIfNull(route);
         ArgumentNullException.ThrowIfNull(links);
-        return route.IsOurs || (route.LinkIndex is { } index && links.TryGetValue(index, out Link? link) && IsOurs(link, GatewayLinkPrefix));
+        return route.IsOurs
+            || (route.LinkIndex is { } index && links.TryGetValue(index, out Link? link) && (IsOurs(link, GatewayLinkPrefix) || IsOurs(link, OverlayLinks.HostPrefix)));
     }
 
     /// <summary>The names of the links that an overlay may have in the host's namespace.</summary>

@@ -44,7 +44,7 @@ public sealed class OverlayNetwork : IDisposable
     /// <summary>The file on which the overlay's namespace is mounted.</summary>
     public string NamespacePath => _path;
 
-    /// <summary>Creates or adopts the namespace, and reconciles every rule, link and entry with the plan. Veths are neither created nor removed.</summary>
+    /// <summary>Creates or adopts the namespace, and reconciles every rule, link and entry with the plan. Containers' veths are neither created nor removed.</summary>
     public KernelResult Apply(OverlayPlan plan)
     {
         lock (_lock)
@@ -68,6 +68,11 @@ public sealed class OverlayNetwork : IDisposable
             _remoteMacs.UnionWith(plan.Remotes.Values.Select(remote => remote.Mac));
             Program(OverlayDiff.Full(ReadTables(hidden, _vxlanIndex), plan), announces: hasPorts, result);
             EnsurePaths(plan, result);
+            if (plan.Host is { } own)
+            {
+                result.Try(KernelObject.Link, own.Name, () => EnsureHostVeth(own, plan.Mtu, result));
+            }
+
             return result;
         }
     }
@@ -333,6 +338,27 @@ public sealed class OverlayNetwork : IDisposable
     private OverlayNamespace Created() => _hidden is not null && Plan is not null
         ? _hidden
         : throw new InvalidOperationException($"Overlay {Name} has not been created: call Apply first.");
+
+    /// <summary>The host's end is created down, and stays so until its firewall rules are in place (<see cref="ExposedLink"/>).</summary>
+    private void EnsureHostVeth(OverlayLink endpoint, int mtu, KernelResult result)
+    {
+        string name = OverlayLinks.HostEndOf(endpoint.Endpoint);
+        (LinkOperations inside, LinkOperations outside) = (_hidden!.Netlink.Links, _host.Netlink.Links);
+        (Link? port, Link? end) = (inside.Find(endpoint.Name), outside.Find(name));
+        if (port is null || end is null || port.PeerIndex != end.Index || end.Mac != endpoint.Mac)
+        {
+            inside.DeleteAll(port is null ? [] : [port.Index]);
+            outside.DeleteAll(outside.Find(name) is { } stale ? [stale.Index] : []);
+            CreateVeth(endpoint, name, _host.Namespace);
+            result.Edited($"created {name}");
+        }
+        else if (port.Mtu != mtu || end.Mtu != mtu)
+        {
+            inside.Set(port.Index, new LinkChange { Mtu = mtu });
+            outside.Set(end.Index, new LinkChange { Mtu = mtu });
+            result.Edited(string.Create(CultureInfo.InvariantCulture, $"set the MTU of {name} to {mtu}"));
+        }
+    }
 
     private void CreateVeth(OverlayLink endpoint, string peerName, NetworkNamespace peerNamespace)
     {

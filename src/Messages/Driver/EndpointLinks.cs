@@ -26,6 +26,9 @@ public sealed record OverlayPort(string Name, bool IsWaiting, int Mtu = 0);
 /// <summary>Deterministic names for veths, so that they can be found without stored state: a prefix and nine digits (36 bits) of the endpoint's id.</summary>
 public static class OverlayLinks
 {
+    /// <summary>The name prefix of the host's end of its own endpoint's veth.</summary>
+    public const string HostPrefix = "mnh";
+
     private const string Prefix = "mn";
     private const int Digits = 9;
 
@@ -33,6 +36,8 @@ public static class OverlayLinks
     public static string NameOf(EndpointId endpoint) => NameOf(endpoint, Prefix);
 
     public static string NameOf(EndpointId endpoint, string prefix) => prefix + endpoint.ToString()[..Digits];
+
+    public static string HostEndOf(EndpointId endpoint) => NameOf(endpoint, HostPrefix);
 
     public static bool IsName(string name, string prefix = Prefix) =>
         name.Length == prefix.Length + Digits && name.StartsWith(prefix, StringComparison.Ordinal) && name.Skip(prefix.Length).All(char.IsAsciiHexDigitLower);

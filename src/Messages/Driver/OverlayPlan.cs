@@ -22,6 +22,9 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>This host's endpoints whose address and MAC are known, with or without their veth, in the order of their ids.</summary>
     public ImmutableArray<OverlayLink> Locals { get; init; } = [];
 
+    /// <summary>The one of <see cref="Locals"/> that is the host's own; null unless the network is exposed. Its veth is part of the overlay.</summary>
+    public OverlayLink? Host { get; init; }
+
     /// <summary>By address, with no MAC twice: one FDB entry each, and one neighbour entry per IP version.</summary>
     public SharedDictionary<uint, RemoteEndpoint> Remotes { get; init; } = RemoteEndpoint.None;
 
@@ -134,7 +137,7 @@ public sealed record OverlayChange(ImmutableArray<RemoteEndpoint> Added, Immutab
 
     /// <summary>True if the difference needs a full reconcile rather than edits of single entries.</summary>
     public static bool IsStructural(OverlayPlan from, OverlayPlan to) =>
-        (from.KeepsUnknown, from.Vni, from.Mtu) != (to.KeepsUnknown, to.Vni, to.Mtu)
+        (from.KeepsUnknown, from.Vni, from.Mtu, from.Host?.Endpoint) != (to.KeepsUnknown, to.Vni, to.Mtu, to.Host?.Endpoint)
         || !from.Vtep.Equals(to.Vtep)
         || !from.FloodVteps.SequenceEqual(to.FloodVteps)
         || !from.Groups.Keys.SequenceEqual(to.Groups.Keys)

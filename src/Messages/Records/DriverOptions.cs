@@ -5,6 +5,9 @@ namespace MeshNet.Messages;
 /// <param name="Encrypted">Null: the creating host's default.</param>
 public sealed record DriverOptions(int Mtu, bool Multicast, bool AllowsSpoofing, EndpointMode EndpointMode, bool Icc, NetworkMode Mode, bool? Encrypted)
 {
+    /// <summary>A container's name need be unique only on its host.</summary>
+    public bool SharesNames { get; init; }
+
     /// <summary>Routed networks skip VXLAN too.</summary>
     public bool IsDirect => Mode != NetworkMode.Vxlan;
 
@@ -18,7 +21,10 @@ public sealed record DriverOptions(int Mtu, bool Multicast, bool AllowsSpoofing,
         DriverOption.EndpointMode.In(options) == "one" ? EndpointMode.One : EndpointMode.All,
         DriverOption.Icc.In(options) != "false",
         DriverOption.Mode.In(options) switch { "direct" => NetworkMode.Direct, "routed" => NetworkMode.Routed, _ => NetworkMode.Vxlan },
-        DriverOption.Encrypted.In(options) is { } encrypted ? encrypted == "true" : null);
+        DriverOption.Encrypted.In(options) is { } encrypted ? encrypted == "true" : null)
+    {
+        SharesNames = DriverOption.Names.In(options) == "shared",
+    };
 }
 
 /// <summary>One driver option, under its short name and under Docker's or its long one.</summary>
@@ -61,7 +67,11 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
     public static readonly DriverOption Encrypted = new(
         "encrypted", "meshnet.encrypted", Flag, "true or false", "`true` sends traffic between hosts through WireGuard. Default: the setting `overlay.encrypted`.");
 
-    public static readonly ImmutableArray<DriverOption> All = [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted];
+    public static readonly DriverOption Names = new(
+        "names", "meshnet.names", OneOf("unique", "shared"), "unique or shared",
+        "`shared` lets containers on different hosts have the same name. With `unique`, the default, only names that Compose generates may repeat.");
+
+    public static readonly ImmutableArray<DriverOption> All = [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names];
 
     public static DriverOption? Find(string name) => All.FirstOrDefault(option => name == option.Name || name == option.LongName);
 

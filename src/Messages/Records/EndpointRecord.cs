@@ -34,6 +34,9 @@ public sealed record EndpointRecord(
     /// <summary>Its container's labels that the mesh's Docker API serves. Written only if there are any; an earlier version relays them unread.</summary>
     public ContainerLabels Labels { get; init; }
 
+    /// <summary>Earlier versions take every endpoint for a container with a unique name.</summary>
+    public EndpointKind Kind { get; init; }
+
     /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
     public static string ShortId(string containerId) => containerId[..Math.Min(ShortIdLength, containerId.Length)];
 
@@ -73,9 +76,14 @@ public sealed record EndpointRecord(
             port.Write(writer);
         }
 
-        if (!Labels.IsEmpty)
+        if (!Labels.IsEmpty || Kind != EndpointKind.Container)
         {
             Labels.Write(writer);
+        }
+
+        if (Kind != EndpointKind.Container)
+        {
+            writer.Byte((byte)Kind);
         }
 
         return writer.ToArray();
@@ -99,6 +107,7 @@ public sealed record EndpointRecord(
             Allow = !reader.AtEnd && reader.Boolean() ? ReadAllow(ref reader) : null,
             Ingress = reader.AtEnd ? [] : ReadIngress(ref reader),
             Labels = reader.AtEnd ? default : ContainerLabels.Read(ref reader),
+            Kind = reader.AtEnd ? EndpointKind.Container : (EndpointKind)reader.Byte(),
         };
     }
 
@@ -149,6 +158,19 @@ public sealed record EndpointRecord(
     public bool Equals(EndpointRecord? other) => other is not null && Encode().AsSpan().SequenceEqual(other.Encode());
 
     public override int GetHashCode() => HashCode.Combine(Name, Address, Mac, ContainerId);
+}
+
+/// <summary>What is behind an endpoint.</summary>
+public enum EndpointKind : byte
+{
+    /// <summary>A container whose name is unique in the network.</summary>
+    Container = 0,
+
+    /// <summary>A container whose name is unique only on its host: replicas on other hosts may have it too.</summary>
+    Replica = 1,
+
+    /// <summary>The host itself, after <c>meshnet network expose</c>. Docker does not know the endpoint.</summary>
+    Host = 2,
 }
 
 /// <summary>Docker's health of the container behind an endpoint.</summary>

@@ -26,7 +26,11 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
 /// </summary>
 /// <param name="Name">The container's name, or empty when the engine did not report it in time.</param>
 /// <param name="ContainerId">64 hexadecimal digits, or empty when not known yet.</param>
-public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string ContainerId) : IMeshRequest;
+public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string ContainerId) : IMeshRequest
+{
+    /// <summary>Compose generated the name, so the same project has it on other hosts too.</summary>
+    public bool IsNameGenerated { get; init; }
+}
 
 /// <summary>Details of a joined endpoint, from the engine's events and inspections. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeEndpoint(
@@ -36,6 +40,9 @@ public sealed record DescribeEndpoint(
     ImmutableArray<string> Aliases,
     EndpointHealth Health) : IMeshRequest
 {
+    /// <inheritdoc cref="JoinEndpoint.IsNameGenerated"/>
+    public bool IsNameGenerated { get; init; }
+
     /// <inheritdoc cref="EndpointRecord.Ports"/>
     public ImmutableArray<PortRange> Ports { get; init; } = [];
 
@@ -66,6 +73,9 @@ public sealed record AttachContainer(
 {
     /// <summary>Its health until <see cref="DescribeEndpoint"/> follows.</summary>
     public EndpointHealth Health { get; init; }
+
+    /// <inheritdoc cref="JoinEndpoint.IsNameGenerated"/>
+    public bool IsNameGenerated { get; init; }
 
     /// <inheritdoc cref="EndpointRecord.Allow"/>
     public ImmutableArray<AllowRule>? Allow { get; init; }

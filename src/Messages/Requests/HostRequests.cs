@@ -12,6 +12,14 @@ public sealed record ExportBridge(string Name, Block Subnet) : IMeshRequest;
 /// <summary>Stops exporting a bridge. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record WithdrawBridge(string Name) : IMeshRequest;
 
+/// <summary>Gives this host an endpoint on a network, unless it has one. Answer: <see cref="EndpointBound"/>.</summary>
+/// <param name="Address">Null for any.</param>
+/// <param name="Allow">What containers may send to the host; null keeps the rules that it has, at first none.</param>
+public sealed record ExposeNetwork(string NetworkName, IPAddress? Address = null, ImmutableArray<AllowRule>? Allow = null) : IMeshRequest;
+
+/// <summary>Deletes this host's endpoint on a network, if it has one. Answer: <see cref="Acknowledged"/>.</summary>
+public sealed record UnexposeNetwork(string NetworkName) : IMeshRequest;
+
 /// <summary>All ports that this host has opened for services. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeIngress(ImmutableArray<PortRange> Open) : IMeshRequest;
 

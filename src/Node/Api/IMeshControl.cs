@@ -77,6 +77,11 @@ public interface IMeshControl
     /// <summary>Makes the containers on a local bridge reachable from the other hosts.</summary>
     Task<string> ExportBridgeAsync(string name, CancellationToken cancellation);
 
+    /// <summary>Gives this host an address on a network.</summary>
+    Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation);
+
+    Task<string> UnexposeAsync(string network, CancellationToken cancellation);
+
     /// <summary>The ingress ports, which every host forwards to services.</summary>
     Task<IngressRow[]> IngressAsync(CancellationToken cancellation);
 

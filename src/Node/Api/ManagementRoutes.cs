@@ -94,6 +94,7 @@ public static class ManagementRoutes
             new Answer(await control.JoinLineAsync(context.RequestAborted).ConfigureAwait(false)))
             .Describe("Returns the command that adds another host; it contains the mesh's secret");
         MapChanges(routes, control);
+        MapExposures(routes, control);
         MapInvitations(routes, control.Invitations);
     }
 
@@ -106,6 +107,24 @@ public static class ManagementRoutes
         RequestDelegate revoke = context => WriteAsync(context, new Answer(invitations.Revoke(Value(context, "id"))), ModelJson.Default.Answer);
         routes.MapDelete("/meshnet/invitations/{id}", revoke).Returns<Answer>()
             .Describe("Revokes an invitation that this host has issued", new RouteParameter("id", "The invitation's id", "3f9a1c07b2e4"));
+    }
+
+    private static void MapExposures(IEndpointRouteBuilder routes, IMeshControl control)
+    {
+        RequestDelegate expose = async context =>
+        {
+            ExposeRequest request = await ReadAsync(context, RequestJson.Default.ExposeRequest).ConfigureAwait(false);
+            await WriteAsync(context, await control.ExposeAsync(request, context.RequestAborted).ConfigureAwait(false), ModelJson.Default.ExposeResult).ConfigureAwait(false);
+        };
+        RequestDelegate unexpose = async context =>
+        {
+            Answer answer = new(await control.UnexposeAsync(Name(context), context.RequestAborted).ConfigureAwait(false));
+            await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
+        };
+        routes.MapPost("/meshnet/exposures", expose).Returns<ExposeResult>().WithMetadata(new RouteBody(typeof(ExposeRequest), """{"Network": "demo"}"""))
+            .Describe("Gives this host an address on a network");
+        routes.MapDelete("/meshnet/exposures/{name}", unexpose).Returns<Answer>()
+            .Describe("Withdraws this host's address from a network", s_network with { Description = "A network's name" });
     }
 
     private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)

@@ -79,7 +79,9 @@ public static class Rows
         }),
     ];
 
-    public static EndpointRow[] Endpoints(MeshView view) =>
+    public static EndpointRow[] Endpoints(MeshView view) => Endpoints(view, HostLabels.Of(view));
+
+    private static EndpointRow[] Endpoints(MeshView view, HostLabels hosts) =>
     [
         .. from network in view.Networks.Values
            from endpoint in network.Endpoints.Values
@@ -96,6 +98,8 @@ public static class Rows
            {
                IPv6Address = network.Record.Ipv6Of(endpoint.Address)?.ToString() ?? "",
                NodeDead = endpoint.IsOnDeadHost,
+               QualifiedName = endpoint.IsHost || endpoint.Name.Length == 0 ? endpoint.Name : hosts.Qualify(endpoint.Name, endpoint.Owner),
+               IsHost = endpoint.IsHost,
            },
     ];
 
@@ -136,7 +140,10 @@ public static class Rows
                 Containers(view, network),
                 record.Options,
                 record.Labels,
-                new InspectedMesh(record.Vni, NameOf(view, network.Creator), State(network), network.IsEncrypted)),
+                new InspectedMesh(record.Vni, NameOf(view, network.Creator), State(network), network.IsEncrypted)
+                {
+                    ExposedOn = [.. network.Endpoints.Values.Where(endpoint => endpoint.IsHost).Select(endpoint => NameOf(view, endpoint.Owner)).Order(StringComparer.Ordinal)],
+                }),
         ];
     }
 

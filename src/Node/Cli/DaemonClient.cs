@@ -25,7 +25,10 @@ public sealed class DaemonClient : IDisposable
         SendAsync(new HttpRequestMessage(HttpMethod.Get, path), type, cancellation);
 
     public Task<Answer> PostAsync<T>(string path, T body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
-        SendAsync(new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(body, type) }, ModelJson.Default.Answer, cancellation);
+        PostAsync(path, body, type, ModelJson.Default.Answer, cancellation);
+
+    public Task<TAnswer> PostAsync<T, TAnswer>(string path, T body, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancellation) =>
+        SendAsync(new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(body, type) }, answer, cancellation);
 
     public Task<Answer> PostAsync(string path, CancellationToken cancellation) =>
         SendAsync(new HttpRequestMessage(HttpMethod.Post, path), ModelJson.Default.Answer, cancellation);

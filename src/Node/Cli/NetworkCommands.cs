@@ -4,7 +4,7 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
-/// <summary><c>meshnet network ls|inspect|create|apply|rm</c>.</summary>
+/// <summary><c>meshnet network ls|inspect|create|apply|rm|expose|unexpose</c>.</summary>
 public static class NetworkCommands
 {
     public static Command Create(CliContext context) => new("network", "Manage the networks of the mesh")
@@ -14,6 +14,8 @@ public static class NetworkCommands
         Make(context),
         NetworkApplyCommand.Create(context),
         Remove(context),
+        ExposeCommands.Expose(context),
+        ExposeCommands.Unexpose(context),
     };
 
     private static Command List(CliContext context)

@@ -91,6 +91,11 @@ public static class StatusCommand
             Line("port", string.Create(CultureInfo.InvariantCulture, $"{port.Container} {port.Port}/{port.Protocol} -> {port.Host}"));
         }
 
+        foreach (ExposureRow own in status.Exposed)
+        {
+            Line("exposed", $"{own.Network}: {Table.Both(own.Address, own.IPv6Address)} on {own.Interface}");
+        }
+
         if (status.Admin is { } admin)
         {
             Line("admin", admin);

@@ -54,7 +54,8 @@ internal static class AdapterSections
             section.Resolvers("upstreams"),
             section.Duration("alive-interval", Shortest, Minute),
             section.Duration("fail-open", Shortest, Hour),
-            section.Duration("ttl", TimeSpan.Zero, Hour));
+            section.Duration("ttl", TimeSpan.Zero, Hour),
+            section.Port("host-port"));
         return settings.FailOpen >= settings.AliveInterval * 2
             ? settings
             : throw section.RefuseBeside("fail-open", "at least twice", "alive-interval");

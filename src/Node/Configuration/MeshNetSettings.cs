@@ -83,8 +83,9 @@ public sealed record TunnelSettings(int Port, bool UsesProgram);
 /// <param name="AliveInterval">The interval of the heartbeat that keeps a sandbox's DNS redirected to us.</param>
 /// <param name="FailOpen">How long after the last heartbeat a sandbox uses Docker's resolver again.</param>
 /// <param name="TimeToLive">How long an answer may be cached.</param>
+/// <param name="HostPort">The port on 127.0.0.1 at which the host resolves the names of exposed networks.</param>
 public sealed record DnsSettings(
-    IReadOnlyList<IPEndPoint> Upstreams, TimeSpan AliveInterval, TimeSpan FailOpen, TimeSpan TimeToLive);
+    IReadOnlyList<IPEndPoint> Upstreams, TimeSpan AliveInterval, TimeSpan FailOpen, TimeSpan TimeToLive, int HostPort);
 
 /// <summary>The containers' egress: <c>meshnet.egress</c>.</summary>
 /// <param name="Gateway">Which bridge plugin containers use.</param>

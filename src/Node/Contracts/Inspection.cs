@@ -38,4 +38,8 @@ public sealed record InspectedContainer(
 }
 
 /// <param name="Encrypted">Also true if the settings encrypt all networks, which the options do not show.</param>
-public sealed record InspectedMesh(uint Vni, string CreatedOn, string State, bool Encrypted);
+public sealed record InspectedMesh(uint Vni, string CreatedOn, string State, bool Encrypted)
+{
+    /// <summary>The hosts that have an address on the network. Each is also among the containers, as host.HOST.</summary>
+    public ImmutableArray<string> ExposedOn { get; init => field = value.IsDefault ? [] : value; } = [];
+}

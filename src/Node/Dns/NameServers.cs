@@ -49,6 +49,10 @@ public sealed class NameServers : INameServers, IAsyncDisposable
 
     public NameCounts Counts => _counters.Counts;
 
+    /// <summary>Starts the server for the host itself, which the caller disposes of first.</summary>
+    /// <exception cref="IOException">The port is taken, or the kernel refused.</exception>
+    internal HostDnsServer StartForHost(IPEndPoint address, NameTable table) => new(address, table, _shared);
+
     public async Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(sandbox);

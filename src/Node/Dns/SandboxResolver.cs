@@ -9,8 +9,9 @@ namespace MeshNet.Node.Dns;
 /// fails (since Docker 26 it does not forward for a container whose gateway it did not create). Upstream means the container's chosen servers if it has any,
 /// and then never the host's. Without egress, only chosen servers are asked: Docker's resolver would try the host's for 20 s and leak the query (CVE-2024-29018).
 /// </summary>
+/// <param name="upstreams">Null for a server that refuses all other names.</param>
 internal sealed class SandboxResolver(
-    NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder upstreams,
+    NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder? upstreams,
     Func<Task<(string V4, string V6)>> readRoutes, CancellationToken stopping)
 {
     /// <summary>Per-thread buffer for the query name.</summary>
@@ -141,7 +142,7 @@ internal sealed class SandboxResolver(
     /// <summary>Forwards the query and always returns a reply: the other resolver's, or an error.</summary>
     private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since)
     {
-        if (!_forwards.TryEnter())
+        if (upstreams is null || !_forwards.TryEnter())
         {
             counters.Refused(since);
             return Failure(message, DnsResponseCode.Refused);
@@ -238,7 +239,7 @@ internal sealed class SandboxResolver(
                 return IsAnswer(own) ? own : reply ?? own;
             }
 
-            return reach == SandboxReach.Outside ? await upstreams.AskAsync(message, transport, deadline.Token).ConfigureAwait(false) ?? reply : null;
+            return reach == SandboxReach.Outside ? await upstreams!.AskAsync(message, transport, deadline.Token).ConfigureAwait(false) ?? reply : null;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

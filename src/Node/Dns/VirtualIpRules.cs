@@ -149,7 +149,7 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
                 if (!addresses.IsEmpty)
                 {
                     KeepHalfClosedConnections();
-                    DeleteStaleUdpFlows(addresses);
+                    DeleteStaleUdpFlows(sandbox, addresses);
                 }
 
                 Error = null;
@@ -179,11 +179,11 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
     private void KeepHalfClosedConnections() => sandbox.Run(() => File.WriteAllText($"{TcpTimeouts}close_wait", File.ReadAllText($"{TcpTimeouts}established")));
 
     /// <summary>Deletes conntrack entries of removed backends: a continuous UDP sender is one flow, and would stick to a stopped container.</summary>
-    private void DeleteStaleUdpFlows(ImmutableArray<VirtualIp> addresses)
+    internal static void DeleteStaleUdpFlows(NetworkNamespace inside, ImmutableArray<VirtualIp> addresses)
     {
         Dictionary<IPAddress, HashSet<IPAddress>> containers = addresses.ToDictionary(
             address => Ipv4.ToAddress(address.Address), address => address.Containers.Select(Ipv4.ToAddress).ToHashSet());
-        using ConntrackOperations connections = ConntrackOperations.Open(sandbox);
+        using ConntrackOperations connections = ConntrackOperations.Open(inside);
         connections.Delete(connections.List((protocol, _) => protocol == Udp).Where(entry =>
             containers.TryGetValue(entry.Destination, out HashSet<IPAddress>? present) && !present.Contains(entry.Responder)));
     }
@@ -207,7 +207,7 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
 
         """;
 
-    private static string Rule(VirtualIp address)
+    internal static string Rule(VirtualIp address)
     {
         string containers = string.Join(", ", address.Containers.Select((container, index) => $"{index} : {Ipv4.ToText(container)}"));
         return $"        ip daddr {Ipv4.ToText(address.Address)} dnat to numgen random mod {address.Containers.Length} map {{ {containers} }}";

@@ -85,7 +85,11 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
             [.. host.ListNetworks()],
             [.. host.Netlink.Links.List().Where(link => OverlayNames.IsOurs(link, OverlayNames.LinkPrefix)).Select(link => link.Name)],
             used,
-            [GatewayLinks.Bridge, .. used.SelectMany(id => OverlayNames.HostLinksOf(id)), .. ids.SelectMany(id => new[] { OverlayLinks.NameOf(id), GatewayLinks.NameOf(id) })]);
+            [
+                GatewayLinks.Bridge,
+                .. used.SelectMany(id => OverlayNames.HostLinksOf(id)),
+                .. ids.SelectMany(id => new[] { OverlayLinks.NameOf(id), OverlayLinks.HostEndOf(id), GatewayLinks.NameOf(id) }),
+            ]);
     }
 
     private async Task<SubnetFacts> SubnetsAsync(OverlayHost host, MeshFacts mesh, CancellationToken cancellation)

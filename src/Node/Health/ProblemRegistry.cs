@@ -6,6 +6,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Expose;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
@@ -68,6 +69,7 @@ public static class ProblemRegistry
         ]),
         new("Ingress", [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit]),
         new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
+        new("Exposed networks", [ExposeProblems.Unreachable, ExposeProblems.DnsFailed, ExposeProblems.ResolvedFailed]),
         new("DNS and virtual IPs", [DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.StateUnsaved]),
         new(
             "Labels",

@@ -5,6 +5,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
+using MeshNet.Node.Expose;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Underlay;
 
@@ -43,6 +44,7 @@ public static class StatusReporter
             ],
             FastPath = FastPath(answers.Driver),
             Published = [.. Published(answers)],
+            Exposed = answers.View is null ? [] : Exposures.Of(answers.View),
         };
     }
 

@@ -16,6 +16,7 @@ using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
+using MeshNet.Node.Expose;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Health;
@@ -106,7 +107,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             opened.Add(new IngressKernel(gatewayHost)),
             new BridgeKernel(gatewayHost),
             new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null),
-            new HostFirewall(gatewayHost, engine));
+            new HostFirewall(gatewayHost, engine),
+            opened.Add(new ExposeKernel(overlayHost, nameServers, (ushort)_current.VxlanPort, _current.Dns.HostPort)));
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);

@@ -14,6 +14,7 @@ using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
+using MeshNet.Node.Expose;
 using MeshNet.Node.Health;
 using MeshNet.Node.Ingress;
 using MeshNet.Node.Logging;
@@ -38,6 +39,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     private readonly MeshEntry _entry;
     private readonly NodeRemoval _removal;
     private readonly InvitationIssuer _invitations;
+    private readonly Exposures _exposures;
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
     private BootstrapService? _bootstrap;
@@ -50,6 +52,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         _entry = new MeshEntry(context, _presence);
         _removal = new NodeRemoval(context.Adapters, _presence);
         _invitations = new InvitationIssuer(context, _presence);
+        _exposures = new Exposures(_presence, context.Times.Answer);
         Hosts = new MeshHosts(_presence);
     }
 
@@ -208,6 +211,10 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         await AskAsync<Acknowledged>(new ExportBridge(name, subnet), cancellation).ConfigureAwait(false);
         return $"exported {name}: the other hosts reach its containers in {subnet}";
     }
+
+    public Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation) => _exposures.ExposeAsync(request, cancellation);
+
+    public Task<string> UnexposeAsync(string network, CancellationToken cancellation) => _exposures.UnexposeAsync(network, cancellation);
 
     public async Task<IngressRow[]> IngressAsync(CancellationToken cancellation)
     {

@@ -33,6 +33,11 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
             throw ControlException.Conflict($"{name} is not on this host: ask {TracePair.NameOf(view, from.Owner)}");
         }
 
+        if (from.IsHost || to.IsHost)
+        {
+            throw ControlException.BadRequest($"{(from.IsHost ? name : to.Name)} is a host's own address, and only containers can be traced: name a container on that host");
+        }
+
         if (from.Record.ContainerId.Length == 0)
         {
             throw ControlException.Conflict($"Docker has not yet reported which container has endpoint {name}: try again in a moment, or see 'meshnet status'");

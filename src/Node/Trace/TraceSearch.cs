@@ -75,12 +75,14 @@ public static class TraceSearch
         return called.Length > 0 || text.Length < IdDigitsMin ? called : [.. all.Where(found => found.HasId(text))];
     }
 
-    private static IEnumerable<Found> All(MeshView view) =>
+    private static IEnumerable<Found> All(MeshView view) => All(view, HostLabels.Of(view));
+
+    private static IEnumerable<Found> All(MeshView view, HostLabels hosts) =>
         from network in view.Networks.Values
         where !network.IsIpamOnly
         from endpoint in network.Endpoints.Values
         orderby endpoint.Name, network.Record.Name
-        select new Found(network, endpoint);
+        select new Found(network, endpoint, hosts);
 
     private static ControlException NoPair(MeshView view, (string Text, Found[] Matches) from, (string Text, Found[] Matches) to)
     {
@@ -135,17 +137,18 @@ public static class TraceSearch
     private static bool IsName(string text, string name, NetworkView network) =>
         name.Length > 0 && (NameComparer.AreOne(text, name) || NameComparer.AreOne(text, $"{name}.{network.Record.Name}"));
 
-    private sealed record Found(NetworkView Network, EndpointView Endpoint)
+    private sealed record Found(NetworkView Network, EndpointView Endpoint, HostLabels Hosts)
     {
         public string Name => TracePair.NameOf(Endpoint);
 
         public bool IsCalled(string text) =>
-            Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network))
+            Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network) || IsName(text, Hosts.Qualify(name, Endpoint.Owner), Network))
             || (AddressText.Address(text) is { } address && Network.Record.HolderOf(address) == Endpoint.Address);
 
         public bool HasId(string text) =>
             new[] { Endpoint.Record.ContainerId, Endpoint.Id.ToString() }.Any(id => id.StartsWith(text, StringComparison.OrdinalIgnoreCase));
 
-        public override string ToString() => $"{Name}.{Network.Record.Name} ({Network.Record.TextOf(Endpoint.Address)})";
+        public override string ToString() =>
+            $"{(Endpoint.Record.Kind == EndpointKind.Replica ? Hosts.Qualify(Name, Endpoint.Owner) : Name)}.{Network.Record.Name} ({Network.Record.TextOf(Endpoint.Address)})";
     }
 }

@@ -80,6 +80,7 @@ internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<
         address is null
         || address.LinkName is GatewayLinks.Bridge or "lo"
         || address.LinkName.StartsWith("docker", StringComparison.Ordinal)
+        || OverlayLinks.IsName(address.LinkName, OverlayLinks.HostPrefix)
         || DockerBridges.IsOne(address.LinkName)
             ? null
             : address;

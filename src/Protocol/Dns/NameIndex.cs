@@ -81,6 +81,9 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
 {
     public static readonly Namesakes None = new();
 
+    /// <summary>A cache. A race between threads may lose an entry.</summary>
+    private ImmutableSortedDictionary<NodeId, Namesakes> _byHost = ImmutableSortedDictionary<NodeId, Namesakes>.Empty;
+
     public ImmutableArray<EndpointView> Endpoints => endpoints;
 
     /// <summary>A single container is returned in any state; of several, only the healthiest (libnetwork#2137).</summary>
@@ -89,19 +92,44 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
     /// <summary>None of them runs yet.</summary>
     public bool AreJoining => Answer.AreJoining;
 
+    /// <summary>At least one of them is healthy.</summary>
+    public bool HasHealthy => Answer.AreHealthy;
+
     /// <summary>Computed lazily on any thread; a race only repeats the work.</summary>
     private Found Answer => field ??= Find();
+
+    /// <summary>Those on one host.</summary>
+    public Namesakes On(NodeId host)
+    {
+        if (endpoints.IsEmpty)
+        {
+            return this;
+        }
+
+        if (!_byHost.TryGetValue(host, out Namesakes? found))
+        {
+            found = Select(host);
+            _byHost = _byHost.SetItem(host, found);
+        }
+
+        return found;
+    }
 
     public Namesakes With(EndpointView endpoint) => new(endpoints.Insert(IndexOf(endpoint), endpoint));
 
     /// <param name="endpoint">One of them.</param>
     public Namesakes Without(EndpointView endpoint) => new(endpoints.RemoveAt(IndexOf(endpoint)));
 
+    private Namesakes Select(NodeId host) => new([.. endpoints.Where(endpoint => endpoint.Owner == host)]);
+
     /// <summary>If two endpoints claim one address, only the winner is returned (R10).</summary>
     private Found Find()
     {
         EndpointView[] best = [.. endpoints.Where(endpoint => endpoint.HasAddress).GroupBy(RankOf).MinBy(group => group.Key) ?? Enumerable.Empty<EndpointView>()];
-        return new([.. best.Select(endpoint => endpoint.Address)], best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining));
+        return new(
+            [.. best.Select(endpoint => endpoint.Address)],
+            AreJoining: best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining),
+            AreHealthy: best.Length > 0 && RankOf(best[0]) == (false, 0));
     }
 
     /// <summary>The smallest is the best.</summary>
@@ -126,5 +154,5 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
         return low;
     }
 
-    private sealed record Found(ImmutableArray<uint> Addresses, bool AreJoining);
+    private sealed record Found(ImmutableArray<uint> Addresses, bool AreJoining, bool AreHealthy);
 }

@@ -3,6 +3,11 @@ namespace MeshNet.Protocol.Dns;
 /// <summary>The DNS records visible to a sandbox: the containers of its networks. Immutable and thread-safe.</summary>
 public sealed class NameTable
 {
+    /// <summary>The domain of <c>CONTAINER.NETWORK.meshnet.internal</c>. Its names are never forwarded.</summary>
+    public const string Domain = "meshnet.internal";
+
+    private const string Suffix = $".{Domain}";
+
     public static readonly NameTable Empty = new([]);
 
     private readonly ImmutableArray<NetworkNames> _networks;
@@ -42,7 +47,7 @@ public sealed class NameTable
         new(networks.Distinct()
             .Select(network => view.Networks.GetValueOrDefault(network))
             .OfType<NetworkView>()
-            .Select(network => new NetworkNames(network)));
+            .Select(network => new NetworkNames(network, hosts: HostLabels.Of(view))));
 
     public NameAnswer Find(in DnsQuestion question)
     {
@@ -67,11 +72,23 @@ public sealed class NameTable
 
         if (ServiceName.TryParse(question.Name, out ServiceName service) && Locate(service.Host) is { } host)
         {
-            return question.Type is DnsType.Srv or DnsType.Any ? host.Network.Serving(host.Name, service) : NameAnswer.NoData;
+            return question.Type is DnsType.Srv or DnsType.Any ? InDomainOf(question.Name, host.Network.Serving(host.Name, service)) : NameAnswer.NoData;
         }
 
-        return NameAnswer.Unknown;
+        return question.Name.Span is Domain ? NameAnswer.NoData
+            : !IsInDomain(question.Name) ? NameAnswer.Unknown
+            : HasNetwork(question.Name[..^Suffix.Length]) ? NameAnswer.NoData
+            : NameAnswer.NoSuchName;
     }
+
+    private static bool IsInDomain(NameText name) => name.Span.EndsWith(Suffix, StringComparison.Ordinal);
+
+    /// <summary>A host resolves SRV targets only with the domain.</summary>
+    private static NameAnswer InDomainOf(NameText asked, NameAnswer served) =>
+        IsInDomain(asked) ? served with { Hosts = [.. served.Hosts.Select(target => target + Suffix).Where(DnsName.IsValid)] } : served;
+
+    /// <summary>NXDOMAIN for <c>NETWORK.meshnet.internal</c> would tell a resolver that no name below it exists (RFC 8020).</summary>
+    private bool HasNetwork(NameText name) => _networks.Any(network => network.Name == name);
 
     private NameAnswer FindHolder(ReverseName address, DnsType type)
     {
@@ -91,14 +108,14 @@ public sealed class NameTable
         return ours ? NameAnswer.NoSuchName : NameAnswer.Unknown;
     }
 
-    /// <summary>The whole name in every network, then <c>name.network</c> split at each dot from the right (both may hold dots).</summary>
+    /// <summary>The whole name in every network, then <c>name.network</c>, then the forms with <c>nearest</c>, a host or the domain.</summary>
     /// <returns>Null also for a name that Docker's resolver has to answer.</returns>
     private (NetworkNames Network, NameText Name)? Locate(NameText asked)
     {
         NameText name = _links.TryGetValue(asked, out string? linked) ? linked : asked;
         foreach (NetworkNames network in _networks)
         {
-            if (!network.Find(name).IsEmpty)
+            if (network.HasPlain(name))
             {
                 return IsLocal(name, before: network) ? null : (network, name);
             }
@@ -109,6 +126,25 @@ public sealed class NameTable
             return null;
         }
 
+        if (LocateInNetwork(IsInDomain(name) ? name[..^Suffix.Length] : name) is { } place)
+        {
+            return place;
+        }
+
+        foreach (NetworkNames network in _networks)
+        {
+            if (!network.Find(name).IsEmpty)
+            {
+                return (network, name);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Splits <c>name.network</c> at each dot from the right, since both may hold dots.</summary>
+    private (NetworkNames Network, NameText Name)? LocateInNetwork(NameText name)
+    {
         for (int dot = name.Span.LastIndexOf('.'); dot > 0; dot = name.Span[..dot].LastIndexOf('.'))
         {
             foreach (NetworkNames network in _networks)

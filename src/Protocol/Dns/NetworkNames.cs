@@ -9,7 +9,11 @@ public sealed class NetworkNames
     /// <summary>As in Swarm, <c>tasks.web</c> resolves to every container named <c>web</c>, whatever the endpoint mode.</summary>
     private const string AllOf = "tasks.";
 
+    /// <summary><c>nearest.web</c> resolves to this host's healthy containers named <c>web</c>, or to all if it has none.</summary>
+    private const string Nearest = "nearest.";
+
     private readonly NetworkView _view;
+    private readonly HostLabels _hosts;
     private readonly bool _answersOne;
     private readonly NameIndex _former;
     private readonly Lazy<NameIndex> _index;
@@ -22,10 +26,11 @@ public sealed class NetworkNames
     private ImmutableSortedDictionary<NameText, Served> _served = ImmutableSortedDictionary.Create<NameText, Served>(NameText.Order);
 
     /// <param name="former">The same network in an earlier view, whose unchanged entries are reused.</param>
-    public NetworkNames(NetworkView view, NetworkNames? former = null)
+    public NetworkNames(NetworkView view, NetworkNames? former = null, HostLabels? hosts = null)
     {
         NameIndex known = former is null ? NameIndex.Empty : former._index.IsValueCreated ? former._index.Value : former._former;
         _view = view;
+        _hosts = hosts ?? HostLabels.None;
         Name = NameComparer.Fold(view.Record.Name);
         _answersOne = view.Record.DriverOptions.EndpointMode == EndpointMode.One;
         _former = known;
@@ -52,11 +57,10 @@ public sealed class NetworkNames
 
     /// <summary>The addresses of all containers with the name; empty if there are none.</summary>
     /// <param name="name">In lower case, without the network suffix.</param>
-    public ImmutableArray<uint> Find(NameText name)
-    {
-        ImmutableArray<uint> addresses = _index.Value[name].Addresses;
-        return addresses.IsEmpty && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]].Addresses : addresses;
-    }
+    public ImmutableArray<uint> Find(NameText name) => Select(name).Addresses;
+
+    /// <summary>Whether the name is that of a container or an alias, with or without <c>tasks.</c> before it.</summary>
+    public bool HasPlain(NameText name) => !SelectPlain(name).Addresses.IsEmpty;
 
     /// <summary>VIPs: auxiliary addresses whose name is also a container name or alias, sorted by address.</summary>
     public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
@@ -104,8 +108,31 @@ public sealed class NetworkNames
 
     private bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
 
-    private NameAnswer OfContainers(NameText name) =>
-        (_answersOne && IsContainers(name) ? NameAnswer.OneOf(Find(name)) : NameAnswer.Of(Find(name))) with { IsEarly = _index.Value[name].AreJoining };
+    private Namesakes SelectPlain(NameText name) =>
+        !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]] : _index.Value[name];
+
+    private Namesakes Select(NameText name)
+    {
+        if (SelectPlain(name) is { Addresses.IsEmpty: false } plain)
+        {
+            return plain;
+        }
+
+        if (name.Span.StartsWith(Nearest, StringComparison.Ordinal) && _index.Value[name[Nearest.Length..]] is { Addresses.IsEmpty: false } all)
+        {
+            return all.On(_hosts.Self) is { HasHealthy: true } local ? local : all;
+        }
+
+        int dot = name.Span.LastIndexOf('.');
+        return dot > 0 && _hosts.TryFind(name[(dot + 1)..], out NodeId host) ? SelectPlain(name[..dot]).On(host) : Namesakes.None;
+    }
+
+    private NameAnswer OfContainers(NameText name)
+    {
+        Namesakes found = Select(name);
+        bool isList = !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal);
+        return (_answersOne && !isList ? NameAnswer.OneOf(found.Addresses) : NameAnswer.Of(found.Addresses)) with { IsEarly = !isList && found.AreJoining };
+    }
 
     private Served FindServing(NameText name, string protocol, ushort port) => new(protocol, port,
     [
@@ -130,7 +157,7 @@ public sealed class NetworkNames
     {
         if (_index.Value.HolderOf(address) is { } holder)
         {
-            return NameIndex.NamesOf(holder);
+            return PointerNamesOf(holder);
         }
 
         foreach ((NameText name, Auxiliary auxiliary) in _auxiliary)
@@ -143,6 +170,12 @@ public sealed class NetworkNames
 
         return null;
     }
+
+    /// <summary>With the host if replicas share the name, which would not lead back to this address alone.</summary>
+    private IEnumerable<string> PointerNamesOf(EndpointView holder) =>
+        holder is { NameLoses: false, Record.Kind: EndpointKind.Replica } && _index.Value[NameComparer.Fold(holder.Name)].Endpoints.Length > 1
+            ? NameIndex.NamesOf(holder).Select(name => _hosts.Qualify(name, holder.Owner))
+            : NameIndex.NamesOf(holder);
 
     private sealed record Auxiliary(uint Address)
     {

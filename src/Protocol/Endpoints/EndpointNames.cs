@@ -2,23 +2,30 @@ namespace MeshNet.Protocol.Endpoints;
 
 /// <summary>
 /// Container name conflicts on a network. The smaller stamp wins (R16), so a container takes a name over from a dead host with a stamp below the holder's. Every
-/// version agrees on that winner, and it keeps the name when the dead host returns.
+/// version agrees on that winner, and it keeps the name when the dead host returns. Replicas on different hosts do not conflict.
 /// </summary>
-internal static class EndpointNames
+public static class EndpointNames
 {
-    /// <summary>Why an endpoint cannot have a name, in Docker's own wording because people search for it; null when it can.</summary>
-    public static string? Refusal(MeshContext context, NetworkId network, EndpointId self, string name) =>
-        Others(context, network, self, name).FirstOrDefault(other => !other.IsOnDeadHost) is { } holder && context.Table.Network(network) is { } view
-            ? $"endpoint with name {name} already exists in network {view.Record.Name}"
-                + (holder.Name == name ? "" : $", as {holder.Name}: names are case-insensitive")
+    /// <param name="isNameGenerated">Compose generated the container's name.</param>
+    public static EndpointKind KindOf(NetworkView? network, bool isNameGenerated) =>
+        isNameGenerated || network?.Record.DriverOptions.SharesNames == true ? EndpointKind.Replica : EndpointKind.Container;
+
+    /// <summary>Why an endpoint of this host cannot have a name, in Docker's own wording because people search for it; null when it can.</summary>
+    internal static string? Refusal(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
+        Rivals(context, network, self, name, kind).FirstOrDefault(other => !other.IsOnDeadHost) is { } holder && context.Table.Network(network) is { } view
+            ? $"endpoint with name {name} already exists in network {view.Record.Name}{(holder.Name == name ? "" : $", as {holder.Name}")}"
+                + $", on host {context.Table.NameOf(holder.Owner)}{(holder.Name == name ? "" : ": names are case-insensitive")}"
             : null;
 
-    /// <summary>The stamp with which an endpoint takes a name over; null unless all others of that name are on dead hosts.</summary>
-    public static ulong? TakeoverStamp(MeshContext context, NetworkId network, EndpointId self, string name) =>
-        Others(context, network, self, name) is [_, ..] others && others.All(other => other.IsOnDeadHost)
+    /// <summary>The stamp with which an endpoint takes a name over; null unless all its rivals for that name are on dead hosts.</summary>
+    internal static ulong? TakeoverStamp(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
+        Rivals(context, network, self, name, kind) is [_, ..] others && others.All(other => other.IsOnDeadHost)
             ? Math.Max(others.Min(other => other.Record.Lamport), 1) - 1
             : null;
 
-    private static EndpointView[] Others(MeshContext context, NetworkId network, EndpointId self, string name) =>
-        [.. context.Table.Endpoints(network).Named(name).Where(other => other.Id != self)];
+    private static EndpointView[] Rivals(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
+    [
+        .. context.Table.Endpoints(network).Named(name).Where(other =>
+            other.Id != self && (other.Owner == context.Self || kind != EndpointKind.Replica || other.Record.Kind != EndpointKind.Replica)),
+    ];
 }

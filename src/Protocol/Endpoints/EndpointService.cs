@@ -69,13 +69,13 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         {
             context.Outbox.Refuse(request, "meshnet does not know this endpoint, because it was created before meshnet's store was lost: try again");
         }
-        else if (EndpointNames.Refusal(context, endpoint.Network, endpoint.Id, asked.Name) is { } refusal)
+        else if (EndpointNames.Refusal(context, endpoint.Network, endpoint.Id, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal);
         }
         else
         {
-            EndpointRecord record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId };
+            EndpointRecord record = Named(endpoint, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) with { ContainerId = asked.ContainerId };
             if (record.Aliases.IsEmpty && asked.ContainerId.Length > 0)
             {
                 // The short id is an alias of every container. The other aliases follow with DescribeEndpoint.
@@ -92,11 +92,13 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         if (Find(asked.Endpoint) is { } endpoint)
         {
             EndpointRecord record = endpoint.Record;
+            EndpointKind kind = KindOf(endpoint.Network, asked.IsNameGenerated);
             ulong lamport = asked.Name == record.Name ? record.Lamport
-                : EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, asked.Name) ?? context.NextLamport();
+                : EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, asked.Name, kind) ?? context.NextLamport();
             record = record with
             {
                 Name = asked.Name,
+                Kind = kind,
                 Lamport = lamport,
                 ContainerId = asked.ContainerId,
                 Aliases = asked.Aliases,
@@ -167,7 +169,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             return;
         }
 
-        if ((EndpointNames.Refusal(context, network.Id, asked.Endpoint, asked.Name) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
+        EndpointKind kind = KindOf(network.Id, asked.IsNameGenerated);
+        if ((EndpointNames.Refusal(context, network.Id, asked.Endpoint, asked.Name, kind) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal);
             return;
@@ -185,7 +188,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, allocator, granted, asked.Mac);
             endpoint = endpoint with
             {
-                Record = Named(endpoint, asked.Name) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases, Allow = asked.Allow, Health = asked.Health },
+                Record = Named(endpoint, asked.Name, kind) with { ContainerId = asked.ContainerId, Aliases = asked.Aliases, Allow = asked.Allow, Health = asked.Health },
             };
             Publish(endpoint);
             Confirm(request, endpoint);
@@ -206,7 +209,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     {
         foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
         {
-            if (!listing.Endpoints.Contains(endpoint.Id) && _madeAt.GetValueOrDefault(endpoint.Id) < listing.ListedAt)
+            if (endpoint.Record.Kind != EndpointKind.Host && !listing.Endpoints.Contains(endpoint.Id) && _madeAt.GetValueOrDefault(endpoint.Id) < listing.ListedAt)
             {
                 End(endpoint);
             }
@@ -252,7 +255,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
     }
 
-    private OwnEndpoint Make(EndpointId id, NetworkId network, AddressAllocator allocator, uint address, MacAddress? mac)
+    internal OwnEndpoint Make(EndpointId id, NetworkId network, AddressAllocator allocator, uint address, MacAddress? mac)
     {
         FreeSpace space = context.Ledger.Space(SpaceId.Of(network));
         ulong version = space.Covering(Block.Single(address)) is { } block ? space.Owned[block] : 0;
@@ -264,7 +267,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         return new(id, network, record);
     }
 
-    private void Publish(OwnEndpoint endpoint)
+    internal void Publish(OwnEndpoint endpoint)
     {
         if (_created.Remove(endpoint.Id))
         {
@@ -276,7 +279,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Journal.Put(RecordKey.Endpoint(endpoint.Network, endpoint.Id), endpoint.Record.Encode());
     }
 
-    private void End(OwnEndpoint endpoint)
+    internal void End(OwnEndpoint endpoint)
     {
         if (_created.Remove(endpoint.Id))
         {
@@ -313,7 +316,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     private OwnEndpoint? Joined(NetworkId network, EndpointId id) =>
         context.Journal.Value(RecordKey.Endpoint(network, id)) is { } value ? new(id, network, EndpointRecord.Decode(value)) : null;
 
-    private IEnumerable<OwnEndpoint> Joined() =>
+    internal IEnumerable<OwnEndpoint> Joined() =>
         context.Journal.Log.OfKind(RecordKind.Endpoint)
             .Select(entry => new OwnEndpoint(entry.Key.EndpointId, entry.Key.NetworkId, EndpointRecord.Decode(entry.Value!)));
 
@@ -324,16 +327,19 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     private string? Ipv6Refusal(NetworkId id, uint address, IPAddress? ipv6) =>
         ipv6 is not null && context.Table.Network(id) is { } network ? Ipv6Addresses.Mismatch(network.Record, address, ipv6) : null;
 
-    private void Confirm(long request, OwnEndpoint endpoint) =>
+    internal void Confirm(long request, OwnEndpoint endpoint) =>
         context.Outbox.Reply(request, new EndpointBound(endpoint.Network, endpoint.Id, endpoint.Record.Address, endpoint.Record.Mac)
         {
             Ipv6 = context.Table.Network(endpoint.Network)?.Record.Ipv6TextOf(endpoint.Record.Address) ?? "",
         });
 
-    private EndpointRecord Named(OwnEndpoint endpoint, string name) => name == endpoint.Record.Name ? endpoint.Record : endpoint.Record with
+    private EndpointKind KindOf(NetworkId network, bool isNameGenerated) => EndpointNames.KindOf(context.Table.Network(network), isNameGenerated);
+
+    internal EndpointRecord Named(OwnEndpoint endpoint, string name, EndpointKind kind) => name == endpoint.Record.Name ? endpoint.Record : endpoint.Record with
     {
         Name = name,
-        Lamport = EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, name) ?? endpoint.Record.Lamport,
+        Kind = kind,
+        Lamport = EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, name, kind) ?? endpoint.Record.Lamport,
     };
 
     private static byte[] Key(EndpointId id)

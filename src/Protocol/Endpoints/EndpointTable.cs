@@ -9,7 +9,7 @@ public sealed class EndpointTable(NetworkId network = default)
     /// <summary>The maximum wins an address: the later block version, then the later allocation.</summary>
     private static readonly Comparer<EndpointView> s_byClaim = Comparer<EndpointView>.Create((left, right) => ClaimOf(left).CompareTo(ClaimOf(right)));
 
-    /// <summary>The minimum wins a MAC or a name.</summary>
+    /// <summary>The minimum wins a MAC.</summary>
     private static readonly Comparer<EndpointView> s_byStamp = Comparer<EndpointView>.Create((left, right) => StampOf(left).CompareTo(StampOf(right)));
 
     private readonly Claimants<uint> _addresses = new(endpoint => endpoint.Address);
@@ -163,13 +163,15 @@ public sealed class EndpointTable(NetworkId network = default)
         }
     }
 
+    /// <summary>The smallest stamp wins. If that is a replica's, so does the first replica of every other host.</summary>
     private void SettleName(string name)
     {
-        EndpointView[] claimants = [.. Named(name)];
-        EndpointView? holder = claimants.Min(s_byStamp);
+        EndpointView[] claimants = [.. Named(name).OrderBy(StampOf)];
+        bool isShared = claimants.Length > 1 && claimants[0].Record.Kind == EndpointKind.Replica;
+        HashSet<NodeId> hosts = [];
         foreach (EndpointView claimant in claimants)
         {
-            bool loses = claimant.Id != holder!.Id;
+            bool loses = isShared ? claimant.Record.Kind != EndpointKind.Replica || !hosts.Add(claimant.Owner) : claimant.Id != claimants[0].Id;
             if (claimant.NameLoses != loses)
             {
                 Keep(claimant with { NameLoses = loses });

@@ -35,16 +35,9 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             return;
         }
 
-        string[] attached =
-        [
-            .. context.Table.Networks
-                .SelectMany(network => network.Endpoints.Values.Where(endpoint => endpoint.Owner == context.Self))
-                .Select(endpoint => endpoint.Name)
-                .Take(5),
-        ];
-        if (attached.Length > 0)
+        if (NetworkUsers.RefusalToLeave(context) is { } inUse)
         {
-            context.Outbox.Refuse(request, $"this host still has containers on networks of the mesh ({string.Join(", ", attached)}): remove them, then try again");
+            context.Outbox.Refuse(request, inUse);
             return;
         }
 

@@ -1,6 +1,7 @@
 using MeshNet.Protocol.Bridges;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Expose;
 using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Networks;
@@ -25,6 +26,7 @@ internal sealed class MeshServices
         Addresses = new AddressService(context, Pools, Networks);
         Ipv6Addresses = new Ipv6Addresses(context, Networks);
         Endpoints = new EndpointService(context, Networks, Addresses);
+        Exposures = new ExposeService(context, Endpoints, Addresses);
         Epochs = new EpochService(context, epoch, Networks, Endpoints);
         Keys = new KeyService(context, read, secret);
         Leaving = new LeaveService(context, Networks, Epochs, Keys);
@@ -50,6 +52,8 @@ internal sealed class MeshServices
     public Ipv6Addresses Ipv6Addresses { get; }
 
     public EndpointService Endpoints { get; }
+
+    public ExposeService Exposures { get; }
 
     public EpochService Epochs { get; }
 

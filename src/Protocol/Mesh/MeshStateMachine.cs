@@ -70,7 +70,7 @@ public sealed class MeshStateMachine
         (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
         _views = new ViewBuilder(_context, services.Networks, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), () => services.Keys.Secret);
         _requests = new RequestRouter(_context, services, _echo, _views, () => IsAwaitingEcho);
-        _closing = new ClosingService(_context, services.Networks, services.Endpoints, _epochs);
+        _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
         _asks = new AskService(_context, services.Addresses);
         _shares = new SharePrefetcher(_context);
         _tombstones = new TombstoneCollector(_context);

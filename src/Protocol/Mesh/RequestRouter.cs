@@ -19,7 +19,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         {
             context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'", RefusalCode.NotInMesh);
         }
-        else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or RotateKey)
+        else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or RotateKey)
         {
             context.Outbox.Refuse(request, "this host is leaving the mesh: use another host", RefusalCode.NotInMesh);
         }
@@ -72,7 +72,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         BindAddress endpoint => services.Networks.Find(endpoint.EngineNetworkId) is { Draft: not null },
         RequestAddress { ForGateway: false } address => isAwaitingEcho() || services.Networks.IsDraft(address.PoolId)
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
-        RequestPool or CreateNetwork or AttachContainer when isAwaitingEcho() => true,
+        RequestPool or CreateNetwork or AttachContainer or ExposeNetwork when isAwaitingEcho() => true,
         _ => WaitsForEncryption(asked),
     };
 
@@ -115,6 +115,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case DescribeIngress ports: services.Endpoints.Describe(request, ports); break;
             case DeleteEndpoint endpoint: services.Endpoints.Delete(request, endpoint); break;
             case AttachContainer container: services.Endpoints.Attach(request, container); break;
+            case ExposeNetwork network: services.Exposures.Expose(request, network); break;
+            case UnexposeNetwork network: services.Exposures.Unexpose(request, network); break;
             case ReconcileEngine listing: Reconcile(request, listing); break;
             case ReportNetworkUses report: services.Networks.Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;

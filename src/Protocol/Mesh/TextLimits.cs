@@ -24,6 +24,7 @@ public static class TextLimits
         AttachContainer container => Check("container name", [container.Name]) ?? Check("alias", container.Aliases),
         DescribeEndpoint endpoint => Check("container name", [endpoint.Name]) ?? Check("alias", endpoint.Aliases)
             ?? Check("allow rule", (endpoint.Allow ?? []).SelectMany(rule => new[] { rule.From, rule.Protocol })),
+        ExposeNetwork network => Check("allow rule", (network.Allow ?? []).SelectMany(rule => new[] { rule.From, rule.Protocol })),
         ExportBridge bridge => Check("bridge name", [bridge.Name]),
         _ => null,
     };

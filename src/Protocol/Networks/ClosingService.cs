@@ -1,5 +1,6 @@
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Expose;
 
 namespace MeshNet.Protocol.Networks;
 
@@ -7,7 +8,7 @@ namespace MeshNet.Protocol.Networks;
 /// Network removal (R13): any node closes it, all nodes drain it, and only then does its creator delete the specification and reclaim the VNI and subnet. A node
 /// keeps its closing record until the specification is gone, so that no stale replica reopens the network.
 /// </summary>
-public sealed class ClosingService(MeshContext context, NetworkService networks, EndpointService endpoints, EpochService epochs)
+public sealed class ClosingService(MeshContext context, NetworkService networks, EndpointService endpoints, ExposeService exposures, EpochService epochs)
 {
     /// <summary>Takes the next steps of every closing network.</summary>
     public void Advance()
@@ -34,6 +35,7 @@ public sealed class ClosingService(MeshContext context, NetworkService networks,
     {
         if (!context.Table.DrainedAt(network.Id).Contains(context.Self))
         {
+            exposures.Drain(network.Id);
             bool drained = !endpoints.HasAny(network.Id) && !networks.IsBound(network.Id);
             context.Journal.Put(RecordKey.NetworkClosing(network.Id), new NetworkClosing(drained).Encode());
         }

@@ -47,7 +47,7 @@ public static class Conflicts
     }
 
     /// <summary>The first overlap of each address family.</summary>
-    private static IEnumerable<(string Subnet, string Other)> Overlaps(NetworkRecord network, HostSubnetsRecord here) =>
+    internal static IEnumerable<(string Subnet, string Other)> Overlaps(NetworkRecord network, HostSubnetsRecord here) =>
     [
         .. network.Ipv4Subnets.All.SelectMany(subnet => here.Subnets.Where(taken => taken.Subnet.Overlaps(subnet))
             .Select(taken => ($"{subnet}", $"{taken.Subnet} of {taken.Holder}"))).Take(1),

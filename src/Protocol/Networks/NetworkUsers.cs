@@ -20,6 +20,21 @@ internal static class NetworkUsers
         };
     }
 
+    /// <summary>Null unless this host has endpoints.</summary>
+    public static string? RefusalToLeave(MeshContext context)
+    {
+        ILookup<bool, string> byIsHost = (
+            from network in context.Table.Networks
+            from endpoint in network.Endpoints.Values
+            where endpoint.Owner == context.Self
+            select (endpoint.IsHost, Name: endpoint.IsHost ? network.Record.Name : endpoint.Name)).ToLookup(own => own.IsHost, own => own.Name);
+        return byIsHost.Contains(false)
+                ? $"this host still has containers on networks of the mesh ({string.Join(", ", byIsHost[false].Take(NamedMax))}): remove them, then try again"
+            : byIsHost.Contains(true)
+                ? $"this host still exposes networks ({string.Join(", ", byIsHost[true].Take(NamedMax))}): run 'meshnet network unexpose' for each, then try again"
+            : null;
+    }
+
     private static string Running(MeshContext context, NetworkView network)
     {
         string[] named = [.. network.Endpoints.Values.Take(NamedMax).Select(endpoint => Describe(context, network.Record, endpoint))];
@@ -30,7 +45,8 @@ internal static class NetworkUsers
     private static string Describe(MeshContext context, NetworkRecord network, EndpointView endpoint)
     {
         string name = endpoint.Name.Length > 0 ? endpoint.Name : network.TextOf(endpoint.Address);
-        return $"{name} on {context.Table.NameOf(endpoint.Owner)}";
+        string host = context.Table.NameOf(endpoint.Owner);
+        return endpoint.IsHost ? $"host {host} itself (run 'meshnet network unexpose {ShellCommand.Word(network.Name)}' there)" : $"{name} on {host}";
     }
 
     private static string Stopped(MeshContext context, NetworkView network)

@@ -18,7 +18,8 @@ public static class StoredOptions
     {
         DriverOptions options = network.Record.DriverOptions;
         return ($"mtu={(network.Record.Mtu > 0 ? network.Record.Mtu : "auto")} multicast={options.Multicast} spoofing={(options.AllowsSpoofing ? "allow" : "deny")} "
-            + $"endpoint-mode={(options.EndpointMode == EndpointMode.One ? "one" : "dnsrr")} icc={options.Icc} mode={options.Mode} encrypted={network.IsEncrypted}")
+            + $"endpoint-mode={(options.EndpointMode == EndpointMode.One ? "one" : "dnsrr")} icc={options.Icc} mode={options.Mode} encrypted={network.IsEncrypted} "
+            + $"names={(options.SharesNames ? "shared" : "unique")}")
             .ToLowerInvariant();
     }
 }

@@ -79,6 +79,17 @@ public sealed class PluginJoinTests : PluginTestKit
     }
 
     [Fact]
+    public void A_name_that_compose_generated_is_known_as_such_before_the_join()
+    {
+        MakeInside();
+        Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo") with { Attachments = [new(EngineEndpoint, Web, "shop-web-1", "10.50.0.2")] });
+        Engine.Containers.Add(Mesh.Container('c', "shop-web-1", labels: [("com.docker.compose.project", "shop"), ("com.docker.compose.service", "web")]));
+        Ask(Join);
+        ExpectMsg<SandboxJoined>();
+        Assert.Equal(new JoinEndpoint(Endpoint, "shop-web-1", Web) { IsNameGenerated = true }, Questions<JoinEndpoint>().Single());
+    }
+
+    [Fact]
     public void A_port_that_only_an_internal_network_would_publish_is_refused_in_words()
     {
         MakeInside();

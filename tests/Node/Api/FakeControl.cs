@@ -81,6 +81,11 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
 
     public Task<string> ExportBridgeAsync(string name, CancellationToken cancellation) => Task.FromResult($"exported {name}");
 
+    public Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation) => Task.FromResult(new ExposeResult(
+        new(request.Network, "host.node1", "10.50.0.9", "", "mnh012345678"), $"{request.Network}.meshnet.internal", "127.0.0.1:7953", false, "server=/meshnet.internal/127.0.0.1#7953"));
+
+    public Task<string> UnexposeAsync(string network, CancellationToken cancellation) => Task.FromResult($"this host has no address in network {network}");
+
     public Task<IngressRow[]> IngressAsync(CancellationToken cancellation) => Task.FromResult<IngressRow[]>([]);
 
     public Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) => Task.FromResult<PolicyRow[]>([]);

@@ -75,6 +75,7 @@ public sealed class SandboxResolverTests
     [InlineData("OTHER{0}.demo", DnsType.Aaaa)]
     [InlineData("other{0}", DnsType.Srv)]
     [InlineData("tasks.all", DnsType.A)]
+    [InlineData("nearest.web.demo.meshnet.internal", DnsType.A)]
     [InlineData("web", DnsType.A)]
     [InlineData("_80._tcp.web", DnsType.Srv)]
     [InlineData("{0}.1.50.10.in-addr.arpa", DnsType.Ptr)]

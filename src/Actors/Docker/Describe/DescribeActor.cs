@@ -455,6 +455,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             EndpointRecord record = endpoint.Record;
             _mesh.Mesh.Tell(new DescribeEndpoint(endpoint.Id, record.Name, id, record.Aliases, EndpointHealth.Stopping)
             {
+                IsNameGenerated = record.Kind == EndpointKind.Replica,
                 Ports = record.Ports,
                 Allow = record.Allow,
                 Ingress = record.Ingress,

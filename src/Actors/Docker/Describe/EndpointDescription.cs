@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker.Describe;
@@ -56,6 +57,7 @@ public static class EndpointDescription
         DescribeEndpoint Describe(EndpointId endpoint, ImmutableArray<string> aliases) =>
             new(endpoint, name, container.Id, TextLimits.Fitting(Names(container.Name, container.Id, aliases)), container.Health)
             {
+                IsNameGenerated = ComposeNames.IsGenerated(name, container.Labels),
                 Ports = ports,
                 Allow = allow,
                 Ingress = ingress,
@@ -83,6 +85,7 @@ public static class EndpointDescription
             && known.Endpoints.TryGetValue(described.Endpoint, out EndpointView? endpoint)
             && endpoint.Record is var record
             && record.Name == described.Name
+            && record.Kind == EndpointNames.KindOf(known, described.IsNameGenerated)
             && record.ContainerId == described.ContainerId
             && record.Labels == described.Labels
             && record.Health == described.Health

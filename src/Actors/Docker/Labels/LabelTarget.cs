@@ -10,6 +10,9 @@ internal sealed record LabelTarget(string Id, string Name, string NetworkMode, L
 {
     public ImmutableArray<EndpointId> Endpoints { get; } = [.. Request.EndpointsOf(Id)];
 
+    /// <inheritdoc cref="JoinEndpoint.IsNameGenerated"/>
+    public bool IsNameGenerated { get; init; }
+
     /// <summary>Docker gave it no interface, egress or resolver.</summary>
     public bool IsBare => NetworkMode == EngineNames.NoneMode;
 

@@ -129,7 +129,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             Queue(known);
             return;
         }
-        known.Target = known.Target with { Name = target.Name };
+        known.Target = known.Target with { Name = target.Name, IsNameGenerated = target.IsNameGenerated };
         // The container may have restarted while the engine was unreachable. Attaching is idempotent, so repeat it.
         if (first && !known.IsBusy)
         {

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>Caches containers' labels, which are immutable, and tracks the processes of starting containers, so that a start needs no engine call.</summary>
@@ -11,7 +13,7 @@ internal sealed class Starts(IContainerProcesses processes)
     /// <summary>What the container asks for; null when it asks for nothing.</summary>
     public LabelTarget? Learn(EngineContainer container) =>
         _known[container.Id] = LabelRequest.Read(container.NetworkMode, container.Labels) is { } request
-            ? new(container.Id, container.Name, container.NetworkMode, request)
+            ? new(container.Id, container.Name, container.NetworkMode, request) { IsNameGenerated = ComposeNames.IsGenerated(container.Name, container.Labels) }
             : null;
 
     /// <returns>False on a cache miss.</returns>

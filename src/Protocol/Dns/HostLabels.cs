@@ -1,0 +1,37 @@
+namespace MeshNet.Protocol.Dns;
+
+/// <summary>
+/// The DNS label of each host, as in <c>web.docker-node1</c>: its name up to the first dot, or its short id if that is ambiguous. The full name would capture the
+/// real names in a host's domain, such as <c>grafana.host1.example.com</c>.
+/// </summary>
+public sealed class HostLabels
+{
+    public static readonly HostLabels None = new(default, []);
+
+    private readonly ImmutableSortedDictionary<NodeId, string> _labels;
+    private readonly ImmutableSortedDictionary<NameText, NodeId> _hosts;
+
+    public HostLabels(NodeId self, IEnumerable<KeyValuePair<NodeId, NodeRecord>> hosts)
+    {
+        Self = self;
+        _labels = (
+            from host in hosts
+            group host.Key by NameComparer.Fold(host.Value.Name.Split('.')[0]) into namesakes
+            from id in namesakes
+            select KeyValuePair.Create(id, namesakes.Count() == 1 && namesakes.Key.Length > 0 && DnsName.IsValid(namesakes.Key) ? namesakes.Key : id.ToShortString()))
+            .ToImmutableSortedDictionary();
+        _hosts = ImmutableSortedDictionary.Create<NameText, NodeId>(NameText.Order)
+            .SetItems(_labels.Select(host => KeyValuePair.Create((NameText)host.Value, host.Key)))
+            .SetItems(_labels.Keys.Select(host => KeyValuePair.Create((NameText)host.ToShortString(), host)));
+    }
+
+    public NodeId Self { get; }
+
+    public static HostLabels Of(MeshView view) => new(view.Self, view.Nodes);
+
+    /// <summary>The host-qualified form of a name.</summary>
+    public string Qualify(string name, NodeId host) => $"{name}.{_labels.GetValueOrDefault(host) ?? host.ToShortString()}";
+
+    /// <param name="label">In lower case. A short id always works.</param>
+    public bool TryFind(NameText label, out NodeId host) => _hosts.TryGetValue(label, out host);
+}

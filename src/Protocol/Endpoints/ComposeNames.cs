@@ -1,0 +1,25 @@
+namespace MeshNet.Protocol.Endpoints;
+
+/// <summary>
+/// Tells the names that Compose generates from those given with <c>container_name</c>. No label says which, so the name is compared with what Compose makes of the
+/// project and the service: <c>shop-web-1</c>, or <c>shop_web_1</c> in version 1. The names of one-off containers, and those used during a recreate, contain an id
+/// and never repeat.
+/// </summary>
+public static class ComposeNames
+{
+    private const string ProjectLabel = "com.docker.compose.project";
+    private const string ServiceLabel = "com.docker.compose.service";
+    private const string Digits = "0123456789";
+
+    /// <summary>False if the name alone rules it out, which saves asking the engine for the labels.</summary>
+    public static bool MayBeGenerated(string name) => WithoutNumber(name) is [.., '-' or '_'] stem && stem.Length < name.Length && stem.Count(stem[^1]) > 1;
+
+    public static bool IsGenerated(string name, IReadOnlyDictionary<string, string> labels) =>
+        MayBeGenerated(name)
+        && labels.TryGetValue(ProjectLabel, out string? project)
+        && labels.TryGetValue(ServiceLabel, out string? service)
+        && WithoutNumber(name) is var stem
+        && stem.SequenceEqual($"{project.TrimStart('-', '_')}{stem[^1]}{service}{stem[^1]}");
+
+    private static ReadOnlySpan<char> WithoutNumber(string name) => name.AsSpan().TrimEnd(Digits);
+}
