@@ -109,6 +109,35 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
         Assert.Equal("0", await machines.First.Unit("meshnet.service", "NFileDescriptorStore"));
     }
 
+    /// <summary>The machines have no package source, and the other tests need them without systemd-resolved, so its files are unpacked by hand.</summary>
+    [LongFact]
+    public async Task An_exposed_network_is_registered_with_systemd_resolved()
+    {
+        const string Query = "resolvectl query -4 --legend=no far.demo.meshnet.internal";
+        Machine machine = machines.First;
+        _ = (await Command.Run("sh", ["-ec", "cd \"$1\"; apt-get download systemd-resolved", "-", $"{machine.Root}/root"])).Output;
+        _ = (await machine.Shell("""
+            dpkg-deb --fsys-tarfile systemd-resolved_*.deb | tar -x --keep-directory-symlink -C /
+            systemd-sysusers; systemctl daemon-reload; systemctl reload dbus; systemctl start systemd-resolved
+            """)).Output;
+        try
+        {
+            Assert.Contains("systemd-resolved resolves", (await machine.Shell("meshnet network expose demo")).Output, StringComparison.Ordinal);
+            Assert.Contains(machines.Far, (await machine.Shell(Query)).Output, StringComparison.Ordinal);
+            _ = (await machine.Shell($"ping -c 1 -W 2 {machines.Far}")).Output;
+
+            _ = (await machine.Shell("systemctl stop systemd-resolved; rm -r /run/systemd/resolve; systemctl start systemd-resolved")).Output;
+            await Eventually.Prints("a new resolver learns the domain", () => machine.Shell(Query), _ => true, TimeSpan.FromSeconds(30));
+
+            _ = (await machine.Shell("meshnet network unexpose demo")).Output;
+            await Eventually.Prints("the domain is gone", () => machine.Shell("resolvectl domain"), text => !text.Contains("meshnet", StringComparison.Ordinal));
+        }
+        finally
+        {
+            _ = (await machine.Shell("meshnet network unexpose demo; systemctl stop systemd-resolved")).Output;
+        }
+    }
+
     /// <summary>Without the kernel's WireGuard its packets are carried by a process that the daemon has started.</summary>
     [LongFact]
     public async Task An_encrypted_network_carries_on_while_the_daemon_is_stopped()

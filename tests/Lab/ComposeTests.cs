@@ -82,7 +82,7 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
         await Task.WhenAll(Hosts.Select(host => Eventually.Becomes($"no network on {host.Name}", host.Networks, networks => networks.Length == 0)));
     }
 
-    /// <summary>A container's name is taken once on a network, on whichever host: only that tells the hosts apart.</summary>
+    /// <summary>A typed container name is taken once on a network, on whichever host: only that tells the hosts apart.</summary>
     private static Task<CommandResult> Compose(string program, LabHost host, params string[] command) => host.Exec(
         Command.DefaultTimeout, ["env", $"HOST_NUMBER={host.Number}", program, "-p", "shared", "-f", "-", .. command], input: Typed);
 

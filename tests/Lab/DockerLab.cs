@@ -1,3 +1,6 @@
+using System.Text.Json;
+using MeshNet.Lab.Tests.Oracle;
+
 namespace MeshNet.Lab.Tests;
 
 /// <summary>
@@ -149,6 +152,7 @@ public sealed class DockerLab : IAsyncLifetime
         }
 
         await Task.WhenAll(Hosts.Select(RemoveContainers));
+        await Task.WhenAll(Hosts.Select(Unexpose));
         // A network goes from all engines when it is removed on one; another may see it removed already.
         foreach (LabHost host in Hosts)
         {
@@ -186,6 +190,21 @@ public sealed class DockerLab : IAsyncLifetime
             // "remote:" would be MeshNet's own refusal.
             return (string.Join(' ', networks), isUnused && (await host.Docker("network", "rm", networks[0])).Stderr is var refusal
                 && refusal.Contains("has active endpoints", StringComparison.Ordinal) && !refusal.Contains("remote:", StringComparison.Ordinal));
+        }
+    }
+
+    private async Task Unexpose(LabHost host)
+    {
+        MeshEndpoint[] endpoints = await host.AskMesh("endpoints") is { Length: > 0 } json ? JsonSerializer.Deserialize<MeshEndpoint[]>(json)! : [];
+        foreach (MeshEndpoint own in endpoints.Where(endpoint => endpoint.IsHost && endpoint.Node == host.Name))
+        {
+            _ = (await host.MeshNet("network", "unexpose", own.Network)).Output;
+        }
+
+        if (endpoints.Any(endpoint => endpoint.IsHost))
+        {
+            await Eventually.Becomes(
+                "no host exposes a network", () => host.AskMesh("endpoints"), rows => !JsonSerializer.Deserialize<MeshEndpoint[]>(rows)!.Any(row => row.IsHost));
         }
     }
 

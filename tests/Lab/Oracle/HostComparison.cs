@@ -35,8 +35,28 @@ public static class HostComparison
             .. Containers(state).Select(text => $"{state.Host}: {text}"),
             .. state.FastPath is null ? [] : HostFastPath(state, used).Select(text => $"{state.Host}: {text}"),
             .. OwnObjects(state, used).Select(text => $"{state.Host}: {text}"),
-            .. state.Mesh.Networks.Where(network => state.Routes.Contains(network.Subnet) && !state.RoutedNetworks.Contains(network.Name))
+            .. Exposed(state).Select(text => $"{state.Host}: {text}"),
+            .. state.Mesh.Networks.Where(network => state.Routes.Contains(network.Subnet) && !state.RoutedNetworks.Contains(network.Name) && !IsExposed(state, network))
                 .Select(network => $"{state.Host}: the host itself has a route to {network.Subnet}, which is network {network.Name}'s"),
+        ];
+    }
+
+    private static bool IsExposed(HostState state, MeshNetwork network) => state.Mesh.Exposed.Any(own => own.Network == network.Name);
+
+    private static string HostEnd(MeshEndpoint own) => $"mnh{own.Id[..9]}";
+
+    private static IEnumerable<string> Exposed(HostState state)
+    {
+        // `ip route` shows only IPv4's.
+        string[] subnets =
+        [
+            .. state.Mesh.Networks.Where(network => IsExposed(state, network)).SelectMany(network => network.FurtherSubnets.Prepend(network.Subnet))
+                .Where(subnet => subnet.Length > 0),
+        ];
+        return
+        [
+            .. Sets("address", state.Mesh.Exposed.SelectMany(own => own.Addresses.Select(address => $"{address} at {own.Mac} on {HostEnd(own)}")), state.ExposedAddresses),
+            .. Sets("route", subnets, state.Routes.Intersect(subnets)),
         ];
     }
 
@@ -150,7 +170,7 @@ public static class HostComparison
         state.Containers.SelectMany(container => container.Networks.Keys
             .Concat(container.Labels)
             .Select(network => $"{container.Name} on {network}")),
-        state.Mesh.Endpoints.Where(endpoint => endpoint.Node == state.Mesh.Self.Name).Select(endpoint => $"{endpoint.Name} on {endpoint.Network}"));
+        state.Mesh.Endpoints.Where(endpoint => !endpoint.IsHost && endpoint.Node == state.Mesh.Self.Name).Select(endpoint => $"{endpoint.Name} on {endpoint.Network}"));
 
     /// <summary>
     /// What is ours in the host's own namespace. Only containers labelled for a network that is not internal go out over our own bridge, which
@@ -184,12 +204,14 @@ public static class HostComparison
 
         // The first firewall check with a container writes it.
         tables = [.. tables, .. state.Tables.Where(table => table == "ip meshnet_probe")];
+        string[] exposed = [.. state.Mesh.Exposed.Select(HostEnd)];
+        tables = exposed.Length == 0 ? tables : [.. tables, "inet meshnet_expose", .. state.Tables.Where(table => table == "ip meshnet_expose_vips")];
         string[] paths = [.. used.Where(network => state.DirectNetworks.Contains(network.Name)).Select(network => network.Id[^12..])];
         string[] routed = [.. used.Where(network => state.RoutedNetworks.Contains(network.Name)).Select(network => $"mnr{network.Id[^12..]}")];
         tables = [.. tables, .. state.RoutedNetworks.Count > 0 ? [BridgesTable] : Array.Empty<string>(), .. paths.SelectMany(path => new[] { $"netdev meshnet_direct_{path}", $"inet meshnet_direct_{path}" })];
         return
         [
-            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. paths.Select(path => $"mnd{path}"), .. routed, .. Shortcuts(state, used)], ours),
+            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. paths.Select(path => $"mnd{path}"), .. routed, .. exposed, .. Shortcuts(state, used)], ours),
             .. Sets("nftables table", tables, state.Tables.Where(name => name.Contains("meshnet", StringComparison.Ordinal))),
         ];
     }

@@ -9,6 +9,7 @@ internal static class HostReader
 
     private const string Script = """
         echo '@@ links'; ip -j -d link
+        echo '@@ addresses'; ip -j address show up
         echo '@@ routes'; ip -j route
         echo '@@ tables'; nft -j list tables
         echo '@@ settings'; cat /etc/meshnet/meshnet.conf
@@ -71,11 +72,21 @@ internal static class HostReader
             NamesOf(ours.Where(network => Json.Text(network.GetProperty("Options"), "mode") == "routed")),
             NamesOf(ours.Where(network => network.GetProperty("Options").TryGetProperty("encrypted", out _))))
         {
+            ExposedAddresses = ExposedAddresses(Section("addresses")),
             HasOwnGateway = Section("settings").Contains("gateway = meshnet", StringComparison.Ordinal),
             HasFastPath = !Section("settings").Contains("fast-path = off", StringComparison.Ordinal),
             FastPath = FastPathReader.Read(host.NetworkNamespace, links),
         };
     }
+
+    private static string[] ExposedAddresses(string json) =>
+    [
+        .. from link in Json.Rows(json)
+           where Json.Text(link, "ifname").StartsWith("mnh", StringComparison.Ordinal)
+           from address in link.GetProperty("addr_info").EnumerateArray()
+           where Json.Text(address, "scope") != "link"
+           select $"{Json.Text(address, "local")} at {Json.Text(link, "address")} on {Json.Text(link, "ifname")}",
+    ];
 
     private static HashSet<string> NamesOf(IEnumerable<JsonElement> networks) => networks.Select(network => Json.Text(network, "Name")).ToHashSet();
 

@@ -22,7 +22,7 @@ internal static class InsideReader
     public static async Task<IReadOnlyList<string>> Differences(LabHost host, HostState state)
     {
         MeshState mesh = state.Mesh;
-        List<MeshEndpoint> all = mesh.Endpoints.Where(endpoint => endpoint.Node == mesh.Self.Name).ToList();
+        List<MeshEndpoint> all = mesh.Endpoints.Where(endpoint => !endpoint.IsHost && endpoint.Node == mesh.Self.Name).ToList();
         if (all.Count == 0)
         {
             return [];

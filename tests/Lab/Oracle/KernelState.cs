@@ -75,6 +75,9 @@ public sealed record HostState(
     IReadOnlySet<string> RoutedNetworks,
     IReadOnlySet<string> EncryptedNetworks)
 {
+    /// <summary>"address at MAC on link" of the links to exposed networks that are up, without link-local addresses, `ip -j address`.</summary>
+    public string[] ExposedAddresses { get; init; } = [];
+
     /// <summary>Its settings allow a fast path.</summary>
     public bool HasFastPath { get; init; }
 

@@ -8,6 +8,9 @@ public sealed record MeshEndpoint(string Id, string Network, string Name, string
     /// <summary>Empty where its network carries only IPv4.</summary>
     public string IPv6Address { get; init; } = "";
 
+    /// <summary>The host's own, on a network that it exposes.</summary>
+    public bool IsHost { get; init; }
+
     /// <summary>Its addresses of both families.</summary>
     public IEnumerable<string> Addresses => new[] { Address, IPv6Address }.Where(address => address.Length > 0);
 
@@ -40,11 +43,16 @@ public sealed record MeshState(MeshNode[] Nodes, MeshNetwork[] Networks, MeshEnd
     public string Replicated => string.Join('\n',
         Networks.Select(network => network.ToString()).Concat(Endpoints.Select(endpoint => endpoint.ToString())).Order(StringComparer.Ordinal));
 
-    /// <summary>An endpoint's name in queries: the bare name of one on several networks means the first shared with who asks.</summary>
-    public string ClearName(MeshEndpoint endpoint) =>
-        Endpoints.Any(other => other.Name == endpoint.Name && other.Network != endpoint.Network)
-            ? $"{endpoint.Name}.{endpoint.Network}"
-            : endpoint.Name;
+    /// <summary>An endpoint's name in queries: the bare name of one on several networks means the first shared with who asks. A replica's has its host.</summary>
+    public string ClearName(MeshEndpoint endpoint)
+    {
+        MeshEndpoint[] namesakes = [.. Endpoints.Where(other => other.Name == endpoint.Name)];
+        string name = namesakes.Any(other => other.Network == endpoint.Network && other.Node != endpoint.Node) ? $"{endpoint.Name}.{endpoint.Node}" : endpoint.Name;
+        return namesakes.Any(other => other.Network != endpoint.Network) ? $"{name}.{endpoint.Network}" : name;
+    }
+
+    /// <summary>This host's own endpoints.</summary>
+    public IEnumerable<MeshEndpoint> Exposed => Endpoints.Where(endpoint => endpoint.IsHost && endpoint.Node == Self.Name);
 
     public static MeshState Parse(string nodes, string networks, string endpoints) => new(
         JsonSerializer.Deserialize<MeshNode[]>(nodes)!,
