@@ -112,7 +112,7 @@ an_application_by_name() {
   step "An application and its database on two hosts, connected only by name"
   on 2 docker run -d --name redis --network demo lab redis-server --protected-mode no --save ''
   expect "redis runs on docker-node2" succeeded
-  on 1 docker run -d --name app --network demo -p 8080:80 lab httpd -f -p 80 -h /var/www
+  on 1 docker run -d --name app --network demo -p 8080:80 --label traefik.enable=true --label password=secret lab httpd -f -p 80 -h /var/www
   expect "the application runs on docker-node1, published on port 8080" succeeded
   wait_until 5 app_answers || true
   from_outside curl -s -m 5 "http://$(host_ipv4 1):8080/cgi-bin/hello"
@@ -124,6 +124,19 @@ an_application_by_name() {
 }
 
 app_answers() { ip netns exec "$outside" curl -sf -m 1 "http://$(host_ipv4 1):8080/cgi-bin/hello" | grep -q 'visitor [1-9]'; }
+
+discovered_like_traefik() {
+  local socket=/run/meshnet/docker-api/docker.sock address
+  step "A proxy on any host finds the application by its label, as Traefik asks Docker for it"
+  on 2 curl -sG -m 5 --unix-socket $socket http://docker/containers/json --data-urlencode 'filters={"label":["traefik.enable=true"]}'
+  address=$(jq -r '.[].NetworkSettings.Networks.demo.IPAddress' <<<"$output" 2>/dev/null || true)
+  expect "the read-only Docker API of docker-node2 lists app of docker-node1, with $address" equals "$address" "$(address_of 1 app)"
+  expect "and without the label that no proxy needs" equals "$(grep -c secret <<<"$output")" 0
+  on 2 docker exec test2 timeout 5 wget -q -O - "http://$address/cgi-bin/hello"
+  expect "it answers there" printed "You are visitor"
+  on 2 curl -s -m 5 -w '%{http_code}' -X POST --unix-socket $socket http://docker/containers/app/kill
+  expect "a call that would change something gets 403" printed 403
+}
 
 attached_by_label() {
   step "A container started with --network none is attached by a label"
