@@ -46,7 +46,8 @@ internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Ac
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or SocketException or PluginSocketException)
         {
             kestrel.Dispose();
-            throw ControlException.Unavailable($"the mesh's Docker API cannot be served at {socketPath}: {failure.Message.TrimEnd('.')}", failure);
+            throw ControlException.Unavailable(
+                $"the mesh's Docker API cannot be served at {socketPath}: {failure.Message.TrimEnd('.')}. The daemon retries; meshnet.docker-api.socket sets another path", failure);
         }
     }
 

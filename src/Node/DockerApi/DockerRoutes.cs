@@ -123,7 +123,7 @@ internal sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, Time
 
             // Clients wait for the headers before the first event.
             await FlushAsync(context).ConfigureAwait(false);
-            TimeSpan left = until - feed.Now ?? s_waitMax;
+            TimeSpan left = (until - feed.Now) ?? s_waitMax;
             if (left <= TimeSpan.Zero && !batch.More.IsCompleted)
             {
                 return;

@@ -50,6 +50,7 @@ public static class DaemonProblems
 
     public static readonly ProblemType DockerApiClosed = new("docker-api-not-listening", Severity.Warning, "{error}", "meshnet config")
     {
+        MessageHasAdvice = true,
         Help = "Something else is at the path of the setting docker-api.socket, or it is unwritable. Proxies on this host learn of no changes. The daemon retries.",
     };
 
