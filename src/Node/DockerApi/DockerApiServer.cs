@@ -47,7 +47,8 @@ internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Ac
         {
             kestrel.Dispose();
             throw ControlException.Unavailable(
-                $"the mesh's Docker API cannot be served at {socketPath}: {failure.Message.TrimEnd('.')}. The daemon retries; meshnet.docker-api.socket sets another path", failure);
+                $"the mesh's Docker API cannot be served at {socketPath}: {failure.Message.TrimEnd('.')}. The daemon retries; meshnet.docker-api.socket sets another path",
+                failure);
         }
     }
 
