@@ -115,7 +115,8 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
     {
         const string Query = "resolvectl query -4 --legend=no far.demo.meshnet.internal";
         Machine machine = machines.First;
-        _ = (await Command.Run("sh", ["-ec", "cd \"$1\"; apt-get download systemd-resolved", "-", $"{machine.Root}/root"])).Output;
+        const string Download = """cd "$(mktemp -d)"; apt-get download systemd-resolved; mv ./*.deb "$1"; rmdir "$PWD" """;
+        _ = (await Command.Run("sh", ["-ec", Download, "-", $"{machine.Root}/root"])).Output;
         _ = (await machine.Shell("""
             dpkg-deb --fsys-tarfile systemd-resolved_*.deb | tar -x --keep-directory-symlink -C /
             systemd-sysusers; systemctl daemon-reload; systemctl reload dbus; systemctl start systemd-resolved
