@@ -100,6 +100,15 @@
     <type fullname="Akka.Cluster.Serialization.ReliableDeliverySerializer" />
     <type fullname="Akka.Cluster.SplitBrainDecider" />
   </assembly>
+  <assembly fullname="Akka.Cluster.Tools">
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.DistributedPubSubExtensionProvider" />
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.DistributedPubSubMediator" />
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.IDistributedPubSubMessage" />
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.Internal.Group" />
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.Internal.SendToOneSubscriber" />
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.Internal.Topic" />
+    <type fullname="Akka.Cluster.Tools.PublishSubscribe.Serialization.DistributedPubSubMessageSerializer" />
+  </assembly>
   <assembly fullname="Akka.Remote">
     <type fullname="Akka.Remote.AddressUidExtension" />
     <type fullname="Akka.Remote.DaemonMsgCreate" />
@@ -143,9 +152,11 @@
     <type fullname="MeshNet.Actors.AdminCluster.HostSerializer" />
     <type fullname="MeshNet.Actors.AdminCluster.MembershipDetector" />
     <type fullname="MeshNet.Actors.AdminCluster.MeshTransport" />
+    <type fullname="MeshNet.Actors.AdminCluster.RegistrySerializer" />
     <type fullname="MeshNet.Actors.AdminCluster.SearchSerializer" />
   </assembly>
   <assembly fullname="MeshNet.Messages">
+    <type fullname="MeshNet.Messages.EventBatch" />
     <type fullname="MeshNet.Messages.HostAnswer" />
     <type fullname="MeshNet.Messages.HostQuestion" />
   </assembly>

@@ -10,7 +10,7 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task What_happens_on_one_host_is_seen_on_another()
     {
-        _ = (await Node3.Exec("sh", "-c", $"rm -f {Seen}; timeout 300 meshnet events --all --since 1h --json >{Seen} 2>&1 &")).Output;
+        _ = (await Node3.Exec("sh", "-c", $"rm -f {Seen}; timeout 300 meshnet events --all --since 1h --json >{Seen} 2>&1 & echo $! >{Seen}.pid")).Output;
         await Eventually.Becomes("the first event", async () => (await Node3.Exec("cat", Seen)).Output, lines => lines.Length > 0);
         try
         {
@@ -20,10 +20,11 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
             await Sees("repaired", Node1, "programmed", async () => _ = (await Node1.InOverlay("demo", "bridge fdb flush dev mnvx0")).Output);
             await Sees("refused", Node1, "nonsense", async () => Assert.False((await Node1.CreateNetwork("bad", "-o", "nonsense=1")).Ok));
             await SeesAHostThatIsCutOff();
+            await NothingIsLostOrDoubled();
         }
         finally
         {
-            _ = await Node3.Exec("pkill", "-f", "meshnet events --all");
+            _ = await Node3.Exec("sh", "-c", $"kill $(cat {Seen}.pid)");
         }
     }
 
@@ -43,6 +44,15 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
         await Sees("member-returned", Node3, Node2.Name, () => Task.CompletedTask);
         await Sees("endpoint-started", Node2, "alone", () => Task.CompletedTask);
         await Sees("events-complete", Node2, "again", () => Task.CompletedTask);
+    }
+
+    /// <summary>Each host numbers its events without gaps. Notices about a journal have the number 0.</summary>
+    private async Task NothingIsLostOrDoubled()
+    {
+        ILookup<string, ulong> numbers = (await Node3.Exec("cat", Seen)).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))
+            .Where(row => row.GetProperty("Number").GetUInt64() > 0)
+            .ToLookup(row => row.GetProperty("Host").GetString()!, row => row.GetProperty("Number").GetUInt64());
+        Assert.All(numbers, host => Assert.Equal(host.Select((_, index) => host.First() + (ulong)index), host));
     }
 
     private async Task Sees(string kind, LabHost host, string text, Func<Task> deed)

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Protocol.Membership;
@@ -35,6 +36,8 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
         await Task.Delay(path is ["paths"] ? s_trialOfWays : TimeSpan.Zero, cancellation);
         return new(asked, new(200, Answer(asked, path)), null);
     }
+
+    public IDisposable WatchEvents(Action<EventBatch> published) => new EventWatchers().Add(published);
 
     public StatusReport StatusOf(Member member)
     {

@@ -10,6 +10,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
 {
     private const string Question = "question";
     private const string Answer = "answer";
+    private const string Events = "events";
 
     /// <summary>Akka reserves identifiers below 100.</summary>
     public override int Identifier => 7947;
@@ -18,6 +19,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         HostQuestion => Question,
         HostAnswer => Answer,
+        EventBatch => Events,
         _ => throw Unknown(o.GetType().Name),
     };
 
@@ -25,6 +27,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         HostQuestion question => question.Encode(),
         HostAnswer answer => answer.Encode(),
+        EventBatch batch => batch.Encode(),
         _ => throw Unknown(obj.GetType().Name),
     };
 
@@ -32,6 +35,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         Question => HostQuestion.Decode(bytes),
         Answer => HostAnswer.Decode(bytes),
+        Events => EventBatch.Decode(bytes),
         _ => throw Unknown(manifest),
     };
 

@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using Akka;
 using Akka.Actor;
+using Akka.Cluster.Tools.PublishSubscribe;
 using MeshNet.Actors;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.ActorRuntime;
+using MeshNet.Node.Events;
 
 namespace MeshNet.Node.AdminCluster;
 
@@ -27,25 +29,34 @@ public sealed class AdminSystem : IAsyncDisposable
     private readonly IActorRef _receiver;
     private readonly IActorRef _supervisor;
 
-    private AdminSystem(HostApi api, IActorRef receiver, IActorRef supervisor) => (_api, _receiver, _supervisor) = (api, receiver, supervisor);
+    private AdminSystem(HostApi api, EventWatchers watchers, IActorRef receiver, IActorRef supervisor) =>
+        (_api, EventWatchers, _receiver, _supervisor) = (api, watchers, receiver, supervisor);
+
+    public EventWatchers EventWatchers { get; }
 
     /// <param name="node">The main actor system.</param>
     /// <param name="self">This host's id.</param>
     /// <param name="transport">Encrypts and authenticates traffic to other hosts.</param>
     /// <param name="membership">Determines which hosts belong in the admin cluster.</param>
     /// <param name="socketPath">Where this daemon serves its management API.</param>
-    public static AdminSystem Start(ActorSystem node, NodeId self, IActorRef transport, IActorRef membership, string socketPath)
+    /// <param name="events">Published while somebody in the mesh watches.</param>
+    public static AdminSystem Start(ActorSystem node, NodeId self, IActorRef transport, IActorRef membership, string socketPath, EventJournal events)
     {
         ClusterLinks links = new(self, transport);
         HostApi api = new(socketPath);
+        EventWatchers watchers = new();
         IActorRef receiver = node.ActorOf(PropsFactory.Create(() => new LinksActor(transport, links)));
-        return new(api, receiver, node.ActorOf(AdminSupervisorActor.Props(self, membership, () => Task.Run(Make))));
+        return new(api, watchers, receiver, node.ActorOf(AdminSupervisorActor.Props(self, membership, () => Task.Run(Make))));
 
         ActorSystem Make()
         {
             ActorSystem admin = ActorSystems.CreateRemote(AdminAddress.SystemName, Section, new LinksSetup(links));
             AdminLog.Attach(admin, node.EventStream);
+            // Start the mediator before the system joins a cluster: its start reloads the serializers.
+            DistributedPubSub.Get(admin);
             admin.ActorOf(PropsFactory.Create(() => new HostActor(api)), HostActor.Name);
+            admin.ActorOf(PropsFactory.Create(() => new EventPublisherActor(self, new JournalFeed(self, events))), EventPublisherActor.Name);
+            admin.ActorOf(PropsFactory.Create(() => new EventSubscriberActor(watchers)), EventSubscriberActor.Name);
             return admin;
         }
     }

@@ -29,6 +29,8 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
         return await AskAsync(admin, member, question, timeout, cancellation).ConfigureAwait(false);
     }
 
+    public IDisposable WatchEvents(Action<EventBatch> published) => presence.Admin().EventWatchers.Add(published);
+
     private async Task<Member[]> MembersAsync(CancellationToken cancellation)
     {
         MembershipView view = await presence.MembersAsync(cancellation).ConfigureAwait(false);

@@ -14,6 +14,10 @@ public interface IMeshHosts
     /// <param name="host">The host's name, id or id prefix.</param>
     /// <exception cref="ControlException">Also: there is no such host.</exception>
     Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation);
+
+    /// <summary>Has the hosts publish their new events until the result is disposed of. Batches can be lost, and hosts of earlier versions publish none.</summary>
+    /// <param name="published">Must not block.</param>
+    IDisposable WatchEvents(Action<EventBatch> published);
 }
 
 /// <summary>The result of a request to one host.</summary>

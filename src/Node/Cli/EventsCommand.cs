@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Events;
 using Microsoft.Win32.SafeHandles;
 
 namespace MeshNet.Node.Cli;

@@ -132,7 +132,7 @@ public static class DaemonHost
                 DockerApi = dockerSocket,
                 Failures = failures,
                 Events = events,
-                Admin = settings.Admin ? (node, parts) => AdminSystem.Start(system, node, parts.Transport, parts.Membership, cliSocket) : null,
+                Admin = settings.Admin ? (node, parts) => AdminSystem.Start(system, node, parts.Transport, parts.Membership, cliSocket, events) : null,
             };
             NodeDaemon daemon = new(context, plugin);
             await using (daemon.ConfigureAwait(false))

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using MeshNet.Node.Api;
@@ -5,16 +6,15 @@ using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
 
-/// <summary>
-/// Merges the events of all hosts into one stream. Each host, including any that joins later, is polled every second for the events after the last one seen, so none is
-/// lost.
-/// </summary>
+/// <summary>Merges the events of all hosts, including any that joins later, into one stream. Each host has a <see cref="HostJournal"/>.</summary>
 internal sealed class MeshEvents(IMeshControl control)
 {
-    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
+    /// <summary>How often the member list is read.</summary>
+    private static readonly TimeSpan MembersInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SortedDictionary<NodeId, HostJournal> _journals = [];
-    private readonly SortedDictionary<NodeId, Task<ImmutableArray<EventRow>>> _asked = [];
+    private readonly ConcurrentDictionary<NodeId, HostJournal> _journals = [];
+    private readonly SortedDictionary<NodeId, Task<ImmutableArray<EventRow>>> _reading = [];
+    private SortedSet<NodeId> _members = [];
 
     /// <summary>Yields past events in time order, then new ones host by host, and an empty batch every second.</summary>
     /// <param name="since">In <see cref="EventStart"/>'s format; null for now.</param>
@@ -23,43 +23,63 @@ internal sealed class MeshEvents(IMeshControl control)
     {
         long began = Stopwatch.GetTimestamp();
         TimeSpan before = since is null ? TimeSpan.Zero : control.Events.Age(since);
-        await AskAsync(Age, cancellation).ConfigureAwait(false);
-        ImmutableArray<EventRow>[] first = await Task.WhenAll(_asked.Values).ConfigureAwait(false);
-        _asked.Clear();
+        using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        await ReadMembersAsync(Age, end.Token).ConfigureAwait(false);
+        using IDisposable watching = control.Hosts.WatchEvents(batch => _journals.GetValueOrDefault(batch.Host)?.Offer(batch));
+        ImmutableArray<EventRow>[] first = await Task.WhenAll(_members.Select(host => _journals[host].NextAsync(end.Token))).ConfigureAwait(false);
         yield return [.. first.SelectMany(events => events).OrderBy(row => row.Time)];
-        while (true)
+        try
         {
-            Task next = Task.Delay(AskInterval, cancellation);
-            await AskAsync(Age, cancellation).ConfigureAwait(false);
-            while (_asked.Count > 0 && await Task.WhenAny([next, .. _asked.Values]).ConfigureAwait(false) is Task<ImmutableArray<EventRow>> answered)
+            while (true)
             {
-                _asked.Remove(_asked.First(asked => asked.Value == answered).Key);
-                ImmutableArray<EventRow> events = await answered.ConfigureAwait(false);
-                if (!events.IsEmpty)
+                Task tick = Task.Delay(MembersInterval, end.Token);
+                foreach (NodeId host in _members.Except(_reading.Keys).ToArray())
                 {
-                    yield return events;
+                    Read(host, end.Token);
                 }
-            }
 
-            await next.ConfigureAwait(false);
-            yield return [];
+                while (await Task.WhenAny([tick, .. _reading.Values]).ConfigureAwait(false) is Task<ImmutableArray<EventRow>> done)
+                {
+                    ImmutableArray<EventRow> events = await done.ConfigureAwait(false);
+                    NodeId host = _reading.First(reading => reading.Value == done).Key;
+                    _reading.Remove(host);
+                    Read(host, end.Token);
+                    if (!events.IsEmpty)
+                    {
+                        yield return events;
+                    }
+                }
+
+                await tick.ConfigureAwait(false);
+                await ReadMembersAsync(Age, end.Token).ConfigureAwait(false);
+                yield return [];
+            }
+        }
+        finally
+        {
+            // The stream has ended with the first failure. The other hosts' reads fail for the same reason, or are cancelled here.
+            await end.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAll(_reading.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         string Age() => string.Create(CultureInfo.InvariantCulture, $"{Math.Ceiling((before + Stopwatch.GetElapsedTime(began)).TotalSeconds)}s");
     }
 
-    /// <summary>Polls every host that has no request in flight.</summary>
-    private async Task AskAsync(Func<string> age, CancellationToken cancellation)
+    private void Read(NodeId host, CancellationToken cancellation)
     {
-        MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);
-        foreach (Member member in members.Members.Values.Where(member => member.Status != MemberStatus.Left && !_asked.ContainsKey(member.Id)))
+        if (_members.Contains(host))
         {
-            if (!_journals.TryGetValue(member.Id, out HostJournal? journal))
-            {
-                _journals.Add(member.Id, journal = new HostJournal(control.Hosts, member, age, control.Events.Now));
-            }
+            _reading.Add(host, _journals[host].NextAsync(cancellation));
+        }
+    }
 
-            _asked.Add(member.Id, journal.NextAsync(cancellation));
+    private async Task ReadMembersAsync(Func<string> age, CancellationToken cancellation)
+    {
+        MembershipView view = await control.MembersAsync(cancellation).ConfigureAwait(false);
+        _members = [.. view.Members.Values.Where(member => member.Status != MemberStatus.Left).Select(member => member.Id)];
+        foreach (NodeId host in _members.Where(host => !_journals.ContainsKey(host)))
+        {
+            _journals[host] = new HostJournal(control.Hosts, view.Members[host], age, control.Events.Now);
         }
     }
 }

@@ -56,6 +56,13 @@ public sealed class CodecFuzzTests
     }
 
     [Fact]
+    public void Damaged_event_batches_decode_or_are_refused()
+    {
+        byte[] batch = new EventBatch(new NodeId(7), 41, 42, "[]"u8.ToArray()).Encode();
+        Assert.True(Count(random => Fuzz.Damage(random, batch), bytes => EventBatch.Decode(bytes)) > 0);
+    }
+
+    [Fact]
     public void A_count_that_the_bytes_cannot_hold_allocates_nothing()
     {
         byte[] bytes = [(byte)WireType.MemberNews, 0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 0, 0, 0];

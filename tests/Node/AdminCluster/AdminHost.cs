@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
@@ -18,12 +19,12 @@ internal sealed class AdminHost(FakeControl control, ManagementServer server, Ad
     public static async Task<AdminHost> StartAsync(ActorSystem rim, AdminWires wires, NodeId self, string directory)
     {
         string socketPath = Path.Combine(directory, $"{self.ToString()[^4..]}.sock");
-        FakeControl control = new();
+        FakeControl control = new() { Journal = new(Path.Combine(directory, Path.GetRandomFileName()), self.ToString(), TimeProvider.System, NoLogger.Instance) };
         ManagementServer server = await ManagementServer.StartAsync(socketPath, null, control, (_, _, _) => { });
         wires.Join(self);
         IActorRef transport = rim.ActorOf(PropsFactory.Create(() => new WireActor(self, wires)));
         IActorRef membership = rim.ActorOf(PropsFactory.Create(() => new SightActor(self, wires)));
-        return new(control, server, AdminSystem.Start(rim, self, transport, membership, socketPath));
+        return new(control, server, AdminSystem.Start(rim, self, transport, membership, socketPath, control.Events));
     }
 
     /// <summary>Waits until <c>meshnet status</c> says so.</summary>

@@ -15,6 +15,9 @@ internal sealed class AdminWires(ActorSystem rim)
 
     public ConcurrentDictionary<NodeId, IActorRef> Receivers { get; } = new();
 
+    /// <summary>Sees every frame that is sent, with its receiver.</summary>
+    public Action<NodeId, ClusterFrame>? Tap { get; set; }
+
     public void Join(NodeId host) =>
         Say(new Member(host, host.ToString(), new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive));
 
@@ -52,6 +55,7 @@ internal sealed class AdminWires(ActorSystem rim)
 
     public void Carry(NodeId from, SendTo send)
     {
+        Tap?.Invoke(send.To, (ClusterFrame)send.Message);
         lock (_gate)
         {
             if (_held is null)

@@ -88,6 +88,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
     [Theory]
     [InlineData("user")]
     [InlineData("user/island")]
+    [InlineData("user/event-subscriber")]
     [InlineData("system")]
     [InlineData("system/cluster")]
     [InlineData("user/host/../island")]

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.Api;
 
 namespace MeshNet.Node.Tests.Api;
@@ -20,6 +21,9 @@ internal sealed class FakeHosts : IMeshHosts
             yield return await AskAsync(host, question, timeout, cancellation);
         }
     }
+
+    /// <summary>They publish nothing.</summary>
+    public IDisposable WatchEvents(Action<EventBatch> published) => new EventWatchers().Add(published);
 
     public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {

@@ -1,22 +1,37 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Web;
+using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Events;
 
 namespace MeshNet.Node.Tests.Cli;
 
-/// <summary>Hosts that only have a journal. One without is silent.</summary>
+/// <summary>Hosts that only have a journal. One without is silent. Like hosts of earlier versions, they publish nothing.</summary>
 internal sealed class JournalHosts : IMeshHosts
 {
+    private int _polls;
+    private int _watches;
+
+    public int Polls => _polls;
+
+    public int Watches => _watches;
+
     public ConcurrentDictionary<NodeId, EventJournal> Journals { get; } = [];
 
     public IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
+    public IDisposable WatchEvents(Action<EventBatch> published)
+    {
+        Interlocked.Increment(ref _watches);
+        return new EventWatchers().Add(published);
+    }
+
     public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
+        Interlocked.Increment(ref _polls);
         NodeId id = NodeId.Parse(host);
         Member member = new(id, host, new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive);
         if (!Journals.TryGetValue(id, out EventJournal? journal))

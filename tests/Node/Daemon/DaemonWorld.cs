@@ -18,6 +18,7 @@ using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Events;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Storage;
@@ -64,13 +65,14 @@ internal sealed class DaemonWorld : IDisposable
         LoadedSettings started = Load();
         NodeScript plugin = Plugin;
         NodeScript node = Node;
+        EventJournal events = new(_directory.Path, "rim", TimeProvider.System, _system.Log);
         DaemonContext context = new(_system, started.Settings, Disk, Identities, new("this machine", "", []), Adapters, _ => PropsFactory.Create(() => new ScriptedActor(node)))
         {
             Times = Times,
-            Events = new(_directory.Path, "rim", TimeProvider.System, _system.Log),
+            Events = events,
             Reload = new SettingsReload(started, Load, _ => { }, () => null, _system.Log),
             Port = Port,
-            Admin = HasAdmin ? (self, parts) => AdminSystem.Start(_system, self, parts.Transport, parts.Membership, _directory.Path) : null,
+            Admin = HasAdmin ? (self, parts) => AdminSystem.Start(_system, self, parts.Transport, parts.Membership, _directory.Path, events) : null,
         };
         IActorRef actor = _system.ActorOf(PropsFactory.Create(() => new ScriptedActor(plugin)));
         _plugins.Add(actor);

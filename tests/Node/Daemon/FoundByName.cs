@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Remote;
 
 namespace MeshNet.Node.Tests.Daemon;
@@ -9,11 +10,13 @@ namespace MeshNet.Node.Tests.Daemon;
 /// <summary>The types that Akka finds by their names or makes by reflection. The native compiler sees no use of them.</summary>
 internal static partial class FoundByName
 {
-    private static readonly Assembly[] s_akka = [typeof(ActorSystem).Assembly, typeof(RemoteSettings).Assembly, typeof(ClusterSettings).Assembly];
+    private static readonly Assembly[] s_akka =
+        [typeof(ActorSystem).Assembly, typeof(RemoteSettings).Assembly, typeof(ClusterSettings).Assembly, typeof(DistributedPubSub).Assembly];
+
     private static readonly Type[] s_made = [typeof(ActorBase), typeof(IExtensionId), typeof(IIndirectActorProducer), typeof(IActorRefProvider)];
 
     /// <summary>Parts of Akka that the daemon never starts. It has sockets of its own.</summary>
-    private static readonly string[] s_unused = ["Akka.IO", "Akka.Remote.Transport.DotNetty"];
+    private static readonly string[] s_unused = ["Akka.IO", "Akka.Remote.Transport.DotNetty", "Akka.Cluster.Tools.Client", "Akka.Cluster.Tools.Singleton"];
 
     /// <param name="program">Has the daemon's own settings for Akka.</param>
     public static IEnumerable<Type> In(Assembly program) => s_akka.SelectMany(assembly => assembly.GetTypes()).Where(IsMade)

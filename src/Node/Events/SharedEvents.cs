@@ -1,6 +1,6 @@
 using MeshNet.Node.Contracts;
 
-namespace MeshNet.Node.Cli;
+namespace MeshNet.Node.Events;
 
 /// <summary>Deduplicates network, member and removal events for display: every host journals them, within seconds of each other.</summary>
 internal sealed class SharedEvents
