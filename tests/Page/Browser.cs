@@ -28,18 +28,20 @@ public sealed class Browser : IAsyncLifetime
         _playwright?.Dispose();
     }
 
+    /// <summary>A page left open keeps refreshing while later tests run.</summary>
+    internal Task ClosePagesAsync() => Task.WhenAll((_chromium?.Contexts ?? []).ToArray().Select(context => context.CloseAsync()));
+
     /// <summary>Opens the page of a mesh, and waits until it has shown everything once.</summary>
-    internal async Task<IPage> OpenAsync(MadeUpMesh mesh, int width = 1280, ColorScheme scheme = ColorScheme.Light)
+    internal async Task<IPage> OpenAsync(MadeUpMesh mesh)
     {
         IBrowserContext context = await _chromium!.NewContextAsync(new()
         {
-            ViewportSize = new() { Width = width, Height = 900 },
-            ColorScheme = scheme,
+            ViewportSize = new() { Width = 1280, Height = 900 },
             Permissions = ["clipboard-read", "clipboard-write"],
         });
         IPage page = await context.NewPageAsync();
         await page.GotoAsync(mesh.Page);
-        await Assertions.Expect(page.Locator("#owner-list li")).Not.ToHaveCountAsync(0);
+        await Assertions.Expect(page.Locator("#connection")).ToHaveTextAsync("Live");
         return page;
     }
 }

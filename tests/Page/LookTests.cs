@@ -1,4 +1,4 @@
-using Deque.AxeCore.Playwright;
+using Deque.AxeCore.Commons;
 using Microsoft.Playwright;
 
 namespace MeshNet.Page.Tests;
@@ -9,30 +9,49 @@ public sealed class LookTests(Browser browser) : IClassFixture<Browser>
     private const int Desk = 1280;
     private const int Phone = 390;
 
+    /// <summary>Every rule runs, but only violations are described and leave the browser: doing that for each element that passed is most of axe's work.</summary>
+    private const string Violations =
+        """
+        async () => (await axe.run({ resultTypes: ['violations'] })).violations.map(({ help, nodes }) => `${help}: ${nodes.map(node => node.html).join(', ')}`)
+        """;
+
     private static readonly string s_pictures =
         Environment.GetEnvironmentVariable("MESHNET_TESTS_PICTURES") is { Length: > 0 } directory ? directory : Path.Combine(AppContext.BaseDirectory, "pictures");
 
     [BrowserFact]
     public Task Three_hosts_look_well_everywhere() => Look(
-        "3-hosts", hosts: 3, containers: 24, (Desk, ColorScheme.Light), (Desk, ColorScheme.Dark), (Phone, ColorScheme.Light), (Phone, ColorScheme.Dark));
+        "3-hosts", MadeUpMesh.StartAsync(hosts: 3, containers: 24), (Desk, ColorScheme.Light), (Desk, ColorScheme.Dark), (Phone, ColorScheme.Light), (Phone, ColorScheme.Dark));
 
     [BrowserFact]
-    public Task So_do_200_hosts() => Look("200-hosts", hosts: 200, containers: 5000, (Desk, ColorScheme.Light), (Phone, ColorScheme.Dark));
+    public Task So_do_200_hosts() => Look("200-hosts", MadeUpMesh.StartAsync(hosts: 200, containers: 5000), (Desk, ColorScheme.Light), (Phone, ColorScheme.Dark));
 
-    private async Task Look(string name, int hosts, int containers, params (int Width, ColorScheme Scheme)[] looks)
+    [BrowserFact]
+    public Task So_does_a_healthy_mesh() => Look("healthy", MadeUpMesh.StartAsync(hosts: 3, containers: 9, isHealthy: true), (Desk, ColorScheme.Light));
+
+    /// <summary>The page is loaded once: width and colour scheme only change its styles.</summary>
+    private async Task Look(string name, Task<MadeUpMesh> starting, params (int Width, ColorScheme Scheme)[] looks)
     {
-        await using MadeUpMesh mesh = await MadeUpMesh.StartAsync(hosts, containers);
+        await using MadeUpMesh mesh = await starting;
+        IPage page = await browser.OpenAsync(mesh);
+        await page.Locator("#host-list button").First.ClickAsync();
+        await page.Locator("#network-list button").First.ClickAsync();
+        await Assertions.Expect(page.Locator("#network-details")).ToBeVisibleAsync();
+        await page.Locator("#container-list button").First.ClickAsync();
+        // A hidden page stops refreshing, and no longer competes with axe.
+        await page.EvaluateAsync("void Object.defineProperty(document, 'hidden', { value: true })");
+        await page.EvaluateAsync(new BundledAxeScriptProvider().GetScript());
         foreach ((int width, ColorScheme scheme) in looks)
         {
-            IPage page = await browser.OpenAsync(mesh, width, scheme);
-            await page.Locator("#host-list button").First.ClickAsync();
+            await page.SetViewportSizeAsync(width, 900);
+            await page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            await page.EvaluateAsync("scrollTo(0, 0)");
             string picture = $"{name}-{width}-{scheme}".ToLowerInvariant();
             await page.ScreenshotAsync(new() { Path = Path.Combine(s_pictures, $"{picture}.png"), FullPage = true });
-            await page.Locator("#container-list button").First.ClickAsync();
 
-            Assert.Empty((await page.RunAxe()).Violations.Select(violation => $"{picture}: {violation.Help}: {string.Join(", ", violation.Nodes.Select(node => node.Html))}"));
+            Assert.Empty((await page.EvaluateAsync<string[]>(Violations)).Select(violation => $"{picture}: {violation}"));
             Assert.Equal(width, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
-            await page.Context.CloseAsync();
         }
+
+        await page.Context.CloseAsync();
     }
 }

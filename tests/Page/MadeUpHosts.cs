@@ -1,20 +1,48 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Akka.Event;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Events;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Page.Tests;
 
 /// <summary>What the hosts of a <see cref="MadeUpMesh"/> answer: that two of them are not well.</summary>
-internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
+internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHosts
 {
     /// <summary>Real hosts take two seconds.</summary>
     private static readonly TimeSpan s_trialOfWays = TimeSpan.FromMilliseconds(100);
 
     private static readonly PathRow s_open = new("", Stream: true, DatagramIn: true, DatagramOut: true, VxlanIn: true, VxlanOut: true, 0, 0);
+
+    private readonly ConcurrentDictionary<NodeId, EventJournal> _journals = [];
+    private Action<EventBatch>? _published;
+
+    public EventJournal JournalOf(Member host) =>
+        _journals.GetOrAdd(host.Id, _ => new(Path.Combine(directory, host.Name), host.Name, TimeProvider.System, NoLogger.Instance));
+
+    public void Publish(Member host, MeshEvent happened)
+    {
+        EventJournal journal = JournalOf(host);
+        ulong before = journal.Last;
+        journal.Add([happened]);
+        _published?.Invoke(new(host.Id, before, journal.Last, Json([.. journal.After(before)], ModelJson.Default.EventRowArray)));
+    }
+
+    public IDisposable WatchEvents(Action<EventBatch> published) => new EventWatchers().Add(_published = published);
+
+    public IngressRow[] IngressOf(Member host) =>
+    [
+        new(
+            "8000/tcp",
+            "shop",
+            ["web-1 on docker-node1", "worker-4 on docker-node2", "cron-7 on docker-node3"],
+            host == mesh.Deaf && !mesh.IsHealthy ? "is taken by another program" : ""),
+    ];
 
     public async IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -27,23 +55,23 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
     public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         Member asked = mesh.Members.Single(member => member.Name == host || member.Id.ToString() == host);
-        if (asked == mesh.Dead)
+        if (asked.Status == MemberStatus.Dead)
         {
-            return new(asked, null, $"{host} is unreachable");
+            return new(asked, null, $"{asked.Name} is unreachable");
         }
 
-        string[] path = question.Path.Split('/')[2..];
+        string[] path = question.Path.Split('/', '?', '=')[2..];
         await Task.Delay(path is ["paths"] ? s_trialOfWays : TimeSpan.Zero, cancellation);
         return new(asked, new(200, Answer(asked, path)), null);
     }
-
-    public IDisposable WatchEvents(Action<EventBatch> published) => new EventWatchers().Add(published);
 
     public StatusReport StatusOf(Member member)
     {
         Problem silence = MemberProblems.Unreachable.Raise(mesh.Dead.Name, mesh.Dead.Name, $"{mesh.Dead.Address}");
         // As from an earlier version: only the text, in which a name poses as a command.
         string disk = "the disk under /var/lib/meshnet is full: nothing was written for container 'docker run evil'. Free some space";
+        ProblemDetail[] problems = mesh.IsHealthy ? [] : member == mesh.Deaf ? [ProblemDetail.OfText(disk), ProblemDetail.Of(silence)] : [ProblemDetail.Of(silence)];
+        int alive = mesh.Members.Length - (mesh.IsHealthy ? 0 : 1);
         return new(
             "0.1.0",
             "ready",
@@ -51,23 +79,29 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
             member.Id.ToString(),
             "",
             member.Address.Address.ToString(),
-            mesh.Members.Length - 1,
+            alive,
             mesh.Members.Length,
             mesh.View.Networks.Count,
             mesh.View.Networks.Values.Sum(network => network.Endpoints.Count),
             "version 28.2.2",
-            member == mesh.Deaf ? [disk, $"{silence}"] : [$"{silence}"],
+            [.. problems.Select(problem => problem.Text)],
             [],
             ImmutableSortedDictionary<string, long>.Empty)
         {
-            ProblemDetails = member == mesh.Deaf ? [ProblemDetail.OfText(disk), ProblemDetail.Of(silence)] : [ProblemDetail.Of(silence)],
-            Admin = $"{mesh.Members.Length - 1} of {mesh.Members.Length} hosts together",
+            ProblemDetails = [.. problems],
+            Admin = $"{alive} of {mesh.Members.Length} hosts together",
         };
     }
 
     private byte[] Answer(Member host, string[] path) => path switch
     {
         ["status"] => Json(StatusOf(host), ModelJson.Default.StatusReport),
+        ["events", "since", var since] => Json([.. JournalOf(host).Since(since)], ModelJson.Default.EventRowArray),
+        ["events", "after", var after] => Json([.. JournalOf(host).After(ulong.Parse(after, CultureInfo.InvariantCulture))], ModelJson.Default.EventRowArray),
+        ["ingress"] => Json(IngressOf(host), ModelJson.Default.IngressRowArray),
+        ["policy"] => Json(
+            [new("demo", "web-1", [], DryRun: false, mesh.IsHealthy ? [] : [new(MadeUpMesh.HostileName, "ping", 3), new("cron-7", "tcp/5432", 1200)])],
+            ModelJson.Default.PolicyRowArray),
         ["paths"] => Json([.. mesh.Members.Where(member => member != host).Select(member => WaysOf(host, member))], ModelJson.Default.PathRowArray),
         ["trace", var own, var peer, "half"] => Json(HalfOf(own, peer), ModelJson.Default.TraceHalf),
         _ => throw new InvalidOperationException($"nobody told the made-up hosts what to answer to {string.Join('/', path)}"),
@@ -75,11 +109,11 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh) : IMeshHosts
 
     private static byte[] Json<T>(T answer, JsonTypeInfo<T> type) => JsonSerializer.SerializeToUtf8Bytes(answer, type);
 
-    private PathRow WaysOf(Member host, Member other) => other == mesh.Dead
+    private PathRow WaysOf(Member host, Member other) => other.Status == MemberStatus.Dead
         ? new(other.Id.ToString(), false, false, null, false, null, null, null)
         : s_open with { Id = other.Id.ToString(), VxlanIn = !IsLost(other, host), VxlanOut = !IsLost(host, other) };
 
-    private bool IsLost(Member from, Member to) => from == mesh.Members[0] && to == mesh.Deaf;
+    private bool IsLost(Member from, Member to) => !mesh.IsHealthy && from == mesh.Members[0] && to == mesh.Deaf;
 
     private TraceHalf HalfOf(string ownId, string peerId)
     {

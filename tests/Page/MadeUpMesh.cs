@@ -1,7 +1,5 @@
 using System.Numerics;
-using Akka.Event;
 using MeshNet.Node.Api;
-using MeshNet.Node.Events;
 using MeshNet.Node.Tests.Api;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Endpoints;
@@ -18,26 +16,34 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     private const int NetworksMin = 3;
 
     private static readonly string[] s_networks = ["demo", "backend", "monitoring"];
+    private static readonly string[] s_services = ["shop", "search", "metrics"];
     private static readonly string[] s_containers = ["web", "api", "redis", "worker", "proxy", "mail", "cron", "db"];
 
     private readonly TemporaryDirectory _directory = new();
     private readonly FakeControl _control;
+    private readonly MadeUpHosts _hosts;
     private ManagementServer? _server;
 
-    private MadeUpMesh(int hosts, int containers)
+    private MadeUpMesh(int hosts, int containers, bool isHealthy)
     {
+        IsHealthy = isHealthy;
         Members = [.. Enumerable.Range(0, hosts).Select(MemberOf)];
         View = ViewOf(containers);
+        _hosts = new(this, _directory.Path);
         _control = new()
         {
-            Journal = new EventJournal(_directory.Path, Members[0].Name, TimeProvider.System, NoLogger.Instance),
-            Hosts = new MadeUpHosts(this),
+            Journal = _hosts.JournalOf(Members[0]),
+            Hosts = _hosts,
+            Ingress = _hosts.IngressOf(Members[0]),
             Mesh = View,
             AddressSpace = SpaceOf,
         };
         _control.Members.AddRange(Members);
-        _control.Status = new MadeUpHosts(this).StatusOf(Members[0]);
+        _control.Status = _hosts.StatusOf(Members[0]);
     }
+
+    /// <summary>Nothing is wrong, not even with <see cref="Dead"/> and <see cref="Deaf"/>.</summary>
+    public bool IsHealthy { get; }
 
     public ImmutableArray<Member> Members { get; }
 
@@ -51,16 +57,23 @@ internal sealed class MadeUpMesh : IAsyncDisposable
 
     public string Page => $"{_server!.Urls.Single(url => url.StartsWith("http://127", StringComparison.Ordinal))}/meshnet/ui";
 
-    public static async Task<MadeUpMesh> StartAsync(int hosts, int containers)
+    public static async Task<MadeUpMesh> StartAsync(int hosts, int containers, bool isHealthy = false)
     {
-        MadeUpMesh mesh = new(hosts, containers);
-        mesh.Happens(EventKind.MemberLost, mesh.Dead.Name, $"{mesh.Dead.Name} is unreachable; if only its daemon is down, its containers still work");
+        MadeUpMesh mesh = new(hosts, containers, isHealthy);
+        (EventKind kind, string what) = isHealthy
+            ? (EventKind.MemberJoined, "joined the mesh")
+            : (EventKind.MemberLost, "is unreachable; if only its daemon is down, its containers still work");
+        mesh.Happens(mesh.Members[0], kind, $"{mesh.Dead.Name} {what}");
+        mesh.Happens(mesh.Deaf, kind, $"{mesh.Dead.Name} {what}");
         mesh._server = await ManagementServer.StartAsync(
             Path.Combine(mesh._directory.Path, "cli.sock"), new(new IPEndPoint(IPAddress.Loopback, 0), IsReadOnly: true, Token: null), mesh._control, (_, _, _) => { });
         return mesh;
     }
 
-    public void Happens(EventKind kind, string subject, string text) => _control.Events.Add([new(kind, subject, text)]);
+    public void Happens(Member host, EventKind kind, string text) => _hosts.Publish(host, new(kind, "", text));
+
+    /// <summary>As with <c>admin.enabled = off</c>.</summary>
+    public void StopAsking() => _control.Status = _control.Status! with { Admin = null };
 
     public async ValueTask DisposeAsync()
     {
@@ -71,13 +84,13 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>So many address bits tell the hosts' blocks of a subnet apart.</summary>
     private int OwnerBits => BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)Members.Length));
 
-    private static Member MemberOf(int index) => new(
+    private Member MemberOf(int index) => new(
         new NodeId((UInt128)(index + 100)),
         $"docker-node{index + 1}",
         new IPEndPoint(new IPAddress([192, 168, (byte)(205 + (index / 200)), (byte)(10 + (index % 200))]), 7947),
         new Incarnation(1, 0),
         7,
-        index == 1 ? MemberStatus.Dead : MemberStatus.Alive);
+        index == 1 && !IsHealthy ? MemberStatus.Dead : MemberStatus.Alive);
 
     private MeshView ViewOf(int containers)
     {
@@ -115,9 +128,12 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         Block subnet = SubnetOf(index % networks);
         uint address = subnet.Start + ((uint)owner * (uint)(subnet.Size >> OwnerBits)) + 2 + (uint)(index / networks / Members.Length);
         string name = index == 1 ? HostileName : $"{s_containers[index % s_containers.Length]}-{index + 1}";
-        EndpointHealth health = index % 97 == 4 ? EndpointHealth.Unhealthy : index % 2 == 0 ? EndpointHealth.Healthy : EndpointHealth.None;
+        EndpointHealth health = index % 97 == 4 && !IsHealthy ? EndpointHealth.Unhealthy : index % 2 == 0 ? EndpointHealth.Healthy : EndpointHealth.None;
         MacAddress mac = new([2, 0x42, .. BitConverter.GetBytes(IPAddress.HostToNetworkOrder((int)address))]);
-        return new(new EndpointId((UInt128)(index + 1)), Members[owner].Id, new EndpointRecord(name, 1, address, mac, 1, 1, $"{index + 1:x64}", [], health))
+        // As Compose gives them. The first nine containers of a small mesh are three services with a replica on each host.
+        ImmutableArray<string> aliases = index < 9 || index > 100 ? [name, s_services[index % s_services.Length]] : [name];
+        EndpointRecord record = new(name, 1, address, mac, 1, 1, $"{index + 1:x64}", aliases, health) { Allow = index is 0 or 3 ? [] : null };
+        return new(new EndpointId((UInt128)(index + 1)), Members[owner].Id, record)
         {
             IsOnDeadHost = Members[owner].Status == MemberStatus.Dead,
         };

@@ -11,7 +11,11 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
     public async Task InitializeAsync() => _mesh = await MadeUpMesh.StartAsync(hosts: 3, containers: 24);
 
-    public async Task DisposeAsync() => await _mesh.DisposeAsync();
+    public async Task DisposeAsync()
+    {
+        await browser.ClosePagesAsync();
+        await _mesh.DisposeAsync();
+    }
 
     [BrowserFact]
     public async Task What_is_wrong_anywhere_comes_first_with_a_command_to_copy()
@@ -92,24 +96,83 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     {
         IPage page = await browser.OpenAsync(_mesh);
         ILocator events = page.Locator("#event-list li");
-        await Expect(events).ToHaveCountAsync(1);
+        // Two hosts report the dead one, which is shown once.
+        await Expect(events).ToHaveTextAsync([new Regex("docker-node2.*events of docker-node2 are missing"), new Regex("docker-node[13].*docker-node2 is unreachable")]);
 
         foreach (EventKind kind in Enum.GetValues<EventKind>())
         {
-            _mesh.Happens(kind, "", $"this is {kind}");
-            await Expect(events.First).ToContainTextAsync($"this is {kind}");
+            Member host = (int)kind % 2 == 0 ? _mesh.Members[0] : _mesh.Deaf;
+            _mesh.Happens(host, kind, $"this is {kind}");
+            await Expect(events.First).ToContainTextAsync($"{host.Name}this is {kind}");
         }
+    }
+
+    [BrowserFact]
+    public async Task Services_hosts_ingress_ports_and_refusals_are_tables_with_headings()
+    {
+        IPage page = await browser.OpenAsync(_mesh);
+
+        await Shows("Services", ["Service", "Network", "Healthy", "Replicas"], 2,
+            "shop", "demo", "2 of 3", "worker-4 on docker-node2 (host dead), web-1 on docker-node1 and cron-7 on docker-node3");
+        await Shows("Hosts", ["Host", "State", "Address", "Version", "Last seen", "Containers"], 0, "docker-node2", "unreachable", "192.168.205.11", "0.1.0", "3 min ago", "9");
+        await Shows("Ingress ports", ["Port", "Service", "State", "Containers"], 0,
+            "8000/tcp",
+            "shop",
+            "works on 1 host on docker-node2 it cannot be checked, because the host does not respond on docker-node3 it is taken by another program",
+            "web-1 on docker-node1, worker-4 on docker-node2 and cron-7 on docker-node3");
+        await Shows("Policy refusals", ["From", "To", "Port", "Packets", "Network", "Host"], 0, "cron-7", "web-1", "tcp/5432", "1,200", "demo", "docker-node1");
+        await Expect(page.Locator("#refusal-note")).ToHaveTextAsync("Within the last hour. No answer from docker-node2.");
+        await Shows("Networks", ["Network", "Subnets", "State", "Containers"], 0, "backend", "10.1.0.0/24", "open", "8");
+        await Expect(page.Locator("#service-list tr")).ToHaveCountAsync(3);
+
+        await page.Locator("#service-list").GetByText("shop", new() { Exact = true }).ClickAsync();
+        await Expect(page.Locator("#container-list th")).ToHaveTextAsync(["web-1", "worker-4", "cron-7"]);
+        await Shows("Containers", ["Container", "Address", "Host", "Network", "Health"], 0, "web-1", "10.0.0.2", "docker-node1", "demo", "healthy");
+
+        async Task Shows(string name, string[] headings, int row, params string[] cells)
+        {
+            ILocator table = page.Locator($"table[aria-label='{name}']");
+            await Expect(table.GetByRole(AriaRole.Columnheader)).ToHaveTextAsync(headings);
+            await Expect(table.Locator("tbody tr").Nth(row).Locator("th, td")).ToHaveTextAsync(cells);
+        }
+    }
+
+    [BrowserFact]
+    public async Task A_healthy_mesh_has_nothing_to_copy_and_nothing_in_red()
+    {
+        await using MadeUpMesh healthy = await MadeUpMesh.StartAsync(hosts: 3, containers: 9, isHealthy: true);
+        IPage page = await browser.OpenAsync(healthy);
+
+        await Expect(page.Locator("#verdict")).ToHaveTextAsync("No problems");
+        await Expect(page.Locator("#host-list td[data-heading='Last seen']")).ToHaveTextAsync(["now", "now", "now"]);
+        await Expect(page.Locator("#refusal-note")).ToHaveTextAsync("None within the last hour.");
+        await Expect(page.Locator("td.broken, .command")).ToHaveCountAsync(0);
+        await page.Context.CloseAsync();
+    }
+
+    [BrowserFact]
+    public async Task A_host_that_cannot_ask_others_shows_its_own_events_and_says_what_it_does_not_know()
+    {
+        _mesh.StopAsking();
+        IPage page = await browser.OpenAsync(_mesh);
+
+        await Expect(page.Locator("#events-title")).ToHaveTextAsync("Events of this host");
+        await Expect(page.Locator("#event-list li")).ToHaveTextAsync([new Regex("docker-node1.*docker-node2 is unreachable")]);
+        await Expect(page.Locator("#refusal-note")).ToContainTextAsync("Unknown");
     }
 
     [BrowserFact]
     public async Task A_name_is_never_taken_for_markup()
     {
         IPage page = await browser.OpenAsync(_mesh);
-        _mesh.Happens(EventKind.EndpointStarted, MadeUpMesh.HostileName, MadeUpMesh.HostileName);
+        await Expect(page.Locator("#event-list li")).ToHaveCountAsync(2);
+        _mesh.Happens(_mesh.Deaf, EventKind.EndpointStarted, MadeUpMesh.HostileName);
 
         await Expect(page.Locator("#event-list li").First).ToContainTextAsync(MadeUpMesh.HostileName);
         await page.Locator("#container-list button").Filter(new() { HasText = MadeUpMesh.HostileName }).ClickAsync();
         await Expect(page.Locator("#trace")).ToContainTextAsync(MadeUpMesh.HostileName);
+        await Expect(page.Locator("#service-list")).ToContainTextAsync(MadeUpMesh.HostileName);
+        await Expect(page.Locator("#refusal-list")).ToContainTextAsync(MadeUpMesh.HostileName);
         await Expect(page.Locator("img")).ToHaveCountAsync(0);
         await Expect(page).ToHaveTitleAsync("(3) MeshNet");
     }
@@ -118,6 +181,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     public async Task A_network_shows_its_containers_and_who_owns_its_addresses()
     {
         IPage page = await browser.OpenAsync(_mesh);
+        await Expect(page.Locator("#space")).ToBeHiddenAsync();
 
         await page.Locator("#network-list button").Filter(new() { HasText = "backend" }).ClickAsync();
 

@@ -46,8 +46,23 @@ public static class EventRoutes
 
     public static void MapAll(IEndpointRouteBuilder routes, IMeshControl control)
     {
-        RequestDelegate events = context => FollowAllAsync(context, control);
+        RequestDelegate events = context =>
+        {
+            RequireOnly(context.Request, SinceKey);
+            return FollowAllAsync(context, end => new MeshEvents(control).ReadAsync(context.Request.Query[SinceKey], end));
+        };
         routes.MapGet(PathOfAll, events).AsStream().Returns<string>(StreamType).Describe("Streams the events of all hosts", s_since);
+    }
+
+    internal static void MapRecent(IEndpointRouteBuilder routes, RecentEvents recent)
+    {
+        RequestDelegate events = context =>
+        {
+            RequireOnly(context.Request);
+            return FollowAllAsync(context, recent.ReadAsync);
+        };
+        routes.MapGet("/meshnet/survey/events", events).AsStream().Returns<string>(StreamType).Describe("Streams the latest events of all hosts")
+            .WithDescription("Starts with up to 200 past events. One that every host reports is sent once. A slow client misses events; `/meshnet/events/all` loses none.");
     }
 
     private static bool IsStream(HttpRequest request) =>
@@ -94,19 +109,14 @@ public static class EventRoutes
         });
     }
 
-    private static Task FollowAllAsync(HttpContext context, IMeshControl control)
+    private static Task FollowAllAsync(HttpContext context, Func<CancellationToken, IAsyncEnumerable<ImmutableArray<EventRow>>> read) => StreamAsync(context, async end =>
     {
-        RequireOnly(context.Request, SinceKey);
-        string? since = context.Request.Query[SinceKey];
-        return StreamAsync(context, async end =>
+        await foreach (ImmutableArray<EventRow> events in read(end).ConfigureAwait(false))
         {
-            await foreach (ImmutableArray<EventRow> events in new MeshEvents(control).ReadAsync(since, end).ConfigureAwait(false))
-            {
-                // Keep-alive: an SSE comment, which clients ignore.
-                await WriteAsync(context, events.IsEmpty ? ":\n\n" : string.Concat(events.Select(Show)), end).ConfigureAwait(false);
-            }
-        });
-    }
+            // Keep-alive: an SSE comment, which clients ignore.
+            await WriteAsync(context, events.IsEmpty ? ":\n\n" : string.Concat(events.Select(Show)), end).ConfigureAwait(false);
+        }
+    });
 
     private static string Show(EventRow row) => $"event: {row.Kind}\ndata: {EventJson.Line(row)}\n\n";
 

@@ -18,6 +18,9 @@ public interface IMeshControl
 
     IMeshInvitations Invitations { get; }
 
+    /// <summary>How long ago a host was last reachable; null while it is, and if it has not been since this daemon started.</summary>
+    TimeSpan? LastSeen(NodeId host);
+
     Task<StatusReport> StatusAsync(CancellationToken cancellation);
 
     /// <summary>The status and the raw data behind it.</summary>

@@ -174,7 +174,7 @@ public static class ManagementRoutes
         Task<MeshView> view = control.ViewAsync(cancellation);
         Task<EpochReport> epoch = control.AskAsync<EpochReport>(GetEpoch.Instance, cancellation);
         await Task.WhenAll(members, view, epoch).ConfigureAwait(false);
-        return Rows.Nodes(await members.ConfigureAwait(false), await view.ConfigureAwait(false), await epoch.ConfigureAwait(false));
+        return Rows.Nodes(await members.ConfigureAwait(false), await view.ConfigureAwait(false), await epoch.ConfigureAwait(false), control.LastSeen);
     }
 
     private static async Task<Answer> RemoveAsync(IMeshControl control, HttpContext context)

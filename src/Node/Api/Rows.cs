@@ -7,7 +7,7 @@ namespace MeshNet.Node.Api;
 /// <summary>Turns views into what the CLI prints.</summary>
 public static class Rows
 {
-    public static NodeRow[] Nodes(MembershipView members, MeshView view, EpochReport epoch) =>
+    public static NodeRow[] Nodes(MembershipView members, MeshView view, EpochReport epoch, Func<NodeId, TimeSpan?> lastSeen) =>
     [
         .. members.Members.Values.Select(member => new NodeRow(
             member.Id.ToString(),
@@ -18,7 +18,10 @@ public static class Rows
             record?.Version ?? "",
             view.Networks.Values.Sum(network => network.Endpoints.Values.Count(endpoint => endpoint.Owner == member.Id)),
             member.Id == members.Self,
-            epoch.Voters.Contains(member.Id))),
+            epoch.Voters.Contains(member.Id))
+        {
+            LastSeenSecondsAgo = (long?)lastSeen(member.Id)?.TotalSeconds,
+        }),
     ];
 
     public static EpochRow Epoch(EpochReport epoch) => new(
@@ -84,6 +87,7 @@ public static class Rows
     private static EndpointRow[] Endpoints(MeshView view, HostLabels hosts) =>
     [
         .. from network in view.Networks.Values
+           let services = network.Endpoints.Values.SelectMany(endpoint => AliasesOf(endpoint.Record)).ToHashSet(StringComparer.Ordinal)
            from endpoint in network.Endpoints.Values
            orderby network.Record.Name, endpoint.Address
            select new EndpointRow(
@@ -100,6 +104,7 @@ public static class Rows
                NodeDead = endpoint.IsOnDeadHost,
                QualifiedName = endpoint.IsHost || endpoint.Name.Length == 0 ? endpoint.Name : hosts.Qualify(endpoint.Name, endpoint.Owner),
                IsHost = endpoint.IsHost,
+               Services = [.. NameIndex.NamesOf(endpoint).Where(services.Contains)],
            },
     ];
 
@@ -179,6 +184,10 @@ public static class Rows
                 NodeDead = endpoint.IsOnDeadHost,
             },
             StringComparer.Ordinal);
+
+    /// <summary>Without the container's own name and short id, which Docker and Compose list as aliases too.</summary>
+    private static IEnumerable<string> AliasesOf(EndpointRecord record) =>
+        record.Aliases.Select(NameComparer.Fold).Except([NameComparer.Fold(record.Name), EndpointRecord.ShortId(record.ContainerId)], StringComparer.Ordinal);
 
     private static string State(NetworkView network) => network.Closing ? "closing" : network.NameLoses ? "name taken" : "open";
 

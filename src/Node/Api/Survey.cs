@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Events;
 using MeshNet.Node.Trace;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -13,7 +14,7 @@ namespace MeshNet.Node.Api;
 /// </summary>
 internal sealed class Survey(IMeshControl control) : IDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>A host takes two seconds to probe its paths.</summary>
     private static readonly TimeSpan PathProbeTimeout = TimeSpan.FromSeconds(5);
@@ -24,8 +25,13 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     /// <summary>Traces are not cached, so that the effect of a fix shows at once.</summary>
     private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
 
+    private readonly ServiceSurvey _services = new(control);
+    private readonly RecentEvents _events = new(control);
+
     public void Map(IEndpointRouteBuilder routes)
     {
+        _services.Map(routes);
+        EventRoutes.MapRecent(routes, _events);
         ManagementRoutes.Get(routes, "/meshnet/survey/problems", ModelJson.Default.ProblemRowArray, context =>
             _problems.GetAsync("", () => ProblemsAsync(context.RequestAborted), context.RequestAborted))
             .Describe("Lists the problems of all hosts")
@@ -51,6 +57,8 @@ internal sealed class Survey(IMeshControl control) : IDisposable
         _problems.Dispose();
         _paths.Dispose();
         _traces.Dispose();
+        _services.Dispose();
+        _events.Dispose();
     }
 
     /// <summary>Groups identical problems, those reported by the most hosts first.</summary>
@@ -93,7 +101,7 @@ internal sealed class Survey(IMeshControl control) : IDisposable
     }
 
     /// <returns>The response, or the error.</returns>
-    private static (T? Answer, string Error) Read<T>(HostResult result, JsonTypeInfo<T> type)
+    internal static (T? Answer, string Error) Read<T>(HostResult result, JsonTypeInfo<T> type)
         where T : class
     {
         try

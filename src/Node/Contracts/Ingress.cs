@@ -7,3 +7,13 @@ namespace MeshNet.Node.Contracts;
 /// <param name="Containers">The backends with their hosts, and the reason for any that gets no new connections.</param>
 /// <param name="Error">Why the port does not work on this host, as the end of a sentence about it; empty if it works.</param>
 public sealed record IngressRow(string Port, string Service, ImmutableArray<string> Containers, [property: JsonPropertyName("Trouble")] string Error);
+
+/// <summary>An ingress port, and how it does on all hosts.</summary>
+/// <param name="Port">"80/tcp".</param>
+/// <param name="Containers">The backends with their hosts, and the reason for any that gets no new connections.</param>
+/// <param name="Working">On how many hosts it works.</param>
+public sealed record MeshIngressRow(string Port, string Service, ImmutableArray<string> Containers, int Working, ImmutableArray<IngressFailure> Failures);
+
+/// <summary>Why an ingress port does not work on some hosts.</summary>
+/// <param name="Error">The end of a sentence about the port.</param>
+public sealed record IngressFailure(string Error, ImmutableArray<string> Hosts);

@@ -17,6 +17,10 @@ public sealed record NodeRow(
     /// <summary>Reported by the host itself; absent if it was not asked or did not respond.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeVitals? Vitals { get; init; }
+
+    /// <summary>How long ago it was last reachable. Absent while it is, and if it has not been since this daemon started.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? LastSeenSecondsAgo { get; init; }
 }
 
 /// <param name="MemoryBytes">The daemon's resident memory.</param>

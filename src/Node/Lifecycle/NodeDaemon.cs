@@ -239,6 +239,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public async Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>
         [.. await _context.Adapters.ExamineAsync(cancellation).ConfigureAwait(false)];
 
+    public TimeSpan? LastSeen(NodeId host) => _presence.Mesh().LastSeen.Since(host);
+
     public VitalsRow Vitals() => _vitals.Take();
 
     public SettingRow[] Settings() =>

@@ -6,6 +6,7 @@ using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
+using MeshNet.Actors.Membership;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.ActorRuntime;
@@ -110,6 +111,8 @@ public sealed class RunningMesh : IAsyncDisposable
     /// <summary>The admin system; null if the settings disable it.</summary>
     public AdminSystem? Admin { get; }
 
+    public required LastSeen LastSeen { get; init; }
+
     /// <summary>Opens the sockets, raises and fsyncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
     /// <exception cref="Transport.PortException">The gossip port is in use.</exception>
     /// <exception cref="StoreException">The identity cannot be used here, or the store is unwritable.</exception>
@@ -170,6 +173,8 @@ public sealed class RunningMesh : IAsyncDisposable
         MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
         UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.System));
         Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
+        LastSeen lastSeen = new();
+        Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, lastSeen.See)), $"last-seen-{life}", opened);
         IPortProbe probe = context.Adapters.Probe(() => watch.Current.Own);
         IDataPathProbe dataPath = context.Adapters.OpenDataPathProbe(() => watch.Current.Own, opened);
         DataPathSetup probing = new(identity.Node.Id, parts, dataPath, context.Settings.VxlanPort, context.Settings.Tunnel.Port, new CryptoRandom().NextUInt64());
@@ -182,7 +187,7 @@ public sealed class RunningMesh : IAsyncDisposable
             opened.Add(admin);
         }
 
-        return new RunningMesh(identity, watch, parts, paths, admin, opened);
+        return new RunningMesh(identity, watch, parts, paths, admin, opened) { LastSeen = lastSeen };
     }
 
     private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan timeout, CancellationToken cancellation)

@@ -1,4 +1,4 @@
-// What happens on the host that serves this page, as it happens.
+// What happens on all hosts, as it happens.
 
 import { byId, element } from './dom.js';
 
@@ -14,11 +14,30 @@ const Kinds = {
   ],
 };
 
-/** @param happened is called after each event, and when the daemon has gone */
-export function listen(happened) {
+let source = null;
+let isOfAll = false;
+
+// Hosts publish their events while somebody listens. The next refresh listens again.
+document.addEventListener('visibilitychange', () => document.hidden && source?.close());
+
+/**
+ * Does nothing while it listens already.
+ * @param canAsk whether hosts may ask each other; if not, only this host's events are shown
+ * @param happened is called after each event, and when the daemon has gone
+ */
+export function listen(canAsk, happened) {
+  if (source && source.readyState !== EventSource.CLOSED && canAsk === isOfAll) {
+    return;
+  }
+
   const list = byId('event-list');
-  // The browser connects again by itself, and says which event it had last.
-  const source = new EventSource('events?since=1d');
+  source?.close();
+  list.replaceChildren();
+  isOfAll = canAsk;
+  byId('events-title').textContent = canAsk ? 'Events of all hosts' : 'Events of this host';
+  // The browser connects again by itself. This host's stream then resumes, and that of all hosts starts over.
+  source = new EventSource(canAsk ? 'survey/events' : 'events?since=1d');
+  source.addEventListener('open', () => canAsk && list.replaceChildren());
   source.addEventListener('error', happened);
   for (const [tone, kinds] of Object.entries(Kinds)) {
     kinds.forEach(kind => source.addEventListener(kind, event => {
@@ -32,9 +51,10 @@ export function listen(happened) {
   }
 }
 
-function row({ Time, Text }, tone) {
+function row({ Time, Host, Text }, tone) {
   const time = new Date(Time);
   const isToday = time.toDateString() === new Date().toDateString();
   const shown = isToday ? time.toLocaleTimeString('en-GB') : time.toLocaleString('en-GB', { weekday: 'short', hour: '2-digit', minute: '2-digit' });
-  return element('li', { 'data-tone': tone }, element('time', { datetime: Time, title: time.toLocaleString('en-GB') }, shown), element('span', {}, Text));
+  const stamp = element('time', { datetime: Time, title: time.toLocaleString('en-GB') }, shown);
+  return element('li', { 'data-tone': tone }, element('p', { class: 'aside' }, stamp, ` · ${Host}`), element('span', {}, Text));
 }

@@ -57,8 +57,8 @@ export class Hosts {
     const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : 'unreachable';
     return {
       key: host.Id,
-      cells: [host.Name, state, plural(host.Endpoints, 'container')],
-      state: isUp(host) && lost === 0 ? 'well' : 'broken',
+      cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), host.Version || 'unknown', lastSeen(host), number(host.Endpoints)],
+      broken: isUp(host) && lost === 0 ? -1 : 1,
       pressed: host.Id === this.#chosen,
     };
   }
@@ -78,4 +78,14 @@ export class Hosts {
       element('button', { type: 'button', click: () => this.showContainers(host.Name) }, 'Show its containers'),
     ];
   }
+}
+
+function lastSeen(host) {
+  const seconds = host.LastSeenSecondsAgo;
+  if (isUp(host) || seconds === undefined) {
+    return isUp(host) ? 'now' : 'before this daemon started';
+  }
+
+  const [length, unit] = [[86_400, 'd'], [3_600, 'h'], [60, 'min']].find(([least]) => seconds >= 2 * least) ?? [1, 's'];
+  return `${number(Math.floor(seconds / length))} ${unit} ago`;
 }

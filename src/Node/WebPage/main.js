@@ -5,7 +5,7 @@ import { ask, repeat } from './daemon.js';
 import { byId, number, plural } from './dom.js';
 import { listen } from './events.js';
 import { Hosts } from './hosts.js';
-import { Networks } from './networks.js';
+import { Networks, showAccess } from './networks.js';
 import { showProblems } from './problems.js';
 import { Trace } from './trace.js';
 import { Ways } from './ways.js';
@@ -31,9 +31,9 @@ const refreshSoon = repeat(async () => {
     say(`As of ${refreshedAt.toLocaleTimeString('en-GB')}: ${error.message}`, 'broken');
   }
 });
-listen(refreshSoon);
 // The browser knows at once that it has lost the network, or has it back.
 ['offline', 'online'].forEach(change => addEventListener(change, refreshSoon));
+document.addEventListener('visibilitychange', refreshSoon);
 ways.survey(() => (canAsk ? hosts.answering : []), () => {
   hosts.draw();
   show();
@@ -44,6 +44,9 @@ async function refresh() {
   // Elsewhere `meshnet init` or `meshnet join` comes first.
   const isInMesh = status.Node !== '';
   byId('place').textContent = isInMesh ? `seen from ${status.Node}` : '';
+  canAsk = Boolean(status.Admin);
+  listen(canAsk, refreshSoon);
+  const access = showAccess(canAsk);
   const [problems, nodes, rows, endpoints] = await Promise.all([findProblems(status), ...(isInMesh ? ['nodes', 'networks', 'endpoints'].map(ask) : [[], [], []])]);
   told = problems;
   byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(endpoints.length, 'container')}`;
@@ -53,10 +56,11 @@ async function refresh() {
   if (isInMesh) {
     await networks.show(rows);
   }
+
+  await access;
 }
 
 async function findProblems(status) {
-  canAsk = Boolean(status.Admin);
   byId('survey-trouble').textContent = canAsk || status.Node === '' ? '' : 'Other hosts are not queried, because meshnet.admin.enabled is off here.';
   return canAsk ? ask('survey/problems') : status.ProblemDetails.map(({ Text, Code, Remedy }) => ({ Text, Code, Command: Remedy, Hosts: [status.Node || 'this host'] }));
 }

@@ -1,7 +1,7 @@
-// The networks, and who owns the addresses of the chosen one.
+// The networks, who owns the addresses of the chosen one, and what gets into them: ingress ports and policy refusals.
 
 import { ask } from './daemon.js';
-import { both, byId, plural } from './dom.js';
+import { both, byId, names, number, plural } from './dom.js';
 import { Rows } from './rows.js';
 import { showSpace } from './space.js';
 
@@ -29,18 +29,28 @@ export class Networks {
 
   async #draw() {
     this.list.show(this.#networks);
-    const shown = this.#networks.find(network => network.Id === this.#chosen) ?? this.#networks[0];
+    const shown = this.#networks.find(network => network.Id === this.#chosen);
+    if (!shown) {
+      byId('network-details').hidden = true;
+      return;
+    }
+
     const blocks = await ask(`address-space?network=${encodeURIComponent(nameOf(shown))}`);
+    if (shown.Id !== this.#chosen) {
+      return;
+    }
+
+    byId('network-details').hidden = false;
     byId('space-title').textContent = shown === Pool ? 'Who owns the subnets of new networks' : `Who owns the addresses of ${nameOf(shown)}`;
     showSpace(blocks, shown === Pool ? 'network' : 'address');
   }
 
   #row(network) {
     const pressed = network.Id === this.#chosen;
-    return network === Pool ? { key: '', cells: ['New networks', 'automatic subnets'], pressed } : {
+    return network === Pool ? { key: '', cells: ['New networks', 'automatic subnets', '', ''], pressed } : {
       key: network.Id,
-      cells: [nameOf(network), both([network.Subnet, ...network.FurtherSubnets].join(', '), network.IPv6Subnet), network.State === 'open' ? plural(network.Endpoints, 'container') : network.State],
-      state: network.State === 'open' ? '' : 'broken',
+      cells: [nameOf(network), both([network.Subnet, ...network.FurtherSubnets].join(', '), network.IPv6Subnet), network.State, number(network.Endpoints)],
+      broken: network.State === 'open' ? -1 : 2,
       pressed,
     };
   }
@@ -48,3 +58,33 @@ export class Networks {
 
 /** Networks of other drivers have no name in the mesh. */
 const nameOf = network => network.Name || network.Subnet;
+
+const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Working, Failures }) => ({
+  cells: [Port, Service, [`works on ${plural(Working, 'host')}`, ...Failures.map(({ Error, Hosts }) => `on ${names(Hosts)} it ${Error}`)].join('\n'), names(Containers) ?? ''],
+  broken: Failures.length > 0 ? 2 : -1,
+}));
+
+const refusals = new Rows(byId('refusal-list'), ({ From, To, What, Packets, DryRun, Network, Host }) => ({
+  cells: [From, To, What, `${number(Packets)}${DryRun ? ' (dry run: delivered)' : ''}`, Network, Host],
+}));
+
+/** @param canAsk whether hosts may ask each other */
+export async function showAccess(canAsk) {
+  await Promise.all([
+    survey(canAsk, 'survey/ingress', ingress, 'ingress-note', ports => [ports, ports.length === 0 ? 'None. The label meshnet.ingress opens a port on every host.' : '']),
+    survey(canAsk, 'survey/refusals', refusals, 'refusal-note', report => [report.Refusals, describeRefusals(report)]),
+  ]);
+}
+
+/** A failure is told in its own section, and leaves the rest of the page live. */
+async function survey(canAsk, path, list, note, describe) {
+  const [rows, text] = canAsk ? await ask(path).then(describe, error => [[], `Unknown: ${error.message}`]) : [[], 'Unknown, because other hosts cannot be queried.'];
+  list.show(rows);
+  byId(note).textContent = text;
+}
+
+const describeRefusals = ({ Policies, Refusals, Omitted, SilentHosts }) => [
+  Policies === 0 ? 'No container has a policy.' : Refusals.length === 0 ? 'None within the last hour.' : 'Within the last hour.',
+  Omitted > 0 ? `${number(Omitted)} more with fewer packets are left out.` : '',
+  SilentHosts.length > 0 ? `No answer from ${names(SilentHosts)}.` : '',
+].filter(Boolean).join(' ');

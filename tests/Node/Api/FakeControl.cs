@@ -86,7 +86,11 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
 
     public Task<string> UnexposeAsync(string network, CancellationToken cancellation) => Task.FromResult($"this host has no address in network {network}");
 
-    public Task<IngressRow[]> IngressAsync(CancellationToken cancellation) => Task.FromResult<IngressRow[]>([]);
+    public IngressRow[] Ingress { get; set; } = [];
+
+    public Task<IngressRow[]> IngressAsync(CancellationToken cancellation) => Task.FromResult(Ingress);
+
+    public TimeSpan? LastSeen(NodeId host) => Members.Any(member => member.Id == host && member.Status == MemberStatus.Dead) ? TimeSpan.FromSeconds(200) : null;
 
     public Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) => Task.FromResult<PolicyRow[]>([]);
 
