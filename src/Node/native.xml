@@ -156,9 +156,9 @@
     <type fullname="MeshNet.Actors.AdminCluster.SearchSerializer" />
   </assembly>
   <assembly fullname="MeshNet.Messages">
-    <type fullname="MeshNet.Messages.EventBatch" />
     <type fullname="MeshNet.Messages.HostAnswer" />
     <type fullname="MeshNet.Messages.HostQuestion" />
+    <type fullname="MeshNet.Messages.JournalBatch" />
   </assembly>
   <assembly fullname="meshnet">
     <type fullname="MeshNet.Node.ActorRuntime.BlockingDispatcherConfigurator" />

@@ -20,7 +20,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
     private static readonly PathRow s_open = new("", Stream: true, DatagramIn: true, DatagramOut: true, VxlanIn: true, VxlanOut: true, 0, 0);
 
     private readonly ConcurrentDictionary<NodeId, EventJournal> _journals = [];
-    private Action<EventBatch>? _published;
+    private Action<JournalBatch>? _published;
 
     public EventJournal JournalOf(Member host) =>
         _journals.GetOrAdd(host.Id, _ => new(Path.Combine(directory, host.Name), host.Name, TimeProvider.System, NoLogger.Instance));
@@ -33,7 +33,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         _published?.Invoke(new(host.Id, before, journal.Last, Json([.. journal.After(before)], ModelJson.Default.EventRowArray)));
     }
 
-    public IDisposable WatchEvents(Action<EventBatch> published) => new EventWatchers().Add(_published = published);
+    public IDisposable WatchEvents(Action<JournalBatch> published) => new EventWatchers().Add(_published = published);
 
     public IngressRow[] IngressOf(Member host) =>
     [

@@ -131,7 +131,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         EndpointHealth health = index % 97 == 4 && !IsHealthy ? EndpointHealth.Unhealthy : index % 2 == 0 ? EndpointHealth.Healthy : EndpointHealth.None;
         MacAddress mac = new([2, 0x42, .. BitConverter.GetBytes(IPAddress.HostToNetworkOrder((int)address))]);
         // As Compose gives them. The first nine containers of a small mesh are three services with a replica on each host.
-        ImmutableArray<string> aliases = index < 9 || index > 100 ? [name, s_services[index % s_services.Length]] : [name];
+        ImmutableArray<string> aliases = index is < 9 or > 100 ? [name, s_services[index % s_services.Length]] : [name];
         EndpointRecord record = new(name, 1, address, mac, 1, 1, $"{index + 1:x64}", aliases, health) { Allow = index is 0 or 3 ? [] : null };
         return new(new EndpointId((UInt128)(index + 1)), Members[owner].Id, record)
         {

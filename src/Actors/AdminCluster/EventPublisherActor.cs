@@ -41,7 +41,7 @@ public sealed class EventPublisherActor : ReceiveActor
             Follow(_feed.Last);
         }
 
-        Publish(EventBatch.Heartbeat(_self, _published!.Value));
+        Publish(JournalBatch.Heartbeat(_self, _published!.Value));
     }
 
     private void PublishNews()
@@ -52,7 +52,7 @@ public sealed class EventPublisherActor : ReceiveActor
             return;
         }
 
-        EventBatch batch = _feed.After(published);
+        JournalBatch batch = _feed.After(published);
         if (batch.Last != published)
         {
             Publish(batch);
@@ -67,7 +67,7 @@ public sealed class EventPublisherActor : ReceiveActor
         _feed.WaitAsync(last, Lease).PipeTo(Self, success: () => new WaitEnded());
     }
 
-    private void Publish(EventBatch batch) => _mediator.Tell(new SendToAll(EventSubscriberActor.Key, batch), ActorRefs.NoSender);
+    private void Publish(JournalBatch batch) => _mediator.Tell(new SendToAll(EventSubscriberActor.Key, batch), ActorRefs.NoSender);
 
     private sealed record WaitEnded;
 }
@@ -79,7 +79,7 @@ public interface IEventFeed
     ulong Last { get; }
 
     /// <summary>The events after the one with this number; a heartbeat if there are none.</summary>
-    EventBatch After(ulong number);
+    JournalBatch After(ulong number);
 
     /// <summary>Completes when a newer event exists, or on timeout.</summary>
     Task WaitAsync(ulong number, TimeSpan timeout);

@@ -32,7 +32,7 @@ public sealed class EventSubscriberActor : ReceiveActor, IWithTimers
         Receive<WatchersChanged>(_ => Renew());
         Receive<RenewalDue>(_ => Renew());
         Receive<IDistributedPubSubMessage>(_ => Sender.Equals(_mediator), Spread);
-        Receive<EventBatch>(watchers.Deliver);
+        Receive<JournalBatch>(watchers.Deliver);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

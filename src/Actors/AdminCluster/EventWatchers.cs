@@ -10,7 +10,7 @@ public sealed class EventWatchers
     internal bool Any => !_watchers.IsEmpty;
 
     /// <param name="published">Called for each batch that arrives, until the result is disposed of. It must not block.</param>
-    public IDisposable Add(Action<EventBatch> published)
+    public IDisposable Add(Action<JournalBatch> published)
     {
         Watcher watcher = new(this, published);
         Change(() => _watchers = _watchers.Add(watcher));
@@ -20,7 +20,7 @@ public sealed class EventWatchers
     /// <summary>Names the running admin system's actor. It gets <see cref="WatchersChanged"/> at once, and after each change.</summary>
     internal void Attach(IActorRef actor) => Change(() => _actor = actor);
 
-    internal void Deliver(EventBatch batch) => _watchers.ForEach(watcher => watcher.Take(batch));
+    internal void Deliver(JournalBatch batch) => _watchers.ForEach(watcher => watcher.Take(batch));
 
     private void Change(Action change)
     {
@@ -31,9 +31,9 @@ public sealed class EventWatchers
         }
     }
 
-    private sealed class Watcher(EventWatchers all, Action<EventBatch> published) : IDisposable
+    private sealed class Watcher(EventWatchers all, Action<JournalBatch> published) : IDisposable
     {
-        public void Take(EventBatch batch) => published(batch);
+        public void Take(JournalBatch batch) => published(batch);
 
         public void Dispose() => all.Change(() => all._watchers = all._watchers.Remove(this));
     }

@@ -19,7 +19,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         HostQuestion => Question,
         HostAnswer => Answer,
-        EventBatch => Events,
+        JournalBatch => Events,
         _ => throw Unknown(o.GetType().Name),
     };
 
@@ -27,7 +27,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         HostQuestion question => question.Encode(),
         HostAnswer answer => answer.Encode(),
-        EventBatch batch => batch.Encode(),
+        JournalBatch batch => batch.Encode(),
         _ => throw Unknown(obj.GetType().Name),
     };
 
@@ -35,7 +35,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         Question => HostQuestion.Decode(bytes),
         Answer => HostAnswer.Decode(bytes),
-        Events => EventBatch.Decode(bytes),
+        Events => JournalBatch.Decode(bytes),
         _ => throw Unknown(manifest),
     };
 

@@ -29,7 +29,7 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
         return await AskAsync(admin, member, question, timeout, cancellation).ConfigureAwait(false);
     }
 
-    public IDisposable WatchEvents(Action<EventBatch> published) => presence.Admin().EventWatchers.Add(published);
+    public IDisposable WatchEvents(Action<JournalBatch> published) => presence.Admin().EventWatchers.Add(published);
 
     private async Task<Member[]> MembersAsync(CancellationToken cancellation)
     {

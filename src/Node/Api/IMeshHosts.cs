@@ -17,7 +17,7 @@ public interface IMeshHosts
 
     /// <summary>Has the hosts publish their new events until the result is disposed of. Batches can be lost, and hosts of earlier versions publish none.</summary>
     /// <param name="published">Must not block.</param>
-    IDisposable WatchEvents(Action<EventBatch> published);
+    IDisposable WatchEvents(Action<JournalBatch> published);
 }
 
 /// <summary>The result of a request to one host.</summary>

@@ -26,7 +26,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     /// <summary>A host that publishes nothing for this long is polled.</summary>
     private static readonly TimeSpan HeartbeatTimeout = EventSubscriberActor.RenewInterval + PollInterval;
 
-    private readonly Channel<EventBatch> _batches = Channel.CreateBounded<EventBatch>(new BoundedChannelOptions(BatchesMax) { FullMode = BoundedChannelFullMode.DropOldest });
+    private readonly Channel<JournalBatch> _batches = Channel.CreateBounded<JournalBatch>(new BoundedChannelOptions(BatchesMax) { FullMode = BoundedChannelFullMode.DropOldest });
     private ulong? _last;
     private bool _isSilent;
     private TimeSpan _pollDue;
@@ -34,12 +34,12 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     private static TimeSpan Clock => Stopwatch.GetElapsedTime(0);
 
     /// <summary>Queues a batch that the host published. Thread-safe.</summary>
-    public void Offer(EventBatch batch) => _batches.Writer.TryWrite(batch);
+    public void Offer(JournalBatch batch) => _batches.Writer.TryWrite(batch);
 
     /// <summary>Waits for a batch or the next poll, and returns the new events. Adds one event when the host stops responding, and another once it has caught up.</summary>
     public async Task<ImmutableArray<EventRow>> NextAsync(CancellationToken cancellation)
     {
-        EventBatch? batch = await ReceiveAsync(cancellation).ConfigureAwait(false);
+        JournalBatch? batch = await ReceiveAsync(cancellation).ConfigureAwait(false);
         if (batch is not null && !_isSilent && _last is { } last && batch.After <= last)
         {
             return Take(batch, last);
@@ -53,9 +53,9 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     }
 
     /// <returns>Null when a poll is due.</returns>
-    private async Task<EventBatch?> ReceiveAsync(CancellationToken cancellation)
+    private async Task<JournalBatch?> ReceiveAsync(CancellationToken cancellation)
     {
-        if (_batches.Reader.TryRead(out EventBatch? queued))
+        if (_batches.Reader.TryRead(out JournalBatch? queued))
         {
             return queued;
         }
@@ -73,7 +73,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
         }
     }
 
-    private ImmutableArray<EventRow> Take(EventBatch batch, ulong last)
+    private ImmutableArray<EventRow> Take(JournalBatch batch, ulong last)
     {
         // A poll has overtaken the batch, or the host has rebooted with its clock set back. The next poll tells which.
         if (batch.Last < last)

@@ -9,9 +9,9 @@ internal sealed class JournalFeed(NodeId self, EventJournal journal) : IEventFee
 {
     public ulong Last => journal.Last;
 
-    public EventBatch After(ulong number) => journal.After(number) is [.., { } last] events
+    public JournalBatch After(ulong number) => journal.After(number) is [.., { } last] events
         ? new(self, number, last.Number, JsonSerializer.SerializeToUtf8Bytes([.. events], ModelJson.Default.EventRowArray))
-        : EventBatch.Heartbeat(self, number);
+        : JournalBatch.Heartbeat(self, number);
 
     public Task WaitAsync(ulong number, TimeSpan timeout) => journal.WaitAsync(number, timeout, CancellationToken.None);
 }

@@ -58,8 +58,8 @@ public sealed class CodecFuzzTests
     [Fact]
     public void Damaged_event_batches_decode_or_are_refused()
     {
-        byte[] batch = new EventBatch(new NodeId(7), 41, 42, "[]"u8.ToArray()).Encode();
-        Assert.True(Count(random => Fuzz.Damage(random, batch), bytes => EventBatch.Decode(bytes)) > 0);
+        byte[] batch = new JournalBatch(new NodeId(7), 41, 42, "[]"u8.ToArray()).Encode();
+        Assert.True(Count(random => Fuzz.Damage(random, batch), bytes => JournalBatch.Decode(bytes)) > 0);
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class LiveEventsTests : IAsyncLifetime
 
     private readonly TemporaryDirectory _directory = new();
     private readonly ActorSystem _rim = ActorSystem.Create("rim");
-    private readonly Channel<EventBatch> _batches = Channel.CreateUnbounded<EventBatch>();
+    private readonly Channel<JournalBatch> _batches = Channel.CreateUnbounded<JournalBatch>();
     private readonly ConcurrentQueue<(NodeId To, string Text)> _frames = [];
     private readonly AdminWires _wires;
     private AdminHost _publishing = null!;
@@ -125,11 +125,11 @@ public sealed class LiveEventsTests : IAsyncLifetime
             await _batches.Reader.ReadAsync(limit.Token);
         }
 
-        IAsyncEnumerable<EventBatch> batches = _batches.Reader.ReadAllAsync(limit.Token).Where(batch => batch.Host == First);
+        IAsyncEnumerable<JournalBatch> batches = _batches.Reader.ReadAllAsync(limit.Token).Where(batch => batch.Host == First);
         ulong last = (await batches.FirstAsync(limit.Token)).Last;
         Happens(text);
 
-        EventBatch published = await batches.FirstAsync(batch => batch.Last != last, limit.Token);
+        JournalBatch published = await batches.FirstAsync(batch => batch.Last != last, limit.Token);
         Assert.Equal((last, last + 1), (published.After, published.Last));
         Assert.Contains($"\"{text}\"", Encoding.UTF8.GetString(published.Events.Span), StringComparison.Ordinal);
     }

@@ -23,7 +23,7 @@ internal sealed class FakeHosts : IMeshHosts
     }
 
     /// <summary>They publish nothing.</summary>
-    public IDisposable WatchEvents(Action<EventBatch> published) => new EventWatchers().Add(published);
+    public IDisposable WatchEvents(Action<JournalBatch> published) => new EventWatchers().Add(published);
 
     public Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {

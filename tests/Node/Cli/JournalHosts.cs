@@ -23,7 +23,7 @@ internal sealed class JournalHosts : IMeshHosts
     public IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
-    public IDisposable WatchEvents(Action<EventBatch> published)
+    public IDisposable WatchEvents(Action<JournalBatch> published)
     {
         Interlocked.Increment(ref _watches);
         return new EventWatchers().Add(published);

@@ -27,10 +27,10 @@ public sealed class HostJournalTests : IDisposable
     [Fact]
     public async Task A_host_that_publishes_is_polled_only_at_the_start()
     {
-        Assert.Empty(await ReadAsync(EventBatch.Heartbeat(Host.Id, _journal.Last)));
+        Assert.Empty(await ReadAsync(JournalBatch.Heartbeat(Host.Id, _journal.Last)));
 
         Assert.Equal(["node1: first"], await ReadAsync(Happens("first")));
-        Assert.Empty(await ReadAsync(EventBatch.Heartbeat(Host.Id, _journal.Last)));
+        Assert.Empty(await ReadAsync(JournalBatch.Heartbeat(Host.Id, _journal.Last)));
         Assert.Equal(["node1: second"], await ReadAsync(Happens("second")));
         Assert.Equal(1, _hosts.Polls);
     }
@@ -41,14 +41,14 @@ public sealed class HostJournalTests : IDisposable
         await ReadAsync(Happens("first"));
         Happens("lost");
 
-        Assert.Equal(["node1: lost"], await ReadAsync(EventBatch.Heartbeat(Host.Id, _journal.Last)));
+        Assert.Equal(["node1: lost"], await ReadAsync(JournalBatch.Heartbeat(Host.Id, _journal.Last)));
     }
 
     [Fact]
     public async Task A_host_that_was_silent_is_complete_again_with_its_first_batch()
     {
         await ReadAsync(Happens("first"));
-        EventBatch delayed = Happens("delayed");
+        JournalBatch delayed = Happens("delayed");
         _hosts.Journals.Clear();
         Assert.Equal(["node1: events of node1 are missing until it responds: it is off"], await ReadAsync(Happens("later")));
         _hosts.Journals[Host.Id] = _journal;
@@ -60,7 +60,7 @@ public sealed class HostJournalTests : IDisposable
     public async Task Lost_repeated_late_and_overlapping_batches_change_nothing()
     {
         Random random = new(30);
-        List<EventBatch> published = [];
+        List<JournalBatch> published = [];
         List<string> read = [];
         for (int step = 0; step < 300; step++)
         {
@@ -73,18 +73,18 @@ public sealed class HostJournalTests : IDisposable
             }
         }
 
-        read.AddRange(await ReadAsync(EventBatch.Heartbeat(Host.Id, _journal.Last)));
+        read.AddRange(await ReadAsync(JournalBatch.Heartbeat(Host.Id, _journal.Last)));
         Assert.Equal(Enumerable.Range(0, 300).Select(step => $"node1: {step}"), read);
     }
 
-    private EventBatch Happens(string text)
+    private JournalBatch Happens(string text)
     {
         ulong before = _journal.Last;
         _journal.Add([new(EventKind.Repaired, "demo", text)]);
-        return EventBatch.Decode(new JournalFeed(Host.Id, _journal).After(before).Encode());
+        return JournalBatch.Decode(new JournalFeed(Host.Id, _journal).After(before).Encode());
     }
 
-    private async Task<string[]> ReadAsync(EventBatch batch)
+    private async Task<string[]> ReadAsync(JournalBatch batch)
     {
         _reader.Offer(batch);
         ImmutableArray<EventRow> events = await _reader.NextAsync(default);

@@ -4,9 +4,9 @@ namespace MeshNet.Messages;
 /// <param name="After">The number of the event before the first. A watcher that has not got that far reads the journal instead.</param>
 /// <param name="Last">The number of the last event; <paramref name="After"/> if there is none.</param>
 /// <param name="Events">JSON, as <c>/meshnet/events</c> returns it; empty if there is none.</param>
-public sealed record EventBatch(NodeId Host, ulong After, ulong Last, ReadOnlyMemory<byte> Events)
+public sealed record JournalBatch(NodeId Host, ulong After, ulong Last, ReadOnlyMemory<byte> Events)
 {
-    public static EventBatch Heartbeat(NodeId host, ulong last) => new(host, last, last, default);
+    public static JournalBatch Heartbeat(NodeId host, ulong last) => new(host, last, last, default);
 
     public byte[] Encode()
     {
@@ -19,7 +19,7 @@ public sealed record EventBatch(NodeId Host, ulong After, ulong Last, ReadOnlyMe
     }
 
     /// <summary>Skips fields that a later version appended.</summary>
-    public static EventBatch Decode(ReadOnlySpan<byte> bytes)
+    public static JournalBatch Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
         return new(reader.Node(), reader.Varint(), reader.Varint(), reader.Bytes().ToArray());
