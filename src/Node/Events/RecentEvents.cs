@@ -56,8 +56,11 @@ internal sealed class RecentEvents(IMeshControl control) : IDisposable
 
     public void Dispose()
     {
-        _stop.Cancel();
-        _stop.Dispose();
+        if (!_stop.IsCancellationRequested)
+        {
+            _stop.Cancel();
+            _stop.Dispose();
+        }
     }
 
     private Run Enter()
