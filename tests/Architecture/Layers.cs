@@ -18,7 +18,7 @@ public sealed class Layers
     private static readonly Dictionary<string, string[]> Packages = new(StringComparer.Ordinal)
     {
         ["Linux"] = ["Tmds.LibC"],
-        ["Actors"] = ["Akka", "Akka.Cluster"],
+        ["Actors"] = ["Akka", "Akka.Cluster", "Akka.Cluster.Tools"],
         ["Node"] =
         [
             "Akka", "Docker.DotNet.Enhanced", "Docker.DotNet.Enhanced.NativeHttp", "Microsoft.Data.Sqlite.Core", "OpenTelemetry",

@@ -83,7 +83,8 @@ internal sealed class ServiceSurvey(IMeshControl control) : IDisposable
                orderby refused.Packets descending
                select new RefusalRow(host.Host, row.Network, refused.From, row.Container, refused.What, refused.Packets, row.DryRun),
         ];
-        return new(owners.Length, [.. refusals.Take(RefusalsMax)], Math.Max(0, refusals.Length - RefusalsMax), [.. hosts.Where(host => host.Rows is null).Select(host => host.Host)]);
+        ImmutableArray<string> silent = [.. hosts.Where(host => host.Rows is null).Select(host => host.Host)];
+        return new(owners.Length, [.. refusals.Take(RefusalsMax)], Math.Max(0, refusals.Length - RefusalsMax), silent);
     }
 
     private static IEnumerable<EndpointView> WithPolicy(NetworkView network)

@@ -32,7 +32,8 @@ internal sealed class RecentEvents(IMeshControl control) : IDisposable
             long seen = 0;
             for (Task changed = run.Started; ;)
             {
-                await changed.WaitAsync(cancellation).ConfigureAwait(false);
+                Task first = await Task.WhenAny(changed, run.Following).WaitAsync(cancellation).ConfigureAwait(false);
+                await first.ConfigureAwait(false);
                 ImmutableArray<EventRow> news;
                 lock (_gate)
                 {
@@ -70,7 +71,7 @@ internal sealed class RecentEvents(IMeshControl control) : IDisposable
             if (_run is null)
             {
                 (Run run, CancellationToken stop) = (_run = new(), _stop.Token);
-                _ = Task.Run(() => FollowAsync(run, stop), stop);
+                run.Following = Task.Run(() => FollowAsync(run, stop), stop);
             }
 
             _run.Readers++;
@@ -124,6 +125,9 @@ internal sealed class RecentEvents(IMeshControl control) : IDisposable
 
         /// <summary>Completes with the past events, or a failure.</summary>
         public Task Started { get; }
+
+        /// <summary>Cancelled when the server stops, which ends the readers too.</summary>
+        public Task Following { get; set; } = Task.CompletedTask;
 
         public TaskCompletionSource Changed { get; private set; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
