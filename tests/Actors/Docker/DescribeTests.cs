@@ -223,6 +223,16 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     [Fact]
+    public void Exposed_ports_may_be_written_as_compose_2_passes_them_on()
+    {
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with { ExposedPorts = ["80", "80/tcp", "8000-8010", "8005/TCP", "53-54/udp", "9-1", "http", "0"] };
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        Assert.Equal([new("tcp", 80, 80), new("tcp", 8000, 8010), new("udp", 53, 54)], Assert.Single(Questions<DescribeEndpoint>()).Ports.AsEnumerable());
+    }
+
+    [Fact]
     public void More_ports_than_a_record_takes_are_said()
     {
         Inspectable();
