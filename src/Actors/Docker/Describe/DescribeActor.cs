@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 
@@ -31,20 +30,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     /// <summary>Docker's data root; empty until the first listing.</summary>
     private string _engineRoot = "";
 
-    private const int Kill = 9;
-    private const int Terminate = 15;
-
-    /// <summary>How long to wait for a signal's event after Docker's state write; it usually takes about 100 ms.</summary>
-    private static readonly TimeSpan s_signalTimeout = TimeSpan.FromSeconds(5);
-
-    /// <summary>A container that still runs after this long has survived the signal.</summary>
-    private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
-
-    /// <summary>When each container began to stop, on the monotonic clock.</summary>
-    private readonly SortedDictionary<string, TimeSpan> _stopping = new(StringComparer.Ordinal);
-
-    /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
-    private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
+    private readonly StopDrain _drain;
     private readonly RuntimeCheck _runtimes = new(new(Context.System));
     private readonly OmittedLabels _omitted = new(new(Context.System));
     private IDisposable? _signals;
@@ -55,10 +41,12 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         _processes = processes;
         _mesh = mesh;
         _options = options;
+        _drain = new(_own, mesh.Mesh, Timers, Context.System.Scheduler, Want);
         Receive<EngineEvent>(OnEvent);
-        Receive<SignalNoted>(noted => OnNoted(noted.Id));
-        Receive<SignalEvaluated>(OnEvaluated);
-        Receive<NoSignal>(none => Undrain(none.Id));
+        Receive<SignalNoted>(noted => _drain.OnNoted(noted.Id));
+        Receive<SignalEvaluated>(signal => signal.IsEnd, signal => _drain.Drain(signal.Id));
+        Receive<SignalEvaluated>(signal => _drain.Undrain(signal.Id));
+        Receive<StopDrain.NoSignal>(none => _drain.Undrain(none.Id));
         Receive<EngineListed>(listed =>
         {
             if (_view is null)
@@ -75,7 +63,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         {
             _wanted.Clear();
             _labelled.Clear();
-            ForgetSignals();
+            _drain.ForgetAll();
             _awaited = null;
             Context.System.EventStream.Publish(_inventory.Current with { IsStale = true });
         });
@@ -112,7 +100,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         switch (happened.Kind)
         {
             case EngineEventKind.ContainerStarted:
-                ForgetSignal(happened.ContainerId);
+                _drain.Forget(happened.ContainerId);
                 Want(happened.ContainerId);
                 break;
             case EngineEventKind.ContainerRenamed or EngineEventKind.ContainerHealthChanged:
@@ -135,8 +123,8 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.NetworkDestroyed:
                 _inventory.ForgetNetwork(happened.NetworkId);
                 break;
-            case EngineEventKind.ContainerSignalled when EndpointsToDrain(happened.ContainerId).Any():
-                OnSignal(happened.ContainerId, happened.Signal);
+            case EngineEventKind.ContainerSignalled when _drain.OnSignal(happened.ContainerId, happened.Signal):
+                EvaluateSignal(happened.ContainerId, happened.Signal);
                 break;
             case EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && _runtimes.Forget(happened.ContainerId):
                 Want(happened.ContainerId);
@@ -144,7 +132,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.ContainerDied:
                 _runtimes.Forget(happened.ContainerId);
                 _omitted.Forget(happened.ContainerId);
-                ForgetSignal(happened.ContainerId);
+                _drain.Forget(happened.ContainerId);
                 _labelled.Remove(happened.ContainerId);
                 _inventory.Remove(happened.ContainerId);
                 PublishInventory();
@@ -217,7 +205,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             }
         }
 
-        UndrainSurvivors();
+        _drain.UndrainSurvivors();
         Inspect();
     }
 
@@ -266,7 +254,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         _failures.Remove(inspected.Id);
         if (inspected.Details is { Running: true } details)
         {
-            if (_stopping.ContainsKey(inspected.Id))
+            if (_drain.IsStopping(inspected.Id))
             {
                 details = details with { Health = EndpointHealth.Stopping };
             }
@@ -372,17 +360,6 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         Inspect();
     }
 
-    private sealed record Inspected(string Id, EngineContainerDetails? Details);
-
-    private sealed record NotInspected(string Id, string Reason);
-
-    private sealed record NetworkInspected(EngineNetwork[] Found);
-
-    private sealed record Retry;
-
-    // Drain a stopping container from shared DNS names and the Docker API, if possible before the signal. Docker's state write announces a signal; its event says which.
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
     private void WatchSignals(string engineRoot)
     {
         if (_signals is not null)
@@ -404,121 +381,21 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         void Unwatched(string reason) => parent.Tell(new Notice(ContainerProblems.StopsUnwatched.Raise("", reason)), self);
     }
 
-    /// <summary>The signal may turn out to be a reload, so only a container whose replicas can take over is drained this early.</summary>
-    private void OnNoted(string id)
-    {
-        if (!_stopping.ContainsKey(id) && !_survivors.Contains(id) && EndpointsOf(id).Any(own => HasReplica(own.Network, own.Endpoint)))
-        {
-            Drain(id);
-            Timers.StartSingleTimer(id, new NoSignal(id), s_signalTimeout);
-        }
-    }
+    private void EvaluateSignal(string id, int signal) => Await(
+        _engine.InspectContainerAsync(id, CancellationToken.None),
+        details => new SignalEvaluated(id, details?.StopSignal == signal),
+        _ => new SignalEvaluated(id, IsEnd: false));
 
-    /// <summary>Signals other than SIGTERM and SIGKILL do not always stop a container: they may reload its configuration.</summary>
-    private void OnSignal(string id, int signal)
-    {
-        Timers.Cancel(id);
-        if (signal is Terminate or Kill)
-        {
-            Drain(id);
-            return;
-        }
+    private sealed record Inspected(string Id, EngineContainerDetails? Details);
 
-        Await(
-            _engine.InspectContainerAsync(id, CancellationToken.None),
-            details => new SignalEvaluated(id, details?.StopSignal == signal),
-            _ => new SignalEvaluated(id, IsEnd: false));
-    }
+    private sealed record NotInspected(string Id, string Reason);
 
-    private void OnEvaluated(SignalEvaluated evaluated)
-    {
-        if (evaluated.IsEnd)
-        {
-            Drain(evaluated.Id);
-        }
-        else
-        {
-            Undrain(evaluated.Id);
-        }
-    }
+    private sealed record NetworkInspected(EngineNetwork[] Found);
 
-    /// <summary>Marks the container's endpoints as stopping, from the view: there is no time to inspect it.</summary>
-    private void Drain(string id)
-    {
-        if (!_stopping.TryAdd(id, Now))
-        {
-            return;
-        }
-
-        foreach (EndpointView endpoint in EndpointsToDrain(id))
-        {
-            EndpointRecord record = endpoint.Record;
-            _mesh.Mesh.Tell(new DescribeEndpoint(endpoint.Id, record.Name, id, record.Aliases, EndpointHealth.Stopping)
-            {
-                IsNameGenerated = record.Kind == EndpointKind.Replica,
-                Ports = record.Ports,
-                Allow = record.Allow,
-                Ingress = record.Ingress,
-                Labels = record.Labels,
-            });
-        }
-    }
-
-    private void Undrain(string id)
-    {
-        _survivors.Add(id);
-        if (_stopping.Remove(id))
-        {
-            Want(id);
-        }
-    }
-
-    private void UndrainSurvivors()
-    {
-        foreach (string id in _stopping.Where(one => Now - one.Value > s_stoppingMax).Select(one => one.Key).ToArray())
-        {
-            Undrain(id);
-        }
-    }
-
-    private void ForgetSignal(string id)
-    {
-        Timers.Cancel(id);
-        _stopping.Remove(id);
-        _survivors.Remove(id);
-    }
-
-    private void ForgetSignals()
-    {
-        foreach (string id in _stopping.Keys.Concat(_survivors).ToArray())
-        {
-            ForgetSignal(id);
-        }
-    }
-
-    private IEnumerable<(NetworkView Network, EndpointView Endpoint)> EndpointsOf(string containerId) => _own.All.Where(own => own.Endpoint.Record.ContainerId == containerId);
-
-    /// <summary>Most containers share no DNS name and have no labels for a proxy, so their removal is enough.</summary>
-    private IEnumerable<EndpointView> EndpointsToDrain(string containerId) =>
-        from own in EndpointsOf(containerId)
-        where !own.Endpoint.Record.Labels.IsEmpty || HasReplica(own.Network, own.Endpoint)
-        select own.Endpoint;
-
-    /// <summary>Whether another container shares one of its DNS names, or has the same replicated labels.</summary>
-    private static bool HasReplica(NetworkView network, EndpointView one)
-    {
-        HashSet<string> names = new(NamesOf(one), NameComparer.Instance);
-        ContainerLabels labels = one.Record.Labels;
-        return network.Endpoints.Values.Any(other => other.Id != one.Id && (NamesOf(other).Any(names.Contains) || (!labels.IsEmpty && other.Record.Labels == labels)));
-    }
-
-    private static IEnumerable<string> NamesOf(EndpointView endpoint) =>
-        endpoint.Record.Aliases.Append(endpoint.Name).Where(name => name.Length > 0);
+    private sealed record Retry;
 
     private sealed record SignalNoted(string Id);
 
     /// <param name="IsEnd">The signal is this container's stop signal.</param>
     private sealed record SignalEvaluated(string Id, bool IsEnd);
-
-    private sealed record NoSignal(string Id);
 }

@@ -1,0 +1,132 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>
+/// Drains a stopping container from shared DNS names and the Docker API, if possible before the signal. Docker's state write announces a signal; its event says which.
+/// </summary>
+/// <param name="timers">Of the owning actor, which passes each <see cref="NoSignal"/> to <see cref="Undrain"/>.</param>
+/// <param name="describeAgain">Called with a container that has survived, to restore its health.</param>
+internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerScheduler timers, ITimeProvider clock, Action<string> describeAgain)
+{
+    private const int Kill = 9;
+    private const int Terminate = 15;
+
+    /// <summary>How long to wait for a signal's event after Docker's state write; it usually takes about 100 ms.</summary>
+    private static readonly TimeSpan s_signalTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>A container that still runs after this long has survived the signal.</summary>
+    private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
+
+    /// <summary>When each container began to stop, on the monotonic clock.</summary>
+    private readonly SortedDictionary<string, TimeSpan> _stopping = new(StringComparer.Ordinal);
+
+    /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
+    private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
+
+    public bool IsStopping(string id) => _stopping.ContainsKey(id);
+
+    /// <summary>Docker is about to send a signal. That may turn out to be a reload, so only a container whose replicas can take over is drained this early.</summary>
+    public void OnNoted(string id)
+    {
+        if (!IsStopping(id) && !_survivors.Contains(id) && EndpointsOf(id).Any(one => HasReplica(one.Network, one.Endpoint)))
+        {
+            Drain(id);
+            timers.StartSingleTimer(id, new NoSignal(id), s_signalTimeout);
+        }
+    }
+
+    /// <summary>Signals other than SIGTERM and SIGKILL do not always stop a container: they may reload its configuration.</summary>
+    /// <returns>True if the caller must find out whether it is the container's stop signal, and then call <see cref="Drain"/> or <see cref="Undrain"/>.</returns>
+    public bool OnSignal(string id, int signal)
+    {
+        if (!EndpointsToDrain(id).Any())
+        {
+            return false;
+        }
+
+        timers.Cancel(id);
+        if (signal is not (Terminate or Kill))
+        {
+            return true;
+        }
+
+        Drain(id);
+        return false;
+    }
+
+    /// <summary>Marks the container's endpoints as stopping, from the view: there is no time to inspect it.</summary>
+    public void Drain(string id)
+    {
+        if (!_stopping.TryAdd(id, clock.MonotonicClock))
+        {
+            return;
+        }
+
+        foreach (EndpointView endpoint in EndpointsToDrain(id))
+        {
+            EndpointRecord record = endpoint.Record;
+            mesh.Tell(new DescribeEndpoint(endpoint.Id, record.Name, id, record.Aliases, EndpointHealth.Stopping)
+            {
+                IsNameGenerated = record.Kind == EndpointKind.Replica,
+                Ports = record.Ports,
+                Allow = record.Allow,
+                Ingress = record.Ingress,
+                Labels = record.Labels,
+            });
+        }
+    }
+
+    public void Undrain(string id)
+    {
+        _survivors.Add(id);
+        if (_stopping.Remove(id))
+        {
+            describeAgain(id);
+        }
+    }
+
+    public void UndrainSurvivors()
+    {
+        foreach (string id in _stopping.Where(one => clock.MonotonicClock - one.Value > s_stoppingMax).Select(one => one.Key).ToArray())
+        {
+            Undrain(id);
+        }
+    }
+
+    public void Forget(string id)
+    {
+        timers.Cancel(id);
+        _stopping.Remove(id);
+        _survivors.Remove(id);
+    }
+
+    public void ForgetAll()
+    {
+        foreach (string id in _stopping.Keys.Concat(_survivors).ToArray())
+        {
+            Forget(id);
+        }
+    }
+
+    private IEnumerable<(NetworkView Network, EndpointView Endpoint)> EndpointsOf(string containerId) => own.All.Where(one => one.Endpoint.Record.ContainerId == containerId);
+
+    /// <summary>Most containers share no DNS name and have no labels for a proxy, so their removal is enough.</summary>
+    private IEnumerable<EndpointView> EndpointsToDrain(string containerId) =>
+        from one in EndpointsOf(containerId)
+        where !one.Endpoint.Record.Labels.IsEmpty || HasReplica(one.Network, one.Endpoint)
+        select one.Endpoint;
+
+    /// <summary>Whether another container shares one of its DNS names, or has the same replicated labels.</summary>
+    private static bool HasReplica(NetworkView network, EndpointView one)
+    {
+        HashSet<string> names = new(NamesOf(one), NameComparer.Instance);
+        ContainerLabels labels = one.Record.Labels;
+        return network.Endpoints.Values.Any(other => other.Id != one.Id && (NamesOf(other).Any(names.Contains) || (!labels.IsEmpty && other.Record.Labels == labels)));
+    }
+
+    private static IEnumerable<string> NamesOf(EndpointView endpoint) => endpoint.Record.Aliases.Append(endpoint.Name).Where(name => name.Length > 0);
+
+    /// <summary>No signal has followed Docker's state write.</summary>
+    public sealed record NoSignal(string Id);
+}
