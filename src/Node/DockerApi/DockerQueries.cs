@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Node.Api;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.DockerApi;
 
@@ -60,7 +61,7 @@ internal static class DockerQueries
             && s_actors.All(type => filters.Match(type, value => type == happened.Type && (HasPrefix(happened.ActorId, value) || HasPrefix(happened.Attributes["name"], value))));
     }
 
-    /// <summary>By id, name or id prefix, in that order. Replicas on several hosts may share a name, which then means this host's.</summary>
+    /// <summary>By id, name, NAME.HOST or id prefix, in that order. Replicas on several hosts may share a name, which then means this host's.</summary>
     public static MeshContainer Container(CatalogSnapshot snapshot, string reference)
     {
         if (snapshot.Containers.TryGetValue(reference, out MeshContainer? exact))
@@ -68,7 +69,9 @@ internal static class DockerQueries
             return exact;
         }
 
-        MeshContainer[] named = [.. snapshot.Containers.Values.Where(container => container.Name == reference.TrimStart('/'))];
+        string name = reference.TrimStart('/');
+        HostLabels hosts = HostLabels.Of(snapshot.View);
+        MeshContainer[] named = [.. snapshot.Containers.Values.Where(container => container.Name == name || hosts.Qualify(container.Name, container.Host) == name)];
         MeshContainer[] found = named.FirstOrDefault(container => container.Host == snapshot.View.Self) is { } local ? [local]
             : named.Length > 0 ? named
             : [.. snapshot.Containers.Values.Where(container => HasPrefix(container.Id, reference))];
@@ -76,7 +79,7 @@ internal static class DockerQueries
         {
             [] => throw ControlException.NotFound($"No such container: {Printable.Shorten(reference)}"),
             [MeshContainer only] => only,
-            _ => throw ControlException.BadRequest($"{found.Length} containers of the mesh match {Printable.Shorten(reference)}: give the full id"),
+            _ => throw ControlException.BadRequest($"{found.Length} containers of the mesh match {Printable.Shorten(reference)}: give the full id, or NAME.HOST"),
         };
     }
 

@@ -89,6 +89,7 @@ public sealed class DockerApiServerTests : IAsyncLifetime
 
     [Theory]
     [InlineData("web2")]
+    [InlineData("web2.there")]
     [InlineData("bbb")]
     public async Task Inspect_has_address_ports_health_and_labels(string reference)
     {
