@@ -87,7 +87,7 @@ public static class Rows
     private static EndpointRow[] Endpoints(MeshView view, HostLabels hosts) =>
     [
         .. from network in view.Networks.Values
-           let services = network.Endpoints.Values.SelectMany(endpoint => AliasesOf(endpoint.Record)).ToHashSet(StringComparer.Ordinal)
+           let services = network.Endpoints.Values.SelectMany(endpoint => ServiceNames(network.Record, endpoint.Record)).ToHashSet(StringComparer.Ordinal)
            from endpoint in network.Endpoints.Values
            orderby network.Record.Name, endpoint.Address
            select new EndpointRow(
@@ -185,9 +185,10 @@ public static class Rows
             },
             StringComparer.Ordinal);
 
-    /// <summary>Without the container's own name and short id, which Docker and Compose list as aliases too.</summary>
-    private static IEnumerable<string> AliasesOf(EndpointRecord record) =>
-        record.Aliases.Select(NameComparer.Fold).Except([NameComparer.Fold(record.Name), EndpointRecord.ShortId(record.ContainerId)], StringComparer.Ordinal);
+    /// <summary>Docker and Compose list a container's own name and short id as aliases too. That name is a service only where names are shared.</summary>
+    private static IEnumerable<string> ServiceNames(NetworkRecord network, EndpointRecord record) => record.Kind == EndpointKind.Host ? [] :
+        record.Aliases.Select(NameComparer.Fold).Except([NameComparer.Fold(record.Name), EndpointRecord.ShortId(record.ContainerId)], StringComparer.Ordinal)
+            .Concat(network.DriverOptions.SharesNames ? [NameComparer.Fold(record.Name)] : []);
 
     private static string State(NetworkView network) => network.Closing ? "closing" : network.NameLoses ? "name taken" : "open";
 

@@ -68,7 +68,7 @@ export class Hosts {
     const all = (hosts * (hosts - 1)) / 2;
     const broken = this.ways.broken.length;
     const tried = this.ways.count < all ? `; ${number(this.ways.count)} of ${number(all)} probed so far` : '';
-    return all === 0 ? '' : broken === 0 && tried === '' ? `All ${number(all)} paths are open` : `${plural(broken, 'broken path')}${tried}`;
+    return all === 0 ? '' : broken === 0 && tried === '' ? (all === 1 ? 'The path is open' : `All ${number(all)} paths are open`) : `${plural(broken, 'broken path')}${tried}`;
   }
 
   #details() {

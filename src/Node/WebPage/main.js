@@ -49,7 +49,11 @@ async function refresh() {
   const access = showAccess(canAsk);
   const [problems, nodes, rows, endpoints] = await Promise.all([findProblems(status), ...(isInMesh ? ['nodes', 'networks', 'endpoints'].map(ask) : [[], [], []])]);
   told = problems;
-  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(endpoints.length, 'container')}`;
+  // The address of a host on an exposed network is an endpoint, but no container.
+  const ofHosts = endpoints.filter(endpoint => endpoint.IsHost);
+  nodes.forEach(node => { node.Endpoints -= ofHosts.filter(endpoint => endpoint.Node === node.Name).length; });
+  rows.forEach(row => { row.Endpoints -= ofHosts.filter(endpoint => endpoint.Network === row.Name).length; });
+  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(endpoints.length - ofHosts.length, 'container')}`;
   hosts.show(nodes);
   containers.show(endpoints);
   show();
