@@ -10,6 +10,7 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task What_happens_on_one_host_is_seen_on_another()
     {
+        DateTime start = DateTime.UtcNow;
         _ = (await Node3.Exec("sh", "-c", $"rm -f {Seen}; timeout 300 meshnet events --all --since 1h --json >{Seen} 2>&1 & echo $! >{Seen}.pid")).Output;
         await Eventually.Becomes("the first event", async () => (await Node3.Exec("cat", Seen)).Output, lines => lines.Length > 0);
         try
@@ -20,7 +21,7 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
             await Sees("repaired", Node1, "programmed", async () => _ = (await Node1.InOverlay("demo", "bridge fdb flush dev mnvx0")).Output);
             await Sees("refused", Node1, "nonsense", async () => Assert.False((await Node1.CreateNetwork("bad", "-o", "nonsense=1")).Ok));
             await SeesAHostThatIsCutOff();
-            await NothingIsLostOrDoubled();
+            await NothingIsLostOrDoubled(start);
         }
         finally
         {
@@ -47,11 +48,13 @@ public sealed class EventTests(DockerLab lab) : LabTest(lab)
     }
 
     /// <summary>Each host numbers its events without gaps. Notices about a journal have the number 0.</summary>
-    private async Task NothingIsLostOrDoubled()
+    /// <param name="start">Earlier events may have gaps: --since goes by the clock, which another test sets back.</param>
+    private async Task NothingIsLostOrDoubled(DateTime start)
     {
         ILookup<string, ulong> numbers = (await Node3.Exec("cat", Seen)).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))
-            .Where(row => row.GetProperty("Number").GetUInt64() > 0)
+            .Where(row => row.GetProperty("Number").GetUInt64() > 0 && row.GetProperty("Time").GetDateTime() is var time && time >= start && time <= DateTime.UtcNow)
             .ToLookup(row => row.GetProperty("Host").GetString()!, row => row.GetProperty("Number").GetUInt64());
+        Assert.Equal(Hosts.Count, numbers.Count);
         Assert.All(numbers, host => Assert.Equal(host.Select((_, index) => host.First() + (ulong)index), host));
     }
 

@@ -200,7 +200,10 @@ public static class HostComparison
         bool lingers = ours.Contains(Gateway) && state.Tables.Contains(GatewayTable);
         string[] bridge = leases.Count > 0 || lingers ? [Gateway] : [];
         string[] tables = [.. bridge.Length > 0 ? [GatewayTable, "bridge meshnet_gwbridge"] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];
-        tables = [.. tables, .. state.Links.Any(link => link.Name == "docker_gwbridge") ? s_dockerGatewayTables : state.Tables.Intersect(s_dockerGatewayTables)];
+
+        // The first release does not write these, and leaves them alone after a downgrade.
+        bool isolatesDockerGateway = state.Mesh.Self.Version != "0.1.0" && state.Links.Any(link => link.Name == "docker_gwbridge");
+        tables = [.. tables, .. isolatesDockerGateway ? s_dockerGatewayTables : state.Tables.Intersect(s_dockerGatewayTables)];
 
         // The first firewall check with a container writes it.
         tables = [.. tables, .. state.Tables.Where(table => table == "ip meshnet_probe")];

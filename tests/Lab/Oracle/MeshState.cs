@@ -29,7 +29,7 @@ public sealed record MeshNetwork(string Id, string Name, string Subnet, uint Vni
 }
 
 /// <summary>A node, as `meshnet node ls --json` prints it.</summary>
-public sealed record MeshNode(string Id, string Name, string Status, string Vtep, bool Self);
+public sealed record MeshNode(string Id, string Name, string Status, string Vtep, bool Self, string Version);
 
 /// <summary>The replicated state as one host tells it.</summary>
 public sealed record MeshState(MeshNode[] Nodes, MeshNetwork[] Networks, MeshEndpoint[] Endpoints)
