@@ -1,5 +1,4 @@
 using MeshNet.Simulation.Scenarios;
-using MeshNet.Testing;
 
 namespace MeshNet.Simulation.Tests;
 
@@ -22,7 +21,6 @@ public sealed class ScenarioTests
     {
         "converge" => 66,
         "many-endpoints" => 4,
-        "newcomer" => Math.Max(scenario.Least, Effort.Of(scenario.Nodes)),
         "join-storm" => 30,
         _ => scenario.Nodes,
     };

@@ -103,7 +103,7 @@ public sealed class RestartTests : IDisposable
         using Socket client = Client(isConnected: true);
         client.Send(Query("web"));
 
-        using SocketHandover second = new(manager, descriptors.Reverse().Select(descriptor => (descriptor, name)), TimeProvider.System);
+        using SocketHandover second = new(manager, descriptors.Reverse().Select(descriptor => (Renumber(descriptor), name)), TimeProvider.System);
         await using NameServers next = await StartDaemon(settings, second);
 
         Assert.Equal("10.50.0.5", Answer(client));
@@ -146,6 +146,17 @@ public sealed class RestartTests : IDisposable
         Assert.True(DnsHeader.TryRead(reply, out DnsHeader header));
         Assert.Equal(DnsResponseCode.NoError, header.ResponseCode);
         return new IPAddress(reply.AsSpan(length - 4, 4)).ToString();
+    }
+
+    /// <summary>
+    /// Both daemons share this process's epoll instance, which still holds the first one's numbers because the sockets stayed open. It refuses the same pair again.
+    /// </summary>
+    private static int Renumber(int descriptor)
+    {
+        const int Unused = 3000;
+        int copy = LibC.fcntl(descriptor, LibC.F_DUPFD_CLOEXEC, Unused);
+        Assert.Equal((true, 0), (copy >= Unused, LibC.close(descriptor)));
+        return copy;
     }
 
     private static unsafe (string Text, int[] Descriptors) Receive(Socket socket)
