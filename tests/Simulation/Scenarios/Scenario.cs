@@ -9,7 +9,7 @@ internal sealed record Scenario(string Name, int Least, int Nodes, string Text, 
     [
         new("converge", 8, 200, "hosts that know each other: how fast an endpoint is known to all, and what they say to each other at rest", Converge.Play),
         new("many-endpoints", 2, 23, "4,331 endpoint records of each host, 99,600 in all at 23, meet for the first time", ManyEndpoints.Play),
-        new("newcomer", 2, 4, "a host joins a mesh that has 100,000 endpoints on 100 networks: how long it takes, and what the others send", Newcomer.Play),
+        new("newcomer", 3, 4, "a host joins a mesh that has 100,000 endpoints on 100 networks: how long it takes, and what the others send", Newcomer.Play),
         new("join-storm", 2, 100, "all hosts join at once through one contact", JoinStorm.Play),
         new("rmpeer-twice", 5, 7, "two hosts remove a third at once, connected and on two sides of a cut: one decision, one heir", RemovedTwice.Play),
         new("dead-peer-returns", 5, 5, "a removed host comes back, after a grant that only its recipient had heard of", DeadPeerReturns.Play),
