@@ -128,7 +128,9 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
             _ = (await machine.Shell($"ping -c 1 -W 2 {machines.Far}")).Output;
 
             _ = (await machine.Shell("systemctl stop systemd-resolved; rm -r /run/systemd/resolve; systemctl start systemd-resolved")).Output;
-            await Eventually.Prints("a new resolver learns the domain", () => machine.Shell(Query), _ => true, TimeSpan.FromSeconds(30));
+
+            // Until then the query goes to a server that the machine cannot reach.
+            await Eventually.Prints("a new resolver learns the domain", () => machine.Shell($"timeout 2 {Query}"), _ => true, TimeSpan.FromSeconds(30));
 
             _ = (await machine.Shell("meshnet network unexpose demo")).Output;
             await Eventually.Prints("the domain is gone", () => machine.Shell("resolvectl domain"), text => !text.Contains("meshnet", StringComparison.Ordinal));
