@@ -14,17 +14,18 @@ public sealed class StageTests : IDisposable
         CommandResult run = await _checkout.Run("pass", ["--all", "--share", "1"]);
         run.EndsWith(0, "0 retried", "11 passed, 0 failed, 0 skipped");
         Assert.Equal(["pass on 20.10", "pass on 28"], _checkout.Runs);
-        Assert.Matches("(?s)share 1 of 12: SlowTests.*ok +Lab: 1 passed.*ok +Lab-rest: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
+        Assert.Matches("(?s)share 1 of 28: SlowTests.*ok +Lab: 1 passed.*ok +Lab-rest: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
     }
 
     [Fact]
-    public async Task Every_class_with_long_tests_is_in_exactly_one_share()
+    public async Task Every_class_with_long_tests_that_fit_into_ci_is_in_exactly_one_share()
     {
         string[] dealt = (await Command.Run("bash", ["-ec", """
             repository=$0 && . "$0/tests/lib/tiers.sh"
             for share in $(seq "$long_shares"); do long_classes "$share"; done
             """, Repository.Root])).Output.Split(',', '\n');
-        Assert.Contains("ComposeLabTests", dealt);
+        Assert.Contains("MachineTests", dealt);
+        Assert.DoesNotContain("ComposeLabTests", dealt);
         Assert.Contains("DocsTests", dealt);
         Assert.Distinct(dealt);
     }
@@ -33,7 +34,7 @@ public sealed class StageTests : IDisposable
     [InlineData("--quick --long", "--quick goes only with")]
     [InlineData("--all --no-lab", "--all runs everything")]
     [InlineData("--share 2", "--share works only with --all")]
-    [InlineData("--all --share 13", "give 1 to 12")]
+    [InlineData("--all --share 29", "give 1 to 28")]
     public async Task Options_that_contradict_each_other_are_refused(string options, string expected) =>
         (await _checkout.Run("pass", options.Split(' '))).Complains(expected);
 }

@@ -2,8 +2,8 @@
 # Which tests belong to which tier of tests/run.
 # shellcheck disable=SC2154 # lab/lib/common.sh sets $repository
 
-# The long tests are dealt out to so many shares, by class.
-long_shares=12
+# The long tests are dealt out to so many shares, by class. CI has time for about one class.
+long_shares=28
 
 selected_tests() { sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/MeshNet.Lab.Tests.\1/p' "$repository/tests/Lab/selection.txt"; }
 
@@ -25,8 +25,9 @@ current_share() {
   echo $((turn % long_shares + 1))
 }
 
-# long_classes SHARE: the classes whose long tests belong to a share, with commas.
+# long_classes SHARE: the classes whose long tests belong to a share, with commas. ComposeLabTests is in none: it compiles the native
+# program twice more, which does not fit into CI's 40 minutes.
 long_classes() {
-  grep -rlE --include='*Tests.cs' '^\s*\[Long(Fact|Theory)' "$repository/tests" | sed 's#.*/##; s/\.cs$//' | LC_ALL=C sort |
+  grep -rlE --include='*Tests.cs' --exclude=ComposeLabTests.cs '^\s*\[Long(Fact|Theory)' "$repository/tests" | sed 's#.*/##; s/\.cs$//' | LC_ALL=C sort |
     awk -v share="$1" -v shares="$long_shares" '(NR - 1) % shares + 1 == share' | paste -sd ,
 }
