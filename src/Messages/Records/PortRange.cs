@@ -9,6 +9,17 @@ public readonly record struct PortRange(string Protocol, ushort First, ushort La
 
     public bool Contains(string protocol, ushort port) => protocol == Protocol && port >= First && port <= Last;
 
+    /// <summary>Reads Docker's notation: <c>80</c>, <c>53/udp</c> or <c>8000-8010/tcp</c>. Null for anything else.</summary>
+    public static PortRange? Parse(string text)
+    {
+        string[] parts = text.ToLowerInvariant().Split('/', 2);
+        string[] ends = parts[0].Split('-', 2);
+        return ushort.TryParse(ends[0], NumberStyles.None, CultureInfo.InvariantCulture, out ushort first)
+            && ushort.TryParse(ends[^1], NumberStyles.None, CultureInfo.InvariantCulture, out ushort last) && first <= last
+                ? new PortRange(parts is [_, { Length: > 0 } protocol] ? protocol : "tcp", first, last)
+                : null;
+    }
+
     internal void Write(WireWriter writer)
     {
         writer.Text(Protocol);

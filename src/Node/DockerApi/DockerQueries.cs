@@ -92,13 +92,6 @@ internal static class DockerQueries
 
     private static bool HasPrefix(string text, string prefix) => prefix.Length > 0 && text.StartsWith(prefix, StringComparison.Ordinal);
 
-    private static PortRange Ports(string text)
-    {
-        string[] parts = text.Split('/', 2);
-        string[] ends = parts[0].Split('-', 2);
-        return ushort.TryParse(ends[0], NumberStyles.None, CultureInfo.InvariantCulture, out ushort first)
-            && ushort.TryParse(ends[^1], NumberStyles.None, CultureInfo.InvariantCulture, out ushort last) && first <= last
-                ? new(parts.Length == 1 ? "tcp" : parts[1], first, last)
-                : throw DockerFilters.Invalid("expose", text, "a port or range with an optional protocol, such as 80 or 8000-8080/udp");
-    }
+    private static PortRange Ports(string text) =>
+        PortRange.Parse(text) ?? throw DockerFilters.Invalid("expose", text, "a port or range with an optional protocol, such as 80 or 8000-8080/udp");
 }

@@ -10,7 +10,8 @@ internal static class ExposedPorts
     public static ImmutableArray<PortRange> Gather(IEnumerable<string> ports)
     {
         List<PortRange> ranges = [];
-        foreach (PortRange next in ports.Select(Read).OfType<PortRange>().OrderBy(range => range.Protocol, StringComparer.Ordinal).ThenBy(range => range.First))
+        IEnumerable<PortRange> valid = ports.Select(PortRange.Parse).OfType<PortRange>().Where(range => range.First > 0);
+        foreach (PortRange next in valid.OrderBy(range => range.Protocol, StringComparer.Ordinal).ThenBy(range => range.First))
         {
             if (ranges is [.., { } last] && last.Protocol == next.Protocol && last.Last + 1 >= next.First)
             {
@@ -23,16 +24,5 @@ internal static class ExposedPorts
         }
 
         return [.. ranges];
-    }
-
-    /// <summary>Null for text that Docker would not expose.</summary>
-    private static PortRange? Read(string text)
-    {
-        string[] parts = text.ToLowerInvariant().Split('/', 2);
-        string[] ends = parts[0].Split('-', 2);
-        return ushort.TryParse(ends[0], NumberStyles.None, CultureInfo.InvariantCulture, out ushort first)
-            && ushort.TryParse(ends[^1], NumberStyles.None, CultureInfo.InvariantCulture, out ushort last) && first > 0 && first <= last
-                ? new PortRange(parts is [_, { Length: > 0 } protocol] ? protocol : "tcp", first, last)
-                : null;
     }
 }
