@@ -96,13 +96,15 @@ the_way_out() {
 packets_on_the_underlay() {
   local capture=$lab/underlay.txt job
   step "Between the hosts, packets are VXLAN"
-  enter 1 timeout 10 tcpdump -l -n -i eth0 -c 4 -T vxlan udp port $vxlan_port >"$capture" 2>"$capture.err" </dev/null &
+  # The daemons probe this port too, with packets that lack VXLAN's flag.
+  local filter="udp port $vxlan_port and udp[8] = 8"
+  enter 1 timeout 10 tcpdump -l -n -i eth0 -c 4 -T vxlan "$filter" >"$capture" 2>"$capture.err" </dev/null &
   job=$!
   wait_until 5 grep -qs listening "$capture.err" || true
   on 1 docker exec test1 ping -c 2 -i 0.2 -W 2 test2
   wait $job || true
   output=$(<"$capture")
-  printf 'docker-node1# tcpdump -n -i eth0 udp port %s\n' $vxlan_port
+  say "docker-node1# tcpdump -n -i eth0 -T vxlan '$filter'"
   show_output
   expect "UDP $vxlan_port from $(host_ipv4 1) to $(host_ipv4 2)" printed_line "IP $(host_ipv4 1)\.[0-9]* > $(host_ipv4 2)\.$vxlan_port: VXLAN"
   expect "and back" printed_line "IP $(host_ipv4 2)\.[0-9]* > $(host_ipv4 1)\.$vxlan_port: VXLAN"

@@ -73,12 +73,12 @@ public sealed class DirectTests(DockerLab lab) : LabTest(lab)
         // A daemon that has just started says it late on a busy machine.
         within: TimeSpan.FromSeconds(30));
 
-    /// <summary>What the first host's interface sends to and gets from another host while a container pings one there.</summary>
+    /// <summary>What the first host's interface sends to and gets from another host while a container pings one there, but for the daemons' probes.</summary>
     private async Task<string> Capture(LabHost peer, string address, string ping = UnfragmentedPing)
     {
         string process = (await Node1.Docker("inspect", "-f", "{{.State.Pid}}", "c1")).Output;
         return (await Node1.Exec("sh", "-ec", $"""
-            timeout 3 tcpdump -l -n -i eth0 -T vxlan "icmp or (udp port 7948 and host {peer.Address})" >/tmp/seen 2>/tmp/began & capture=$!
+            timeout 3 tcpdump -l -n -i eth0 -T vxlan "icmp or (udp port 7948 and udp[8] = 8 and host {peer.Address})" >/tmp/seen 2>/tmp/began & capture=$!
             until grep -q listening /tmp/began; do sleep 0.05; done
             nsenter -t {process} -n {ping} {address} >&2
             wait $capture || true
