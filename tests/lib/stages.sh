@@ -59,6 +59,7 @@ check() {
     failures+=("$name")
     report "FAILED  $name" "$from"
     if grep -qE ': (error|warning) ' "$log"; then grep -E ': (error|warning) ' "$log" | sort -u | sed -n 1,40p; else tail -n 40 "$log"; fi
+    tail -n 4 "$log" | cut -c 1-300 | sed "s/^/$name: /" >>"$results/failures"
   fi
 }
 
