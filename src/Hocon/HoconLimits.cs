@@ -4,12 +4,14 @@ namespace MeshNet.Hocon;
 internal static class HoconLimits
 {
     /// <summary>The largest text, in UTF-16 units, and the largest value that concatenation may make.</summary>
+    /// <limit of="Hosts" beyond="refused">Characters in the settings file</limit>
     public const int MaxTextLength = 1 << 20;
 
     /// <summary>Nesting depth of objects, arrays and path elements, counted together.</summary>
     public const int MaxDepth = 100;
 
     /// <summary>The keys of one path together. Every value below them repeats them, so a long one would make the work quadratic.</summary>
+    /// <limit of="Hosts" beyond="refused">Characters in the key of a setting</limit>
     public const int MaxPathLength = 1024;
 
     /// <summary>Depth of chained substitutions and nested values during resolution.</summary>

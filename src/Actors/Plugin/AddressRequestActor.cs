@@ -11,6 +11,7 @@ internal sealed class AddressRequestActor(
     MeshActors mesh, IEngine engine, IContainerProcesses processes, PluginOptions options, RequestAddress request, IActorRef caller)
     : RequestActor(options.Timeout)
 {
+    /// <limit of="Containers" beyond="the others get a new address">Stopped containers per network that are recognised at a restart, before Docker 29 on vfs, btrfs or zfs</limit>
     private const int ProbesMax = 16;
 
     private readonly PluginOptions _options = options;

@@ -15,52 +15,72 @@ public sealed record MeshEvent(EventKind Kind, string Subject, string Text)
     public string? Code { get; init; }
 }
 
-/// <summary>The kind of an event; <c>meshnet events</c> prints it in kebab-case.</summary>
+/// <summary>The kind of an event; <c>meshnet events</c> prints it in kebab-case. The summaries are the rows of the reference page.</summary>
 public enum EventKind
 {
+    /// <summary>The daemon started. Current problems are reported again after it.</summary>
     DaemonStarted,
 
     /// <summary>A container of this host got an address in a network.</summary>
     EndpointStarted,
 
-    /// <summary>The endpoint's name, MAC or health changed.</summary>
+    /// <summary>A container of this host changed its name, MAC or health.</summary>
     EndpointChanged,
+
+    /// <summary>A container of this host released its address.</summary>
     EndpointEnded,
 
+    /// <summary>A network was created anywhere in the mesh.</summary>
     NetworkCreated,
+
+    /// <summary>A network was removed anywhere in the mesh.</summary>
     NetworkRemoved,
 
+    /// <summary>A host joined the mesh.</summary>
     MemberJoined,
 
-    /// <summary>The host is unreachable. Its containers stay connected (I2).</summary>
+    /// <summary>A host is unreachable from this one. Its containers stay connected.</summary>
     MemberLost,
+
+    /// <summary>A lost host is reachable again.</summary>
     MemberReturned,
+
+    /// <summary>A host has a new address.</summary>
     MemberMoved,
+
+    /// <summary>A host left the mesh.</summary>
     MemberLeft,
 
+    /// <summary><c>meshnet node rm</c> began to remove a host.</summary>
     RemovalBegan,
 
     /// <summary>A removal is now waiting for something else.</summary>
     RemovalContinued,
+
+    /// <summary>A removal is complete.</summary>
     RemovalEnded,
 
-    /// <summary>Two hosts took one name or subnet (R16).</summary>
+    /// <summary>Two hosts took one name or subnet.</summary>
     ConflictBegan,
+
+    /// <summary>A conflict is resolved.</summary>
     ConflictEnded,
 
-    /// <summary>What <c>meshnet status</c> lists as a problem of this host.</summary>
+    /// <summary>A problem in <c>meshnet status</c> has lasted for over 5 s.</summary>
     ProblemBegan,
+
+    /// <summary>That problem is gone.</summary>
     ProblemEnded,
 
     /// <summary>Kernel state was changed externally and has been repaired.</summary>
     Repaired,
 
-    /// <summary>A request from Docker was rejected.</summary>
+    /// <summary>A request from Docker was refused.</summary>
     Refused,
 
-    /// <summary>Not journaled: marks a gap, because the journal no longer has the events or their host is unreachable.</summary>
+    /// <summary>Marks a gap, because the journal no longer has the events or their host is unreachable. Not journaled.</summary>
     EventsMissing,
 
-    /// <summary>Not journaled: the host is reachable again and the gap has been filled.</summary>
+    /// <summary>The host is reachable again and the gap has been filled. Not journaled.</summary>
     EventsComplete,
 }

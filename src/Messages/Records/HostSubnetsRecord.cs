@@ -14,6 +14,7 @@ public readonly record struct TakenIpv6Subnet(Ipv6Subnet Subnet, string Holder);
 public sealed record HostSubnetsRecord(ImmutableArray<TakenSubnet> Subnets)
 {
     /// <summary>A host with more of them reports the largest ones.</summary>
+    /// <limit of="Networks" beyond="the smallest are ignored">Subnets of a host that the mesh avoids, per address family</limit>
     public const int SubnetsMax = 256;
 
     private const int HolderBytesMax = 256;

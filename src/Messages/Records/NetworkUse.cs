@@ -14,6 +14,7 @@ public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
     private const int NameLengthMax = 255;
 
     /// <summary>The limit for <see cref="Fixed"/>; beyond it the lowest addresses are kept.</summary>
+    /// <limit of="Networks" beyond="the higher ones are not protected while their containers are stopped">Fixed addresses per network and host</limit>
     public const int FixedMax = 4096;
 
     /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically. An earlier version neither writes nor reads them.</summary>

@@ -15,6 +15,7 @@ public readonly record struct StreamedEvent(string Type, string Data);
 public sealed class EventStream<T>(TimeSpan keepAlive)
 {
     /// <summary>Akka's buffer size for a slow client.</summary>
+    /// <limit of="Management" beyond="it is disconnected">Domain events that an HTTP client may fall behind</limit>
     public const int WaitingMax = 128;
 
     private readonly Channel<T> _queue = Channel.CreateBounded<T>(new BoundedChannelOptions(WaitingMax) { SingleReader = true });

@@ -22,6 +22,7 @@ namespace MeshNet.Node.Api;
 public sealed class ManagementServer : IAsyncDisposable
 {
     /// <summary>The largest body that a request may have.</summary>
+    /// <limit of="Management" beyond="status 413">Bytes in the body of an HTTP request</limit>
     internal const int BodyBytesMax = 1024 * 1024;
 
     /// <summary>Limit on open streams on the unix socket.</summary>

@@ -7,6 +7,7 @@ internal static class RequestId
 {
     public const string Header = "X-Request-Id";
 
+    /// <limit of="Management" beyond="the daemon chooses another id">Characters in a client's <c>X-Request-Id</c>: letters, digits, <c>-</c>, <c>_</c> and <c>.</c></limit>
     private const int LengthMax = 64;
 
     /// <summary>Takes the client's id if it is safe to log, else makes one.</summary>

@@ -9,6 +9,7 @@ namespace MeshNet.Node.Api;
 internal sealed class ServiceSurvey(IMeshControl control) : IDisposable
 {
     /// <summary>Limit on the refusals in a response.</summary>
+    /// <limit of="Management" beyond="the smallest counts are left out">Policy refusals on the web page</limit>
     private const int RefusalsMax = 100;
 
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(4);

@@ -18,9 +18,12 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     public const string Bucket = "invitation";
 
     /// <summary>Includes invalid ones, which are kept while there is room so that a late joiner is told why.</summary>
+    /// <limit of="Hosts" beyond="refused">Valid invitations per issuing host</limit>
     private const int InvitationsMax = 1024;
 
     private const int QueuedMax = 256;
+
+    /// <limit of="Hosts" beyond="refused">Lifetime of an invitation in seconds</limit>
     private const int TtlSecondsMax = 365 * 24 * 3600;
 
     private readonly DaemonContext _context;

@@ -5,6 +5,7 @@ namespace MeshNet.Node.Bootstrap;
 public sealed record SeedName(string Host, int Port)
 {
     /// <summary>Limit on the hosts in one list, before and after their names are resolved.</summary>
+    /// <limit of="Hosts" beyond="refused">Seeds, and hosts given to <c>join</c></limit>
     public const int CountMax = 1024;
 
     public const string Allowed = "a host name or an IP address, with or without a port";

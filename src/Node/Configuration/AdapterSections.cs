@@ -7,6 +7,8 @@ namespace MeshNet.Node.Configuration;
 internal static class AdapterSections
 {
     private const int TokenLengthMin = 16;
+
+    /// <limit of="Docker API" beyond="the settings are refused">Entries in <c>docker-api.label-prefixes</c></limit>
     private const int LabelPrefixesMax = 64;
 
     private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);

@@ -8,6 +8,7 @@ namespace MeshNet.Node.DockerApi;
 /// </summary>
 internal sealed class CatalogFeed(TimeProvider time)
 {
+    /// <limit of="Docker API" beyond="a reader that falls further behind is disconnected">Events kept for <c>since</c> and slow readers, from the daemon's first client on</limit>
     public const int EventsMax = 1024;
 
     private readonly Lock _gate = new();

@@ -16,6 +16,7 @@ namespace MeshNet.Node.DockerApi;
 internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Action<Exception> onDefect) : IHttpApplication<HttpContext>, IAsyncDisposable
 {
     /// <summary>Bounds the filters too.</summary>
+    /// <limit of="Docker API" beyond="status 414">Bytes in a request line, with its filters</limit>
     private const int RequestLineBytesMax = 8 * 1024;
 
     /// <summary>Like Docker's own socket, because labels can hold secrets.</summary>

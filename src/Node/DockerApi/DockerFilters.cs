@@ -10,6 +10,7 @@ namespace MeshNet.Node.DockerApi;
 /// </summary>
 internal sealed class DockerFilters
 {
+    /// <limit of="Docker API" beyond="status 400">Filter values in a request</limit>
     public const int ValuesMax = 64;
 
     private readonly SortedDictionary<string, string[]> _values = new(StringComparer.Ordinal);

@@ -16,6 +16,7 @@ internal sealed record MeshContainer(
     public const string HostLabel = "meshnet.host";
 
     /// <summary>Docker's format has no port ranges, and one range may hold 65,535 ports.</summary>
+    /// <limit of="Docker API" beyond="the rest are left out">Exposed ports shown per container</limit>
     public const int PortsMax = 1024;
 
     public string State => Health == EndpointHealth.Paused ? "paused" : "running";

@@ -11,6 +11,7 @@ namespace MeshNet.Node.Events;
 public sealed class EventJournal : IEventJournal
 {
     /// <summary>How many are kept: about a megabyte, and a day or more of an ordinary host.</summary>
+    /// <limit of="Management" beyond="the oldest are dropped">Events in a host's journal</limit>
     public const int EventsMax = 4096;
 
     private const string FileName = "events";

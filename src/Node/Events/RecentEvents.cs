@@ -10,9 +10,11 @@ namespace MeshNet.Node.Events;
 internal sealed class RecentEvents(IMeshControl control) : IDisposable
 {
     /// <summary>As many as the page shows.</summary>
+    /// <limit of="Management" beyond="the oldest are dropped">Events on the web page</limit>
     private const int KeptMax = 200;
 
     /// <summary>A larger mesh starts with an hour's events instead of a day's, since every host sends its own.</summary>
+    /// <limit of="Management" beyond="it starts with an hour's">Hosts for which the web page starts with a day's events</limit>
     private const int HostsOfADayMax = 16;
 
     /// <summary>How long reading goes on without a reader, so that reconnecting does not make every host send its journal again.</summary>

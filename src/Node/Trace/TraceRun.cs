@@ -9,6 +9,7 @@ public static class TraceRun
     /// <summary>A host whose container gets no reply probes all paths for four seconds.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
+    /// <limit of="Management" beyond="the rest are not traced">Containers behind a virtual IP that <c>meshnet trace</c> checks</limit>
     private const int BackendsMax = 8;
 
     /// <summary>The API route for a host's half of the trace.</summary>

@@ -8,6 +8,7 @@ namespace MeshNet.Protocol.Bootstrap;
 /// <param name="Expires">In Unix seconds, by the issuer's clock.</param>
 public sealed record IssuedInvitation(ClusterSecret Secret, ulong Key, long Expires, int Uses)
 {
+    /// <limit of="Hosts" beyond="refused">Uses of an invitation</limit>
     public const int UsesMax = 10_000;
 
     /// <summary>A hash of each joiner's ephemeral public key, so that a repeated request is the same use.</summary>

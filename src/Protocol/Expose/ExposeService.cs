@@ -16,6 +16,7 @@ public sealed class ExposeService(MeshContext context, EndpointService endpoints
     public const string Alias = "meshnet-host";
 
     /// <summary>Networks per host: each has a namespace, a route and firewall rules.</summary>
+    /// <limit of="Networks" beyond="refused">Exposed networks per host</limit>
     public const int NetworksMax = 256;
 
     private string Name => new HostLabels(context.Self, context.Table.Nodes).Qualify("host", context.Self);

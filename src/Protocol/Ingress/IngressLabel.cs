@@ -3,6 +3,7 @@ namespace MeshNet.Protocol.Ingress;
 /// <summary>Parses the label <c>meshnet.ingress</c>: comma-separated ports in the notation of <c>-p</c>. "80:8080/tcp, 53/udp".</summary>
 public static class IngressLabel
 {
+    /// <limit of="Containers" beyond="a problem in status">Ports in <c>meshnet.ingress</c></limit>
     public const int PortsMax = 16;
 
     /// <returns>The ports that can be read, and what is wrong with the others.</returns>

@@ -6,9 +6,13 @@ namespace MeshNet.Protocol.Mesh;
 public static class TextLimits
 {
     /// <summary>UTF-8 bytes per name, alias, label or option. Earlier versions cannot read a record with a longer one.</summary>
+    /// <limit of="Networks" beyond="refused; if Docker has already accepted it, the network is removed or the name left out, with a notice">
+    /// Bytes in a container name, alias, network label or option
+    /// </limit>
     public const int TextBytesMax = 64 * 1024;
 
     /// <summary>Bytes for all texts of one kind, such as a network's labels: a host's whole log has to fit into one message.</summary>
+    /// <limit of="Networks" beyond="as for a single one">Bytes in all aliases of a container, or all labels or options of a network</limit>
     public const int ListBytesMax = 1024 * 1024;
 
     private const int ShownLength = 20;

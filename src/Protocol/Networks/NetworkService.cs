@@ -7,6 +7,7 @@ public sealed class NetworkService(
     MeshContext context, PoolService pools, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors, Encryption encryption)
 {
     /// <summary>Each is a route in every container of the network.</summary>
+    /// <limit of="Networks" beyond="refused">IPv4 subnets of a network</limit>
     private const int SubnetsMax = 16;
 
     private readonly NetworkDrafts _drafts = new(context, pools, subnets);

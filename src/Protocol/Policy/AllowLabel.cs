@@ -9,9 +9,11 @@ namespace MeshNet.Protocol.Policy;
 /// </summary>
 public static class AllowLabel
 {
+    /// <limit of="Containers" beyond="the rest are ignored">Rules in <c>meshnet.allow</c></limit>
     public const int RulesMax = 64;
 
     /// <summary>So that all rules together fit a record. A record that is refused would leave the container without any rule, and so open.</summary>
+    /// <limit of="Containers" beyond="it lets nobody in, with a notice">Bytes in an entry of <c>meshnet.allow</c></limit>
     public const int EntryBytesMax = 16_000;
 
     private const string From = "from:";

@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using System.Xml.Linq;
 using Json.Schema;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Tests.Reference;
 
 namespace MeshNet.Node.Tests.Api;
 
@@ -15,12 +15,6 @@ namespace MeshNet.Node.Tests.Api;
 internal static class AnswerSchemas
 {
     private const string Place = "#/components/schemas/";
-
-    /// <summary>The doc comments of the contracts' properties, by type and property.</summary>
-    private static readonly Dictionary<string, string> s_comments = new[] { typeof(ManagementServer), typeof(MeshView) }
-        .SelectMany(type => XDocument.Load(Path.ChangeExtension(type.Assembly.Location, "xml")).Descendants("member"))
-        .Where(member => member.Attribute("name")!.Value.StartsWith("P:", StringComparison.Ordinal) && member.Element("summary") is not null)
-        .ToDictionary(member => member.Attribute("name")!.Value[2..], member => Markdown(member.Element("summary")!));
 
     private static readonly Dictionary<string, JsonTypeInfo> s_types = typeof(ManagementServer).Assembly.GetTypes()
         .Where(type => type.IsSubclassOf(typeof(JsonSerializerContext)) && IsOfApi(type))
@@ -39,7 +33,7 @@ internal static class AnswerSchemas
         foreach (JsonPropertyInfo property in type.Properties)
         {
             if (whole["properties"]![property.Name] is JsonObject schema
-                && s_comments.TryGetValue($"{type.Type.FullName}.{((MemberInfo)property.AttributeProvider!).Name}", out string? comment))
+                && DocComments.Summary($"P:{type.Type.FullName}.{((MemberInfo)property.AttributeProvider!).Name}") is { } comment)
             {
                 schema["description"] = comment;
             }
@@ -63,13 +57,6 @@ internal static class AnswerSchemas
         return results.IsValid ? "" : string.Join('\n', results.Details.Where(detail => detail.HasErrors)
             .Select(detail => $"{detail.InstanceLocation}: {string.Join(", ", detail.Errors!.Values)}"));
     }
-
-    private static string Markdown(XElement comment) => string.Join(' ', string.Concat(comment.Nodes().Select(node => node switch
-    {
-        XElement { IsEmpty: true } reference => $"`{reference.FirstAttribute!.Value.Split('(')[0].Split('.')[^1]}`",
-        XElement code => $"`{code.Value}`",
-        _ => ((XText)node).Value,
-    })).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
     private static bool LeavesOut(JsonPropertyInfo property) =>
         property.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: true)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Reference;
@@ -36,6 +37,19 @@ public sealed class ReferencePageTests
 
     [Fact]
     public void The_problems_pages_are_current() => Assert.All(ProblemsReference.Pages, page => ReferencePage.Check(page, ProblemsReference.Of(page)));
+
+    [Fact]
+    public void The_events_page_is_current() => ReferencePage.Check(
+        "events.md",
+        ReferencePage.Table(
+            ["Kind", "Meaning"],
+            Enum.GetValues<EventKind>().Select(kind => new[]
+            {
+                $"`{EventJson.NameOf(kind)}`", DocComments.Summary($"F:{typeof(EventKind).FullName}.{kind}") ?? throw new InvalidOperationException($"{kind} has no summary"),
+            })));
+
+    [Fact]
+    public void The_limits_page_is_current() => ReferencePage.Check("limits.md", LimitsReference.Of());
 
     [Fact]
     public void The_http_page_is_current()

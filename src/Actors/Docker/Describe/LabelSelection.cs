@@ -7,6 +7,7 @@ namespace MeshNet.Actors.Docker.Describe;
 public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<string> Omitted)
 {
     /// <summary>UTF-8 bytes of all keys and values of one container.</summary>
+    /// <limit of="Docker API" beyond="the largest are left out, and its host reports a problem">Bytes in the keys and values of a container's replicated labels</limit>
     public const int BytesMax = 16 * 1024;
 
     private static readonly LabelSelection s_none = new(default, []);

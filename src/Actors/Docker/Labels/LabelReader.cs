@@ -5,9 +5,15 @@ namespace MeshNet.Actors.Docker.Labels;
 /// <summary>Parses one container's labels, with an error for each invalid one.</summary>
 internal sealed class LabelReader(string networkMode, ImmutableSortedDictionary<string, string> labels)
 {
+    /// <limit of="Containers" beyond="a problem in status">Networks in <c>meshnet.network</c></limit>
     private const int NetworksMax = 16;
+
+    /// <limit of="Containers" beyond="a problem in status">Aliases in <c>meshnet.alias</c></limit>
     private const int AliasesMax = 64;
+
+    /// <limit of="Containers" beyond="a problem in status">Ports in <c>meshnet.publish</c></limit>
     private const int PortsMax = 64;
+
     private const string HostMode = "host";
     private const string ContainerMode = "container:";
 
