@@ -66,6 +66,6 @@ internal sealed class OldOverlays(EngineAdapter engine)
         not null => $"that name belongs to a network with driver {other.Driver} and scope {other.Scope}",
         null when source == ImportSource.Swarm => "a worker lists a Swarm network only while it has a container on it; a manager always does",
         null when source == ImportSource.Mesh => "'meshnet network ls' shows those of all hosts",
-        _ => "Docker 23 and later have no such networks any more: see /usr/share/doc/meshnet/docs/guides/moving-from-etcd-or-consul.md",
+        _ => "Docker 23 and later have no such networks any more: see /usr/share/doc/meshnet/docs/guides/moving-from-swarm.md",
     };
 }
