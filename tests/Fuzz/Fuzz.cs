@@ -4,8 +4,8 @@ namespace MeshNet.Testing;
 
 /// <summary>
 /// What all fuzz tests share: how long they go on, and what a decoder must not do, which is fail in any other way than its own, take for ever, or
-/// take memory that the bytes do not warrant. In a test run each has a second and the same inputs every time; <c>tests/run --fuzz 10m</c> gives each
-/// so much, from a seed of chance.
+/// take memory that the bytes do not warrant. In a test run each has a second (a quarter with <c>--quick</c>) and the same inputs every time;
+/// <c>tests/run --fuzz 10m</c> gives each so much, from a seed of chance.
 /// </summary>
 internal static class Fuzz
 {
@@ -27,7 +27,7 @@ internal static class Fuzz
     /// <summary>A source of randomness for each input, until the time is over.</summary>
     public static IEnumerable<Random> Rounds()
     {
-        TimeSpan budget = TimeSpan.FromSeconds(Asked ?? 1);
+        TimeSpan budget = TimeSpan.FromSeconds(Asked ?? (Environment.GetEnvironmentVariable("MESHNET_TESTS_QUICK") == "1" ? 0.25 : 1));
         int first = Asked is null ? 0 : Random.Shared.Next();
         Stopwatch watch = Stopwatch.StartNew();
         for (int round = 0; round < RoundsMin || watch.Elapsed < budget; round++)

@@ -17,7 +17,7 @@ public sealed class SeedTests
     public void Histories_hold_every_invariant(int nodes, int seeds)
     {
         seeds = Effort.Of(seeds);
-        Tally tally = SeedRunner.Run(1, seeds, nodes, Broken.None, jobs: 2, outcome => outcome.Violation is not null);
+        Tally tally = SeedRunner.Run(1, seeds, nodes, Broken.None, jobs: 1, outcome => outcome.Violation is not null);
         Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
         Assert.Equal(seeds, tally.Seeds);
     }
