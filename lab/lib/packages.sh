@@ -69,6 +69,8 @@ ensure_packages() {
 # Debian's docker.io and redis-server would start a service of their own; the lab wants the programs only.
 install_without_services() {
   local policy=/usr/sbin/policy-rc.d ours=no log
+  # Labs that start at once take turns: a second apt-get would fail, and each removes the policy.
+  flock 7
   log=$(mktemp)
   if [ ! -e "$policy" ]; then
     ours=yes
@@ -76,14 +78,14 @@ install_without_services() {
     chmod +x "$policy"
   fi
   local result=0
-  { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$@"; } >"$log" 2>&1 </dev/null || result=$?
+  { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$@"; } >"$log" 2>&1 </dev/null 7>&- || result=$?
   if [ $ours = yes ]; then rm -f "$policy"; fi
   if [ $result != 0 ]; then
     tail -n 20 "$log" >&2
     die "apt-get could not install $*; the whole log is in $log"
   fi
   rm -f "$log"
-}
+} 7>/run/lock/meshnet-lab-apt
 
 # Modules that a fresh machine may not have loaded yet. Built-in ones are no modules: the kernel decides later. It would load most of these by
 # itself, but one by one while the first container starts, and on an emulated processor that takes longer than Docker is kept waiting.
