@@ -23,7 +23,11 @@ public enum RefusalCode
 
     /// <summary>The request is wrong in itself.</summary>
     Invalid,
+
+    /// <summary>The route, or something that the request names, does not exist.</summary>
     NotFound,
+
+    /// <summary>The client may not do this.</summary>
     Forbidden,
 
     /// <summary>This host has not joined a mesh, or is leaving it.</summary>

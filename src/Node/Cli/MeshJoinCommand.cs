@@ -75,7 +75,7 @@ internal static class MeshJoinCommand
         try
         {
             return await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false)
-                is { NodeId.Length: > 0, State: not ("joining" or "removed") };
+                is { NodeId.Length: > 0, State: not (HostState.Joining or HostState.Removed) };
         }
         catch (CliException failure) when (failure.IsTransient)
         {

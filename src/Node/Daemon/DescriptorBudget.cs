@@ -10,20 +10,33 @@ namespace MeshNet.Node.Daemon;
 /// <param name="Limit">The process's limit on open files.</param>
 internal readonly record struct DescriptorBudget(int Limit)
 {
+    /// <limit of="Connections" beyond="refused">Proxied ingress connections and UDP senders; at most 1/8 of the file limit</limit>
+    private const int IngressMax = 1024;
+
+    /// <limit of="Connections" beyond="closed">DNS connections of all containers; at most 1/16 of the file limit</limit>
+    /// <limit of="Connections" beyond="not sent upstream">Upstream DNS queries in flight for all containers; at most 1/16 of the file limit</limit>
+    private const int DnsMax = 4096;
+
+    /// <limit of="Connections" beyond="closed">Connections to the HTTP API; at most 3/64 of the file limit</limit>
+    private const int ManagementMax = 1000;
+
+    /// <limit of="Connections" beyond="closed">Connections to the Docker API; at most 1/64 of the file limit</limit>
+    private const int DockerApiMax = 256;
+
     public static DescriptorBudget Current => new(DescriptorLimit.Current);
 
     /// <summary>Proxied connections and UDP clients of all ingress ports, with two descriptors each. The cap bounds buffer memory.</summary>
-    public int IngressConnections => Math.Min(1024, Limit / 8);
+    public int IngressConnections => Math.Min(IngressMax, Limit / 8);
 
     /// <summary>TCP connections to the DNS servers of all containers, with two descriptors each while a query is forwarded.</summary>
-    public int DnsConnections => Math.Min(4096, Limit / 16);
+    public int DnsConnections => Math.Min(DnsMax, Limit / 16);
 
-    public int UpstreamQueries => Math.Min(4096, Limit / 16);
+    public int UpstreamQueries => Math.Min(DnsMax, Limit / 16);
 
     /// <summary>Even an idle connection costs memory. Excess connections are closed without a response.</summary>
-    public int ManagementConnections => Math.Min(1000, 3 * (Limit / 64));
+    public int ManagementConnections => Math.Min(ManagementMax, 3 * (Limit / 64));
 
-    public int DockerApiConnections => Math.Min(256, Limit / 64);
+    public int DockerApiConnections => Math.Min(DockerApiMax, Limit / 64);
 
     public int GossipConnections => Limit / 8;
 

@@ -6,6 +6,10 @@ namespace MeshNet.Node.Dns;
 /// <summary>Settings of the DNS servers; the defaults suit everyday use.</summary>
 public sealed record NameServerSettings
 {
+    /// <limit of="Connections" beyond="closed">DNS connections of one container</limit>
+    /// <limit of="Connections" beyond="refused">Upstream DNS queries in flight for one container</limit>
+    private const int PerSandboxMax = 1024;
+
     /// <summary>TTL of answers. Short, since containers come and go.</summary>
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(5);
 
@@ -49,13 +53,13 @@ public sealed record NameServerSettings
     public TimeSpan ConnectionIdle { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Forwarded queries in flight per sandbox, as in Docker's resolver; more are refused.</summary>
-    public int ForwardsPerSandboxMax { get; init; } = 1024;
+    public int ForwardsPerSandboxMax { get; init; } = PerSandboxMax;
 
     /// <summary>Upstream queries in flight across all sandboxes; more are not sent upstream.</summary>
     public int UpstreamQueriesMax { get; init; } = DescriptorBudget.Current.UpstreamQueries;
 
     /// <summary>Open TCP connections of one sandbox; more are closed at once.</summary>
-    public int ConnectionsPerSandboxMax { get; init; } = 1024;
+    public int ConnectionsPerSandboxMax { get; init; } = PerSandboxMax;
 
     /// <summary>Open TCP connections across all sandboxes.</summary>
     public int ConnectionsMax { get; init; } = DescriptorBudget.Current.DnsConnections;

@@ -8,17 +8,17 @@ namespace MeshNet.Node.DockerApi;
 internal static class DockerQueries
 {
     /// <summary>Docker's other filters are about images, volumes, published ports and creation times, which are not replicated.</summary>
-    private static readonly string[] s_container = ["exited", "expose", "health", "id", "is-task", "label", "name", "network", "status"];
-    private static readonly string[] s_network = ["dangling", "driver", "id", "label", "name", "scope", "type"];
+    public static readonly string[] ContainerFilters = ["exited", "expose", "health", "id", "is-task", "label", "name", "network", "status"];
+    public static readonly string[] NetworkFilters = ["dangling", "driver", "id", "label", "name", "scope", "type"];
 
     /// <summary>Filters for the object that an event is about.</summary>
     private static readonly string[] s_actors = ["config", "container", "daemon", "image", "network", "node", "plugin", "secret", "service", "volume"];
-    private static readonly string[] s_event = [.. s_actors, "event", "label", "scope", "type"];
+    public static readonly string[] EventFilters = [.. s_actors, "event", "label", "scope", "type"];
 
     /// <param name="all">Include containers that are not ready. Prometheus and some proxies never read health, so they get those only by asking for a health or status.</param>
     public static Func<MeshContainer, bool> Containers(string text, bool all)
     {
-        DockerFilters filters = DockerFilters.Parse(text, s_container);
+        DockerFilters filters = DockerFilters.Parse(text, ContainerFilters);
         filters.Require("status", "created", "restarting", "running", "removing", "paused", "exited", "dead");
         filters.Require("health", "starting", "healthy", "unhealthy", "none");
         bool wantsOthers = filters.Flag("is-task") == true || filters["exited"].Length > 0;
@@ -38,7 +38,7 @@ internal static class DockerQueries
 
     public static Func<NetworkView, bool> Networks(string text)
     {
-        DockerFilters filters = DockerFilters.Parse(text, s_network);
+        DockerFilters filters = DockerFilters.Parse(text, NetworkFilters);
         filters.Require("type", "custom", "builtin");
         bool? isDangling = filters.Flag("dangling");
         Func<string, bool> isNamed = filters.Patterns("name");
@@ -53,7 +53,7 @@ internal static class DockerQueries
 
     public static Func<DockerEvent, bool> Events(string text)
     {
-        DockerFilters filters = DockerFilters.Parse(text, s_event);
+        DockerFilters filters = DockerFilters.Parse(text, EventFilters);
         return happened => filters.Match("type", happened.Type)
             && filters.Match("scope", DockerEvent.Scope)
             && filters.Match("event", action => action == happened.Action || action == happened.Action.Split(':')[0])

@@ -11,6 +11,17 @@ namespace MeshNet.Node.DockerApi;
 /// <param name="watch">Starts passing views to a callback, and null at the end; throws <see cref="ControlException"/> if this host is in no mesh.</param>
 internal sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimeProvider time)
 {
+    /// <summary>What <see cref="RouteAsync"/> serves, for its refusal and the manual.</summary>
+    public static readonly (string Path, string[] Parameters, string[] Filters)[] Calls =
+    [
+        ("/_ping", [], []),
+        ("/version", [], []),
+        ("/containers/json", ["all", "limit"], DockerQueries.ContainerFilters),
+        ("/containers/ID/json", [], []),
+        ("/networks", [], DockerQueries.NetworkFilters),
+        ("/events", ["since", "until"], DockerQueries.EventFilters),
+    ];
+
     /// <summary>A long response is sent in pieces of this size, so that a slow client holds little memory.</summary>
     private const int PieceBytes = 32 * 1024;
 
@@ -70,8 +81,8 @@ internal sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, Time
                 break;
             default:
                 throw ControlException.Forbidden(
-                    $"{request.Method} {Printable.Shorten(path)} is not allowed: this is MeshNet's read-only Docker API, which serves only ping, version, container list and "
-                    + "inspect, network list and events. Use Docker's own socket for anything else");
+                    $"{request.Method} {Printable.Shorten(path)} is not allowed: this is MeshNet's read-only Docker API, which serves only GET "
+                    + $"{string.Join(", ", Calls.Select(call => call.Path))}. Use Docker's own socket for anything else");
         }
     }
 

@@ -74,17 +74,17 @@ public static class StatusReporter
 
     /// <param name="docker">The engine's version, or why it is unreachable.</param>
     public static StatusReport ReportOutside(string docker) => new(
-        ProductVersion.Text, "not in a mesh", "", "", "", "", 0, 0, 0, 0, docker,
+        ProductVersion.Text, HostState.NotInMesh, "", "", "", "", 0, 0, 0, 0, docker,
         [],
         [],
         ImmutableSortedDictionary<string, long>.Empty);
 
     private static string State(GossipStatus? gossip) => gossip switch
     {
-        null => "not answering",
-        { Removed: true } => "removed",
-        { Quarantine: not null } => "quarantined",
-        _ => "ready",
+        null => HostState.NotAnswering,
+        { Removed: true } => HostState.Removed,
+        { Quarantine: not null } => HostState.Quarantined,
+        _ => HostState.Ready,
     };
 
     private static string Docker(DockerStatus? docker) => docker switch

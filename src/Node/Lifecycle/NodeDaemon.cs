@@ -96,7 +96,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     }
 
     /// <summary>Reports "joining" while an init or join can still be rolled back.</summary>
-    private StatusReport Entered(StatusReport report) => _entry.IsEntering ? report with { State = "joining" } : report;
+    private StatusReport Entered(StatusReport report) => _entry.IsEntering ? report with { State = HostState.Joining } : report;
 
     public Task<string> InitAsync(string advertise, CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {

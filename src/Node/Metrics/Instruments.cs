@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using MeshNet.Linux.Netlink;
+using MeshNet.Node.Contracts;
 using MeshNet.Protocol.AdminCluster;
 
 namespace MeshNet.Node.Metrics;
@@ -112,10 +113,10 @@ public static class Instruments
     private static void ObserveHost(FigureReader read)
     {
         read.Gauge("meshnet.build.info", "Always 1; the version is in the label.", now => new() { { 1, "version", now.Status.Version } });
-        read.Gauge("meshnet.ready", "1 while this host is in a mesh and ready to serve, else 0.", now => new() { now.Status.State == "ready" });
+        read.Gauge("meshnet.ready", "1 while this host is in a mesh and ready to serve, else 0.", now => new() { now.Status.State == HostState.Ready });
         read.Gauge("meshnet.problems", "Problems that 'meshnet status' lists.", now => new() { now.Status.Problems.Length });
         // A family of its own: as samples of meshnet_problems they would double its sum and repeat its alerts.
-        read.Gauge("meshnet.problems.by_code", "The same by code and severity (warning or critical). A code without problems has no sample.", now =>
+        read.Gauge("meshnet.problems.by_code", "Problems by code and severity (warning or critical). A code without problems has no sample.", now =>
             Values.Of(now.Problems.CountBy(problem => problem.Type), type => new() { { type.Value, "code", type.Key.Code, "severity", Label.Of(type.Key.Severity) } }));
         read.Gauge("meshnet.docker.up", "1 while this host's Docker engine is reachable, else 0.", now => new() { now.Told?.Docker?.Reachable });
         read.Counter("meshnet.netlink.requests", "Netlink requests sent to the kernel.", _ => new() { NetlinkCounters.Requests });

@@ -12,7 +12,9 @@ public static class TextLimits
     public const int TextBytesMax = 64 * 1024;
 
     /// <summary>Bytes for all texts of one kind, such as a network's labels: a host's whole log has to fit into one message.</summary>
-    /// <limit of="Networks" beyond="as for a single one">Bytes in all aliases of a container, or all labels or options of a network</limit>
+    /// <limit of="Networks" beyond="refused; if Docker has already accepted them, the network is removed or the excess aliases left out, with a notice">
+    /// Bytes in all aliases of a container, or all labels or options of a network
+    /// </limit>
     public const int ListBytesMax = 1024 * 1024;
 
     private const int ShownLength = 20;

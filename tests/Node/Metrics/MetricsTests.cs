@@ -77,8 +77,6 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     public async Task No_metric_and_no_label_of_a_release_is_lost()
     {
         await EverythingHappens();
-        // The runtime has no heap sizes to tell before its first collection.
-        GC.Collect();
 
         string[] lines = (await Scrape()).Split('\n');
         IEnumerable<string> types = lines.Where(line => line.StartsWith("# TYPE ", StringComparison.Ordinal)).Select(line => line["# TYPE ".Length..]);
@@ -101,6 +99,8 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     /// <summary>A metric without a value is not served.</summary>
     private async Task EverythingHappens()
     {
+        // The runtime has no heap sizes to tell before its first collection.
+        GC.Collect();
         await _daemon!.InitAsync("", default);
         _world.Node.Answers[typeof(GetTransportStatus)] = () => new TransportStatus(
             0, 0, 0, 0, 0, 0, ImmutableSortedDictionary<DropReason, long>.Empty.Add(DropReason.ForeignCluster, 1), 0, 0, PacketNetworkStatus.Empty)
@@ -134,7 +134,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         return page;
     }
 
-    /// <summary>A row for each metric of ours, as the document has it: its name with its labels, and its help.</summary>
+    /// <summary>A row for each metric, as the document has it: its name with its labels, and its help.</summary>
     private static string[][] Rows(string page) =>
     [
         .. Help().Matches(page).Select(help =>
@@ -150,7 +150,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         }).OrderBy(row => row[0], StringComparer.Ordinal),
     ];
 
-    [GeneratedRegex(@"^# HELP (?<name>meshnet_\w+) (?<text>.+)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^# HELP (?<name>(meshnet|dotnet)_\w+) (?<text>.+)$", RegexOptions.Multiline)]
     private static partial Regex Help();
 
     [GeneratedRegex(@"\w+(?=="")")]

@@ -6,7 +6,8 @@ namespace MeshNet.Node.Tests.Reference;
 /// <summary>The registry of problems as Markdown, on several pages so that each stays short.</summary>
 internal static partial class ProblemsReference
 {
-    private const string HostPage = "problems.md";
+    public const string HostPage = "problems.md";
+
     private const string ContainerPage = "container-problems.md";
     private const string KernelPage = "data-path-problems.md";
     private const string NoticePage = "notices.md";
@@ -31,12 +32,17 @@ internal static partial class ProblemsReference
     private static string Entry(ProblemType type)
     {
         string severity = type.Severity == Severity.Notice ? "" : $" ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})";
-        string message = Placeholder().Replace(type.Message, name => name.Groups["name"].Value.ToUpperInvariant());
+        string message = WithNames(type.Message);
         string beginning = Beginning().Match(message).Value;
         string quoted = !message.Any(char.IsLower) ? "" : $" `{beginning}{(beginning.Length < message.Length ? " …" : "")}`.";
-        string remedy = type.Remedy.Length == 0 ? "" : $" Command: `{Placeholder().Replace(type.Remedy, name => name.Groups["name"].Value.ToUpperInvariant())}`";
+        string remedy = type.Remedy.Length == 0 ? "" : $" Command: `{WithNames(type.Remedy)}`";
         return $"**{type.Code}**{severity}:{quoted} {InstalledPage().Replace(type.Help, page => $"[{page.Groups["name"].Value}](../{page.Groups["path"]})")}{remedy}";
     }
+
+    /// <summary>A placeholder that directly follows a word or another placeholder stands for an optional clause.</summary>
+    private static string WithNames(string template) => Placeholder().Replace(
+        template,
+        name => name.Index > 0 && template[name.Index - 1] is var before && (before == '}' || char.IsLetter(before)) ? "[…]" : name.Groups["name"].Value.ToUpperInvariant());
 
     private static string DelayOf(ProblemType type) => type.Delay > TimeSpan.Zero ? $", after {type.Delay.TotalSeconds} s" : "";
 

@@ -3,6 +3,7 @@ using MeshNet.Actors.Docker.Labels;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.DockerApi;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Reference;
@@ -18,9 +19,25 @@ public sealed class ReferencePageTests
     public void The_settings_pages_are_current()
     {
         ReferencePage.Check("settings.md", SettingsReference.Of(section => !IsGossip(section) && section != "docker-api"));
-        ReferencePage.Check("docker-api.md", SettingsReference.Of(section => section == "docker-api"));
         ReferencePage.Check("gossip-settings.md", SettingsReference.Of(IsGossip));
     }
+
+    [Fact]
+    public void The_docker_api_page_is_current()
+    {
+        string calls = ReferencePage.Table(
+            ["`GET`, with any version prefix", "Parameters", "Filters"],
+            DockerRoutes.Calls.Select(call => new[] { $"`{call.Path}`", CodeList(call.Parameters), CodeList(call.Filters) }));
+
+        ReferencePage.Check("docker-api.md", $"## Calls\n\n{calls}\n\n{SettingsReference.Of(section => section == "docker-api")}");
+    }
+
+    [Fact]
+    public void The_files_and_ports_page_is_current() => ReferencePage.Check("files-and-ports.md", SettingsReference.FilesAndPorts());
+
+    [Fact]
+    public void The_states_page_is_current() => ReferencePage.Check(
+        "host-states.md", ReferencePage.Table(["State", "Meaning"], typeof(HostState).GetFields().Select(state => Meaning($"{state.GetValue(null)}", typeof(HostState), state.Name))));
 
     [Fact]
     public void The_network_options_page_is_current() => ReferencePage.Check(
@@ -32,21 +49,21 @@ public sealed class ReferencePageTests
     public void The_labels_page_is_current() => ReferencePage.Check(
         "labels.md",
         ReferencePage.Table(
-            ["Label", "Example", "Meaning", "Works with `--network` alone"],
-            LabelNames.All.Select(label => new[] { $"`{label.Name}`", $"`{label.Example}`", label.Description, LabelNames.IsForJoining(label.Name) ? "no" : "yes" })));
+            ["Label", "Example", "Meaning", "Needs `meshnet.network`"],
+            LabelNames.All.Select(label => new[] { $"`{label.Name}`", $"`{label.Example}`", label.Description, LabelNames.IsForJoining(label.Name) ? "yes" : "no" })));
 
     [Fact]
-    public void The_problems_pages_are_current() => Assert.All(ProblemsReference.Pages, page => ReferencePage.Check(page, ProblemsReference.Of(page)));
+    public void The_problems_pages_are_current()
+    {
+        string severities = ReferencePage.Table(
+            ["Severity", "Meaning"], Enum.GetValues<Severity>().Select(severity => Meaning($"{severity}".ToLowerInvariant(), typeof(Severity), $"{severity}")));
+
+        Assert.All(ProblemsReference.Pages, page => ReferencePage.Check(page, (page == ProblemsReference.HostPage ? $"{severities}\n\n" : "") + ProblemsReference.Of(page)));
+    }
 
     [Fact]
     public void The_events_page_is_current() => ReferencePage.Check(
-        "events.md",
-        ReferencePage.Table(
-            ["Kind", "Meaning"],
-            Enum.GetValues<EventKind>().Select(kind => new[]
-            {
-                $"`{EventJson.NameOf(kind)}`", DocComments.Summary($"F:{typeof(EventKind).FullName}.{kind}") ?? throw new InvalidOperationException($"{kind} has no summary"),
-            })));
+        "events.md", ReferencePage.Table(["Kind", "Meaning"], Enum.GetValues<EventKind>().Select(kind => Meaning(EventJson.NameOf(kind), typeof(EventKind), $"{kind}"))));
 
     [Fact]
     public void The_limits_page_is_current() => ReferencePage.Check("limits.md", LimitsReference.Of());
@@ -58,8 +75,18 @@ public sealed class ReferencePageTests
         IEnumerable<string[]> routes = openApi.RootElement.GetProperty("paths").EnumerateObject().OrderBy(path => path.Name, StringComparer.Ordinal)
             .SelectMany(path => path.Value.EnumerateObject().Select(method => Route(method.Name.ToUpperInvariant(), path.Name, method.Value)));
 
-        ReferencePage.Check("http-api.md", ReferencePage.Table(["Route", "Token", "Remote", "Purpose"], routes));
+        IEnumerable<string[]> codes = Enum.GetValues<RefusalCode>().Select(code => Meaning(Failure.Of("", code).Code, typeof(RefusalCode), $"{code}"));
+
+        ReferencePage.Check(
+            "http-api.md",
+            $"## Routes\n\n{ReferencePage.Table(["Route", "Token", "Remote", "Purpose"], routes)}\n\n## Error codes\n\n{ReferencePage.Table(["Code", "Meaning"], codes)}");
     }
+
+    /// <summary>A row: the name that users see, and the summary of its field.</summary>
+    private static string[] Meaning(string name, Type type, string field) =>
+        [$"`{name}`", DocComments.Summary($"F:{type.FullName}.{field}") ?? throw new InvalidOperationException($"{type.Name}.{field} has no summary")];
+
+    private static string CodeList(string[] words) => string.Join(", ", words.Select(word => $"`{word}`"));
 
     private static bool IsGossip(string section) => section is "membership" or "gossip";
 

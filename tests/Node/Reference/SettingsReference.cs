@@ -12,7 +12,16 @@ internal static class SettingsReference
         "\n\n",
         Sections().Where(section => isIncluded(section.Name)).Select(section =>
             (section.Name.Length == 0 ? "## General" : $"## {section.Name}\n\n{section.Description}")
-            + $"\n\n{ReferencePage.Table(["Setting", "Default", "Meaning"], section.Rows)}"));
+            + $"\n\n{Table(section.Rows)}"));
+
+    public static string FilesAndPorts()
+    {
+        string[][] rows = [.. Sections().SelectMany(section => section.Rows)];
+        return $"## Ports\n\n{Table(rows.Where(row => row[0].EndsWith("port`", StringComparison.Ordinal)))}\n\n"
+            + $"## Files\n\n{Table(rows.Where(row => row[1].StartsWith("`\"/", StringComparison.Ordinal)))}";
+    }
+
+    private static string Table(IEnumerable<string[]> rows) => ReferencePage.Table(["Setting", "Default", "Meaning"], rows);
 
     private static List<Section> Sections()
     {
