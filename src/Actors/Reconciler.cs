@@ -25,7 +25,6 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     private readonly ProblemReporter _stall = new(Context.System);
     private readonly RepairCounters _counters = RepairCounters.Of(Context.System);
     private readonly SplitMix64 _jitter = new SplitMix64(0).Child(Context.Self.Path.Name);
-    private bool _isChangeQueued;
     private bool _hasRun;
     private int _failures;
     private long _repairs;
@@ -40,11 +39,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
         Receive<MeshView>(OnView);
         Receive<KernelChanged>(_ => StartOnce(DebounceTimer, Pass.Resync, options.Debounce));
         Receive<FirewallChanged>(_ => StartOnce(DebounceTimer, Pass.Resync, options.Debounce));
-        Receive<Pass>(pass =>
-        {
-            _isChangeQueued &= pass != Pass.Change;
-            OnDue(pass);
-        });
+        Receive<Pass>(OnDue);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -211,10 +206,9 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
 
         MeshView? former = View;
         View = view;
-        if (!_isChangeQueued && (former is null || IsAffected(former, view)))
+        if (!IsQueued(Pass.Change) && (former is null || IsAffected(former, view)))
         {
-            _isChangeQueued = true;
-            Self.Tell(Pass.Change);
+            Coalesce(Pass.Change);
         }
     }
 

@@ -5,7 +5,7 @@ namespace MeshNet.Actors;
 /// that instance must release their resources in its PostStop. Do not use ReceiveAsync instead: when an actor is stopped during an await, Akka.NET 1.5 never resumes the
 /// handler, so its finally blocks and using declarations do not run.
 /// </summary>
-public abstract class TaskActor : ReceiveActor
+public abstract class TaskActor : CoalescingActor
 {
     /// <summary>Delivers the task's outcome as the message that <paramref name="success"/> or <paramref name="failure"/> returns.</summary>
     protected void Await<T>(Task<T> task, Func<T, object> success, Func<Exception, object> failure) => task.PipeTo(

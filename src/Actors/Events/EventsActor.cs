@@ -6,14 +6,13 @@ namespace MeshNet.Actors.Events;
 /// Writes this host's event journal from the differences between mesh views and from each published <see cref="MeshEvent"/>. It runs as long as the daemon, in a mesh or
 /// not. Problems that predate its start are reported again.
 /// </summary>
-public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
+public sealed class EventsActor : CoalescingActor, IWithTimers, IBlocks
 {
     /// <summary>A starting host considers all others lost until it hears from them, which takes a second or two.</summary>
     private static readonly TimeSpan MembersSettle = TimeSpan.FromSeconds(10);
 
     private readonly IEventJournal _journal;
     private MeshView? _view;
-    private MeshView? _newestView;
     private MembershipView? _members;
     private MembershipView? _newestMembers;
     private EpochReport? _epoch;
@@ -24,9 +23,8 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
     {
         _journal = journal;
         Receive<MeshEvent>(happened => _journal.Add([happened]));
-        Receive<MeshView>(OnView);
-        Receive<CompareViews>(_ => Compare());
-        Receive<MembershipView>(OnMembers);
+        ReceiveNewest<MeshView>(OnView);
+        ReceiveNewest<MembershipView>(OnMembers);
         Receive<MembersSettled>(_ => OnSettled());
         Receive<HostSnapshot>(OnSnapshot);
     }
@@ -43,21 +41,8 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    /// <summary>Coalesces views: in a large mesh they arrive faster than they can be compared, so only the newest of a burst is.</summary>
     private void OnView(MeshView view)
     {
-        if (_newestView is null)
-        {
-            Self.Tell(new CompareViews());
-        }
-
-        _newestView = view;
-    }
-
-    private void Compare()
-    {
-        MeshView view = _newestView!;
-        _newestView = null;
         // After a change of mesh there is nothing to compare with, but existing conflicts are reported.
         MeshView before = _view?.Self == view.Self ? _view : view with { Conflicts = [] };
         _view = view;
@@ -109,8 +94,6 @@ public sealed class EventsActor : ReceiveActor, IWithTimers, IBlocks
             _journal.Add(events);
         }
     }
-
-    private sealed record CompareViews;
 
     private sealed record MembersSettled;
 }

@@ -36,7 +36,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         : base(new("ingress", Interval) { Retry = new(Interval, Interval), FollowsFirewall = true }, mesh)
     {
         (_kernel, _processes, _mesh, _membership) = (kernel, processes, mesh, membership);
-        Receive<MembershipView>(OnMembers);
+        ReceiveNewest<MembershipView>(OnMembers);
         Receive<Found>(OnFound);
         Receive<GetIngressStatus>(_ => Sender.Tell(new IngressStatus([.. Ports()])));
         Receive<RefusalsEnded>(_ => _refusals = default);
@@ -124,9 +124,11 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         }
     }
 
+    /// <summary>A suspect keeps its share: most suspicions are refuted, and under load each would have every host rewrite its rules twice.</summary>
     private void OnMembers(MembershipView members)
     {
-        ImmutableSortedSet<NodeId> unreachable = [.. members.Members.Values.Where(member => member.Status != MemberStatus.Alive).Select(member => member.Id)];
+        ImmutableSortedSet<NodeId> unreachable =
+            [.. members.Members.Values.Where(member => member.Status is MemberStatus.Dead or MemberStatus.Left).Select(member => member.Id)];
         if (_unreachable?.SetEquals(unreachable) != true)
         {
             _unreachable = unreachable;

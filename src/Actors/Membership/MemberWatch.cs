@@ -1,12 +1,14 @@
 namespace MeshNet.Actors.Membership;
 
-/// <summary>Passes the current and every later membership view to a callback, and null once the membership actor has stopped.</summary>
-public sealed class MemberWatch : ReceiveActor
+/// <summary>Passes the newest membership view to a callback, now and after changes, and null once the membership actor has stopped.</summary>
+public sealed class MemberWatch : CoalescingActor
 {
     public MemberWatch(IActorRef membership, Action<MembershipView?> changed)
     {
-        Receive<MembershipView>(changed);
-        Receive<Terminated>(_ =>
+        ReceiveNewest<MembershipView>(changed);
+
+        // Queued behind the last view, which says whether this host has left.
+        ReceiveNewest<Terminated>(_ =>
         {
             changed(null);
             Context.Stop(Self);

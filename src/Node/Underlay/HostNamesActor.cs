@@ -1,11 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
+using MeshNet.Actors;
 using MeshNet.Actors.Health;
 
 namespace MeshNet.Node.Underlay;
 
 /// <summary>Reports names that several live hosts have.</summary>
-internal sealed class HostNamesActor : ReceiveActor
+internal sealed class HostNamesActor : CoalescingActor
 {
     private const int ListedMax = 5;
 
@@ -15,7 +16,7 @@ internal sealed class HostNamesActor : ReceiveActor
     public HostNamesActor(IActorRef membership)
     {
         _membership = membership;
-        Receive<MembershipView>(view => _problems.Report(Duplicates(view)));
+        ReceiveNewest<MembershipView>(view => _problems.Report(Duplicates(view)));
     }
 
     /// <summary>A dead host of the same name does not count: it is usually the same machine before its reinstallation.</summary>

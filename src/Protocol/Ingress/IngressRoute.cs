@@ -8,7 +8,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     /// Prefers local containers: they see the client's address and save a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
     /// there are no others; a host whose daemon is down may still serve (I2, I3).
     /// </summary>
-    /// <param name="silent">Unresponsive hosts.</param>
+    /// <param name="silent">Hosts that membership calls dead, or that have left.</param>
     /// <param name="places">The addresses at which this host reaches its own containers, by id.</param>
     public static IngressRoute Of(
         IngressService service, MeshView view, IReadOnlySet<NodeId> silent, IReadOnlyDictionary<string, uint> places)

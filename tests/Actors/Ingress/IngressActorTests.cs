@@ -53,6 +53,28 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     }
 
     [Fact]
+    public void A_suspect_keeps_its_connections_and_a_dead_host_loses_them()
+    {
+        Member[] hosts = [.. new byte[] { 2, 3 }.Select(number => new Member(new(number), "", new(new IPAddress([192, 0, 2, number]), 1), default, 0, MemberStatus.Alive))];
+        foreach (Member host in hosts)
+        {
+            AddWeb(host.Id, host == hosts[0] ? 'a' : 'b');
+            _view = _view with
+            {
+                Nodes = _view.Nodes.Add(host.Id, new("", host.Address.Address, 1500, "")),
+                Ingress = _view.Ingress.Add(host.Id, [new PortRange("tcp", 80, 80)]),
+            };
+        }
+
+        IActorRef actor = Start(withWeb: false);
+        Tell(actor, Members(hosts));
+        Tell(actor, Members(hosts[0], hosts[1] with { Status = MemberStatus.Suspect }));
+        Assert.Equal(2, Assert.Single(Assert.Single(_applied)).Targets.Length);
+        Tell(actor, Members(hosts[0], hosts[1] with { Status = MemberStatus.Dead }));
+        Assert.Equal("192.0.2.2:80", Targets());
+    }
+
+    [Fact]
     public void A_container_that_came_back_elsewhere_is_found_within_a_round()
     {
         Serve();
@@ -159,11 +181,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     {
         if (withWeb)
         {
-            EndpointId endpoint = EndpointId.Parse(Mesh.EngineId('e'));
-            _view = _view.WithEndpoint(Demo, endpoint, Web, "web");
-            EndpointView web = _view.Networks[Demo].Endpoints[endpoint];
-            web = web with { Record = web.Record with { Ingress = [new("tcp", 80, 8080, 1)] } };
-            _view = _view.With(_view.Networks[Demo] with { Endpoints = _view.Networks[Demo].Endpoints.Put(web) });
+            AddWeb(Mesh.Self, 'e');
         }
 
         IActorRef actor = Sys.ActorOf(PropsFactory.Create(() => new IngressActor(this, this, TestActor, TestActor)), "ingress");
@@ -174,9 +192,18 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         return actor;
     }
 
+    private void AddWeb(NodeId host, char id)
+    {
+        EndpointId endpoint = EndpointId.Parse(Mesh.EngineId(id));
+        _view = _view.WithEndpoint(Demo, endpoint, Web, "web", host);
+        EndpointView web = _view.Networks[Demo].Endpoints[endpoint];
+        web = web with { Record = web.Record with { Ingress = [new("tcp", 80, 8080, 1)] } };
+        _view = _view.With(_view.Networks[Demo] with { Endpoints = _view.Networks[Demo].Endpoints.Put(web) });
+    }
+
     private void Tell(IActorRef actor, object message) => Do(() => actor.Tell(message, TestActor));
 
     private string Targets() => string.Join(", ", Assert.Single(_applied[^1]).Targets.Select(target => $"{target.Address}:{target.Port}"));
 
-    private static MembershipView Members() => new(Mesh.Self, ImmutableSortedDictionary<NodeId, Member>.Empty);
+    private static MembershipView Members(params Member[] members) => new(Mesh.Self, members.ToImmutableSortedDictionary(member => member.Id, member => member));
 }
