@@ -9,7 +9,7 @@ using ClusterEvent = Akka.Cluster.ClusterEvent;
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary>Runs in the admin system and reports the cluster's members, and this member's expulsion, to the admin supervisor.</summary>
-internal sealed class AdminMembersActor : ReceiveActor
+internal sealed class AdminMembersActor : CoalescingActor
 {
     private static readonly Comparer<AkkaMember> OldestFirst =
         Comparer<AkkaMember>.Create((left, right) => left.IsOlderThan(right) ? -1 : right.IsOlderThan(left) ? 1 : 0);
@@ -25,7 +25,9 @@ internal sealed class AdminMembersActor : ReceiveActor
             _quarantined.IntersectWith(state.Members.Select(member => member.UniqueAddress));
             supervisor.Tell(new AdminMembersSeen(system, Members(state), HasConverged(state)), ActorRefs.NoSender);
         });
-        Receive<ClusterEvent.IClusterDomainEvent>(_ => _cluster.SendCurrentClusterState(Self));
+
+        // One gossip message may cause an event for every member.
+        ReceiveNewest<ClusterEvent.IClusterDomainEvent>(_ => _cluster.SendCurrentClusterState(Self));
         Receive<QuarantinedEvent>(shut =>
         {
             _quarantined.Add(new UniqueAddress(shut.Address, shut.Uid));

@@ -7,7 +7,7 @@ namespace MeshNet.Actors.AdminCluster;
 /// Runs <see cref="AdminSupervisor"/>: feeds it the state of membership and Akka.Cluster, and executes its effects. It lives in the local actor system, because the admin
 /// system may terminate at any time.
 /// </summary>
-public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
+public sealed class AdminSupervisorActor : CoalescingActor, IWithTimers
 {
     private const string WakeUpKey = "wake-up";
 
@@ -37,7 +37,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
         _membership = membership;
         _make = make;
 
-        Receive<MembershipView>(view =>
+        ReceiveNewest<MembershipView>(view =>
         {
             _view = view;
             Execute(_supervisor.See(Now, view));
@@ -103,7 +103,7 @@ public sealed class AdminSupervisorActor : ReceiveActor, IWithTimers
             Execute(effect);
         }
 
-        _life?.See(_supervisor.Unreachable, _supervisor.IsCalm);
+        _life?.See(_supervisor.Unreachable, _supervisor.Interval);
         if (_supervisor.NextWakeUp is { } due)
         {
             TimeSpan delay = due - Now;

@@ -36,22 +36,16 @@ internal sealed class AdminSystemRun
     public void See(IReadOnlyList<AdminMember> members)
     {
         Members = members;
-        foreach (Address other in members.Select(member => AdminAddress.Of(member.Host)).Where(address => address != _cluster.SelfAddress))
-        {
-            // Akka creates a member's failure detector only on its first heartbeat.
-            if (!_cluster.FailureDetector.IsMonitoring(other))
-            {
-                _cluster.FailureDetector.Heartbeat(other);
-            }
-        }
+        Monitor(members.Select(member => member.Host));
     }
 
     /// <param name="silent">Members that are no longer alive.</param>
-    /// <param name="isCalm">Akka.Cluster is idle.</param>
-    public void See(IEnumerable<NodeId> silent, bool isCalm)
+    /// <param name="interval">The period of Akka.Cluster's timers.</param>
+    public void See(IReadOnlyCollection<NodeId> silent, TimeSpan interval)
     {
         _silent.Are(silent);
-        ((IIdleScheduler)System.Scheduler).IsCalm = isCalm;
+        Monitor(silent);
+        ((IIdleScheduler)System.Scheduler).IntervalMin = interval;
     }
 
     /// <summary>Joins the host's cluster, or founds a new one if the host is this one.</summary>
@@ -76,5 +70,14 @@ internal sealed class AdminSystemRun
         }
 
         await System.Terminate().WaitAsync(EndTimeout).ConfigureAwait(false);
+    }
+
+    /// <summary>Akka creates a member's failure detector only on its first heartbeat, and may drop it when the member list changes.</summary>
+    private void Monitor(IEnumerable<NodeId> hosts)
+    {
+        foreach (Address other in hosts.Select(AdminAddress.Of).Where(address => address != _cluster.SelfAddress && !_cluster.FailureDetector.IsMonitoring(address)))
+        {
+            _cluster.FailureDetector.Heartbeat(other);
+        }
     }
 }

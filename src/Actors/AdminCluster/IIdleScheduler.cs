@@ -3,6 +3,6 @@ namespace MeshNet.Actors.AdminCluster;
 /// <summary>The admin system's scheduler.</summary>
 public interface IIdleScheduler
 {
-    /// <summary>Whether periodic actions may be deferred. Once cleared, each runs within its own interval again.</summary>
-    bool IsCalm { set; }
+    /// <summary>No periodic action runs more often than this. Once it is lowered, each runs within its new period.</summary>
+    TimeSpan IntervalMin { set; }
 }

@@ -9,13 +9,10 @@ namespace MeshNet.Node.ActorRuntime;
 
 /// <summary>
 /// A scheduler with one thread that sleeps until the next tick with a timer due. Akka's own wakes the thread pool on every tick, which is most of an idle daemon's CPU
-/// time. While the admin cluster is stable, periodic timers are slowed down. Akka creates it by type name from akka.conf.
+/// time. The admin supervisor slows down its system's periodic timers. Akka creates it by type name from akka.conf.
 /// </summary>
 public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposable
 {
-    /// <summary>Minimum timer period while the admin cluster is stable.</summary>
-    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(30);
-
     /// <summary>A timer's delay can exceed Monitor.Wait's maximum.</summary>
     private static readonly TimeSpan SleepMax = TimeSpan.FromDays(1);
 
@@ -23,8 +20,8 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
     private readonly SortedSet<Alarm> _alarms = new(Comparer<Alarm>.Create((one, other) => (one.Due, one.Number).CompareTo((other.Due, other.Number))));
     private readonly TimeSpan _tick;
     private TimeSpan _wakes;
+    private TimeSpan _intervalMin;
     private long _added;
-    private bool _isCalm;
     private bool _isOver;
 
     public SleepingScheduler(Config config, ILoggingAdapter log)
@@ -34,17 +31,19 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
         new Thread(Run) { IsBackground = true, Name = "timers" }.UnsafeStart();
     }
 
-    public bool IsCalm
+    public TimeSpan IntervalMin
     {
         set
         {
             lock (_gate)
             {
-                bool wakes = _isCalm && !value;
-                _isCalm = value;
+                bool wakes = value < _intervalMin;
+                _intervalMin = value;
+                TimeSpan now = MonotonicClock;
                 foreach (Alarm alarm in wakes ? _alarms.Where(alarm => alarm.Interval > TimeSpan.Zero).ToArray() : [])
                 {
-                    Set(alarm, MonotonicClock + alarm.Interval);
+                    // Keep the phase: all hosts speed up at the same time, and must not then gossip at the same time.
+                    Set(alarm, now + TimeSpan.FromTicks((alarm.Due - now).Ticks % IntervalOf(alarm).Ticks));
                 }
             }
         }
@@ -118,6 +117,8 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
         }
     }
 
+    private TimeSpan IntervalOf(Alarm alarm) => alarm.Interval > _intervalMin ? alarm.Interval : _intervalMin;
+
     private TimeSpan TickAfter(TimeSpan time) => TimeSpan.FromTicks(time.Ticks - (time.Ticks % _tick.Ticks)) + _tick;
 
     private void Run()
@@ -163,7 +164,7 @@ public sealed class SleepingScheduler : SchedulerBase, IIdleScheduler, IDisposab
         if (alarm.Interval > TimeSpan.Zero)
         {
             // Keep a fixed rate, but skip the periods missed while the process was suspended.
-            TimeSpan next = alarm.Due + (_isCalm && alarm.Interval < CalmInterval ? CalmInterval : alarm.Interval);
+            TimeSpan next = alarm.Due + IntervalOf(alarm);
             Set(alarm, next > now ? next : now);
         }
 

@@ -5,23 +5,42 @@ namespace MeshNet.Protocol.AdminCluster;
 /// are alive, and Akka.Cluster follows it. There are five rules:
 /// <list type="number">
 /// <item>While no live host is in a cluster, the one with the lowest id founds one. All others join the largest there is.</item>
-/// <item>Only a cluster's oldest live member downs dead members.</item>
+/// <item>Only a cluster's oldest live member downs dead members: after a grace period, or once they keep somebody from joining.</item>
 /// <item>Of several clusters the largest stays. The members of the others restart, and join it.</item>
 /// <item>An admin system that the others have evicted restarts.</item>
 /// <item>Every restart has the same steps: down itself, terminate, start again.</item>
 /// </list>
+/// In a large mesh this work must not add to an overload, so it is held down while membership changes or this host is slow, and the hosts then join one after another.
 /// Every input takes the monotonic time and returns the effects to carry out, in order. <see cref="Advance"/> is due at <see cref="NextWakeUp"/>.
 /// </summary>
 public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 {
+    /// <summary>In a large mesh only so many members report the dead: each report becomes part of the state that all members gossip.</summary>
+    private const int ObserversMax = 3;
+
+    /// <summary>How often restarts double the time over which the hosts' joins are spread.</summary>
+    private const int BackOffsMax = 2;
+
+    /// <summary>A wake-up that is later than this shows that the host is short of CPU time.</summary>
+    private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>Each suspicion extends the hold-down by this much. A large mesh always has some, and an overloaded one has many.</summary>
+    private static readonly TimeSpan HoldPerSuspicion = TimeSpan.FromSeconds(1);
+
     private readonly List<AdminSupervisorEffect> _effects = [];
+    private readonly HoldDownClock _clock = new();
     private readonly SortedSet<(NodeId Host, uint Start)> _downed = [];
     private SortedDictionary<(NodeId Host, uint Start), TimeSpan> _arrivals = [];
     private SortedDictionary<NodeId, AdminPosition> _others = [];
+    private SortedSet<NodeId> _suspects = [];
+    private SortedSet<NodeId> _dead = [];
     private IReadOnlyList<AdminMember> _members = [];
+    private AdminSupervisorOptions _timing = options.For(1);
     private AdminPosition _place;
+    private AdminPosition _announced;
     private bool _retired;
-    private TimeSpan _now;
+    private TimeSpan? _waitingSince;
+    private TimeSpan? _deadSince;
     private TimeSpan? _aloneSince;
     private TimeSpan? _elsewhereSince;
     private TimeSpan? _dividedSince;
@@ -29,7 +48,9 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     private TimeSpan? _joinAgainAt;
     private bool _hasConverged;
     private bool _isDivided;
+    private bool _knowsCluster;
     private int _joins;
+    private int _backOffs;
 
     /// <summary>Null while only an input can change anything.</summary>
     public TimeSpan? NextWakeUp { get; private set; }
@@ -37,8 +58,12 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     /// <summary>Dead members, for Akka.Cluster's failure detector to report.</summary>
     public ImmutableSortedSet<NodeId> Unreachable { get; private set; } = [];
 
-    /// <summary>The admin systems of all live hosts form one cluster and have had time to converge, so Akka.Cluster can idle.</summary>
-    public bool IsCalm { get; private set; }
+    /// <summary>The period of Akka.Cluster's timers. It is long during a hold-down, and once all live hosts form one cluster and have had time to converge.</summary>
+    public TimeSpan Interval { get; private set; } = options.GossipInterval;
+
+    private TimeSpan Now => _clock.Now;
+
+    private bool IsSmall => _timing.HoldDown == TimeSpan.Zero;
 
     /// <summary>The admin system runs and is in no cluster: after the daemon's start, and after each <see cref="AdminSupervisorEffect.Restart"/>.</summary>
     /// <param name="start">The uid of its unique address.</param>
@@ -50,8 +75,18 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         SortedDictionary<NodeId, AdminPosition> others = new(view.Members.Values
             .Where(member => member.Id != self && member.Status is MemberStatus.Alive or MemberStatus.Suspect)
             .ToDictionary(member => member.Id, member => member.Admin));
+        SortedSet<NodeId> suspects = [.. HostsThatAre(MemberStatus.Suspect)];
+        _dead = [.. HostsThatAre(MemberStatus.Dead)];
+
+        // The dead count, because an overloaded host takes most of the mesh for dead.
+        _timing = options.For(1 + others.Count + _dead.Count);
+        bool isSameHosts = others.Keys.SequenceEqual(_others.Keys);
+        _clock.Hold(isSameHosts ? HoldPerSuspicion * suspects.Except(_suspects).Count() : _timing.HoldDown, _timing.HoldDown);
+        _deadSince = isSameHosts ? _deadSince : null;
         _stableSince = others.SequenceEqual(_others) ? _stableSince : null;
-        _others = others;
+        (_others, _suspects) = (others, suspects);
+
+        IEnumerable<NodeId> HostsThatAre(MemberStatus status) => view.Members.Values.Where(member => member.Status == status).Select(member => member.Id);
     });
 
     /// <summary>Takes Akka.Cluster's state of this host's cluster, on every change.</summary>
@@ -63,7 +98,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         _members = members;
         _hasConverged = hasConverged;
         _arrivals = new(members.ToDictionary(
-            member => (member.Host, member.Start), member => _arrivals.GetValueOrDefault((member.Host, member.Start), now)));
+            member => (member.Host, member.Start), member => _arrivals.GetValueOrDefault((member.Host, member.Start), Now)));
 
         // Gossip can bring a removed member back, and it must then be downed again.
         _downed.IntersectWith(_arrivals.Keys);
@@ -88,15 +123,38 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
     private AdminSupervisorEffect[] Run(TimeSpan now, Action input)
     {
-        _now = now;
+        _clock.Advance(now);
+        if (now - NextWakeUp > LagMax)
+        {
+            _clock.Hold(_timing.HoldDown, _timing.HoldDown);
+        }
+
         input();
         NextWakeUp = null;
-        IsCalm = false;
+        if (_clock.IsHeld)
+        {
+            Interval = _timing.IdleInterval;
+            WakeUp(Now);
+        }
+        else
+        {
+            Decide();
+        }
+
+        AdminSupervisorEffect[] taken = [.. _effects];
+        _effects.Clear();
+        return taken;
+    }
+
+    private void Decide()
+    {
+        Interval = _timing.GossipInterval;
+        AdminMember[] live = [.. _members.Where(member => member.Status < AdminMemberStatus.Quarantined && IsLive(member))];
         if (_place != AdminPosition.None && !_retired)
         {
             if (_members.Any(IsSelf))
             {
-                Supervise();
+                Supervise(live);
             }
             else
             {
@@ -104,59 +162,81 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
             }
         }
 
-        Unreachable = [.. _members.Where(member => !IsLive(member)).Select(member => member.Host)];
-        AdminSupervisorEffect[] taken = [.. _effects];
-        _effects.Clear();
-        return taken;
+        bool isObserver = IsSmall || live.Take(ObserversMax).Any(IsSelf);
+        Unreachable = [.. _members.Where(member => isObserver && !IsLive(member)).Select(member => member.Host)];
     }
 
     /// <summary>Rule 1, for a host that is in no cluster.</summary>
     private void JoinOrFound()
     {
         uint partition = Largest();
-        if (partition != 0)
+        if (_knowsCluster != (partition != 0))
         {
-            _aloneSince = null;
-            Join(partition);
+            (_knowsCluster, _waitingSince, _aloneSince) = (partition != 0, null, null);
         }
-        else if (HasHeldFor(ref _aloneSince, _others.All(other => other.Key > self || other.Value == AdminPosition.None), options.Settle))
+
+        if (!HasHeldFor(ref _waitingSince, true, Turn()))
+        {
+            return;
+        }
+
+        if (_knowsCluster)
+        {
+            Join(partition);
+            return;
+        }
+
+        Announce();
+        if (HasHeldFor(ref _aloneSince, _others.All(other => other.Key > self || other.Value == AdminPosition.None), _timing.Settle))
         {
             _aloneSince = null;
             _effects.Add(new AdminSupervisorEffect.Found());
         }
     }
 
-    /// <summary>Tries the members of a partition in turn, since some may be unreachable.</summary>
+    /// <summary>How long this host waits before it joins or founds. The uid is random, so this spreads the hosts evenly.</summary>
+    private TimeSpan Turn() => _timing.HoldDown * (2 << _backOffs) * (SplitMix64.Mix(_place.Start) / (double)ulong.MaxValue);
+
+    /// <summary>Tries the members of a partition in turn, since some may be unreachable. The oldest is first: joins through one member need no merging.</summary>
     private void Join(uint partition)
     {
-        if (_joinAgainAt is null || _joinAgainAt <= _now)
+        if (_joinAgainAt is null || _joinAgainAt <= Now)
         {
-            NodeId[] hosts = [.. _others.Where(other => other.Value.Partition == partition).Select(other => other.Key)];
+            if (_joins > 0)
+            {
+                // The cluster may still have this host's previous uid, and removes it once it knows of the new one.
+                Announce();
+            }
+
+            NodeId[] hosts = [.. _others.Where(other => other.Value.Partition == partition).OrderBy(other => other.Value.Start != partition).Select(other => other.Key)];
             _effects.Add(new AdminSupervisorEffect.Join(hosts[_joins++ % hosts.Length]));
-            _joinAgainAt = _now + options.JoinTimeout;
+            _joinAgainAt = Now + _timing.JoinTimeout;
         }
 
         WakeUp(_joinAgainAt);
     }
 
     /// <summary>Rules 2 and 3, for a host that is in a cluster.</summary>
-    private void Supervise()
+    private void Supervise(AdminMember[] live)
     {
         _joinAgainAt = null;
-        AdminMember[] live = [.. _members.Where(member => member.Status < AdminMemberStatus.Quarantined && IsLive(member))];
         if (live.Length == 0)
         {
             return;
         }
 
         Move(_place with { Partition = Name(live) });
-        if (IsSelf(live[0]))
+        if (IsSelf(live[0]) && !MayWaitForTheDead())
         {
             DownTheDead();
         }
 
-        IsCalm = HasHeldFor(ref _stableSince, _hasConverged && IsWhole(), options.Calm);
-        if (HasHeldFor(ref _elsewhereSince, Largest() != _place.Partition, options.Settle))
+        if (HasHeldFor(ref _stableSince, _hasConverged && IsWhole(), _timing.Calm))
+        {
+            (Interval, _backOffs) = (_timing.IdleInterval, 0);
+        }
+
+        if (HasHeldFor(ref _elsewhereSince, Largest() != _place.Partition, _timing.Settle))
         {
             Restart();
         }
@@ -179,9 +259,14 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         uint name = _isDivided ? _place.Partition : live[0].Start;
         IEnumerable<NodeId> hosts = _others.Where(other => other.Value.Partition == name).Select(other => other.Key).Append(self);
         bool isWhole = hosts.Order().SequenceEqual(live.Select(member => member.Host).Order());
-        _isDivided = HasHeldFor(ref _dividedSince, !isWhole, options.Timeout);
+        _isDivided = HasHeldFor(ref _dividedSince, !isWhole, _timing.Timeout);
         return _isDivided ? (uint)live.Aggregate(0UL, (hash, member) => hash ^ SplitMix64.Mix(member.Start)) : live[0].Start;
     }
+
+    /// <summary>An unreachable member only keeps Akka.Cluster from admitting and removing others.</summary>
+    private bool MayWaitForTheDead() =>
+        !HasHeldFor(ref _deadSince, _members.Any(member => _dead.Contains(member.Host)), _timing.DownGrace)
+        && _members.All(member => member.Status == AdminMemberStatus.Up && (IsLive(member) || _dead.Contains(member.Host)));
 
     private void DownTheDead()
     {
@@ -200,6 +285,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         if (_place != AdminPosition.None)
         {
             Move(AdminPosition.None);
+            _backOffs = Math.Min(_backOffs + 1, BackOffsMax);
             _effects.Add(new AdminSupervisorEffect.Restart());
         }
     }
@@ -209,6 +295,9 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         if (_place.Start != place.Start)
         {
             _downed.Clear();
+            _joins = 0;
+            _waitingSince = null;
+            _deadSince = null;
             _aloneSince = null;
             _elsewhereSince = null;
             _dividedSince = null;
@@ -217,10 +306,20 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
             _joinAgainAt = null;
         }
 
-        if (_place != place)
+        // An announcement costs every host some work, so a large mesh hears of the steps on the way into a cluster only where they matter.
+        _place = place;
+        if (IsSmall || _retired || place.Partition != 0)
         {
-            _place = place;
-            _effects.Add(new AdminSupervisorEffect.Announce(place));
+            Announce();
+        }
+    }
+
+    private void Announce()
+    {
+        if (_announced != _place)
+        {
+            _announced = _place;
+            _effects.Add(new AdminSupervisorEffect.Announce(_place));
         }
     }
 
@@ -242,8 +341,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     /// <summary>Grace period: a new member can appear in Akka.Cluster before SWIM has announced its uid.</summary>
     private bool IsInGracePeriod(AdminMember member)
     {
-        TimeSpan graceEnd = _arrivals[(member.Host, member.Start)] + options.Settle;
-        if (graceEnd <= _now)
+        TimeSpan graceEnd = _arrivals[(member.Host, member.Start)] + _timing.Settle;
+        if (graceEnd <= Now)
         {
             return false;
         }
@@ -255,8 +354,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     /// <summary>True once the condition has held for the given time.</summary>
     private bool HasHeldFor(ref TimeSpan? since, bool condition, TimeSpan time)
     {
-        since = condition ? since ?? _now : null;
-        if (since + time <= _now)
+        since = condition ? since ?? Now : null;
+        if (since + time <= Now)
         {
             return true;
         }
@@ -265,5 +364,9 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         return false;
     }
 
-    private void WakeUp(TimeSpan? at) => NextWakeUp = at < NextWakeUp || NextWakeUp is null ? at : NextWakeUp;
+    private void WakeUp(TimeSpan? time)
+    {
+        TimeSpan? at = time is { } held ? _clock.MonotonicAt(held) : null;
+        NextWakeUp = at < NextWakeUp || NextWakeUp is null ? at : NextWakeUp;
+    }
 }

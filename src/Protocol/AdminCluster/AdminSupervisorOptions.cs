@@ -1,8 +1,22 @@
 namespace MeshNet.Protocol.AdminCluster;
 
-/// <summary>Timing of the admin cluster supervisor.</summary>
+/// <summary>Timing of the admin cluster supervisor. The defaults are those of a small mesh, and <see cref="For"/> gives those of a larger one.</summary>
 public sealed record AdminSupervisorOptions
 {
+    /// <summary>Up to this size the admin cluster is cheap enough to follow membership at once.</summary>
+    public const int SmallMeshHostsMax = 16;
+
+    /// <summary>So many more hosts add one <see cref="GossipInterval"/>.</summary>
+    private const double HostsPerStep = 8;
+
+    private const double StepsMax = 59;
+
+    /// <summary>Gossip rounds in which a change reaches all members of a large cluster, with a wide margin.</summary>
+    private const int SpreadRounds = 30;
+
+    /// <summary>The link heartbeat is slowed down too, and every version closes a link that was silent for ten minutes (admin.conf).</summary>
+    private static readonly TimeSpan IdleIntervalMax = TimeSpan.FromMinutes(5);
+
     /// <summary>How long the reason to found a cluster or restart must persist, since gossip may still be in flight.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -14,4 +28,35 @@ public sealed record AdminSupervisorOptions
 
     /// <summary>Timeout of one join attempt, after which another host is tried.</summary>
     public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a dead host stays a member if nobody waits to join. A downed one must restart its admin system, even if it was only slow.</summary>
+    public TimeSpan DownGrace { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The period of Akka.Cluster's gossip and leader actions while it converges. It cannot be shorter than admin.conf sets it.</summary>
+    public TimeSpan GossipInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Their period in a calm cluster, and during a hold-down.</summary>
+    public TimeSpan IdleInterval { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long the supervisor does nothing after a host came or went, or after it was woken late itself. Zero in a small mesh.</summary>
+    public TimeSpan HoldDown { get; init; }
+
+    /// <summary>
+    /// Akka.Cluster's gossip carries the whole member list, and each announcement goes to every host. Times that grow with the mesh keep a host's load the same.
+    /// </summary>
+    public AdminSupervisorOptions For(int hosts)
+    {
+        double steps = Math.Clamp((hosts - SmallMeshHostsMax) / HostsPerStep, 0, StepsMax);
+        TimeSpan idle = IdleInterval * (1 + steps);
+        return this with
+        {
+            Settle = Settle * (1 + steps),
+            Timeout = Timeout + (GossipInterval * SpreadRounds * steps),
+            Calm = Calm + (Settle * steps),
+            JoinTimeout = JoinTimeout * (1 + steps),
+            GossipInterval = GossipInterval * (1 + steps),
+            IdleInterval = idle < IdleIntervalMax ? idle : IdleIntervalMax,
+            HoldDown = Settle * steps,
+        };
+    }
 }

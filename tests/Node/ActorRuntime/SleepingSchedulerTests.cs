@@ -10,7 +10,6 @@ public sealed class SleepingSchedulerTests : IDisposable
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Shorter than what a calm scheduler waits.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(25);
 
     private readonly SleepingScheduler _scheduler = new(ConfigurationFactory.ParseString("akka.scheduler.tick-duration = 10 ms"), NoLogger.Instance);
@@ -61,14 +60,14 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public async Task Repeated_timers_wait_while_it_is_calm_and_single_ones_do_not()
+    public async Task Repeated_timers_are_slowed_down_and_single_ones_are_not()
     {
-        _scheduler.IsCalm = true;
+        _scheduler.IntervalMin = 2 * Timeout;
         Actions.ScheduleRepeatedly(Soon, Soon, () => Ring("repeated"));
         Actions.ScheduleOnce(10 * Soon, () => Ring("single"));
         Assert.Equal(("repeated", "single"), (await Next(), await Next()));
 
-        _scheduler.IsCalm = false;
+        _scheduler.IntervalMin = TimeSpan.Zero;
         Assert.Equal("repeated", await Next());
     }
 

@@ -2,7 +2,8 @@ namespace MeshNet.Protocol.Tests.AdminCluster;
 
 /// <summary>
 /// A history drawn from a seed: hosts start, are cut off, crash, freeze, doubt each other, leave and are removed. Then everything heals, and all live
-/// hosts have to be one clean cluster within 15 s of the moment at which membership agrees, or 20 s if two of them never reach each other directly.
+/// hosts have to be one cluster within 15 s of the moment at which membership agrees, or 20 s if two of them never reach each other directly. After the grace
+/// period nobody else is in it.
 /// </summary>
 internal sealed class AdminSupervisorHistory
 {
@@ -26,11 +27,11 @@ internal sealed class AdminSupervisorHistory
         return (history.Await(), history._mesh.Log);
     }
 
-    /// <summary>Runs until the cluster is clean, and then on for as long again, to see that it stays so.</summary>
+    /// <summary>Runs until the hosts are together, and then on, to see that the cluster becomes clean and stays so.</summary>
     private TimeSpan? Await()
     {
         TimeSpan limit = TimeSpan.FromSeconds(_mesh.HasCuts ? 20 : 15);
-        while (!_mesh.IsClean())
+        while (!_mesh.IsTogether())
         {
             if (_mesh.Now - _mesh.AgreedAt > limit)
             {
@@ -42,7 +43,7 @@ internal sealed class AdminSupervisorHistory
         }
 
         TimeSpan took = _mesh.Now - _mesh.AgreedAt;
-        _mesh.RunFor(limit);
+        _mesh.RunFor(_mesh.IsClean() ? limit : limit + _mesh.Options.DownGrace);
         return _mesh.IsClean() ? took : null;
     }
 

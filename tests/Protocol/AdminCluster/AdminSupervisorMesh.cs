@@ -143,14 +143,15 @@ internal sealed class AdminSupervisorMesh(ulong seed, AdminSupervisorSabotage br
     }
 
     /// <summary>All live hosts, and nobody else, are members of one cluster, and none of them waits for anything.</summary>
-    public bool IsClean()
+    public bool IsClean() => IsTogether() && Hosts.Where(host => host.IsLive).All(host => host.Admin!.Gossip.Members.Count == Hosts.Count(one => one.IsLive));
+
+    /// <summary>All live hosts are members of one cluster, up and reachable. Dead ones may still be members too.</summary>
+    public bool IsTogether()
     {
         AdminSupervisorHost[] live = [.. Hosts.Where(host => host.IsLive)];
         SortedSet<Incarnate> expected = [.. live.Where(host => host.Admin is not null).Select(host => host.Admin!.Self)];
         return expected.Count == live.Length && live.All(host =>
-            expected.SetEquals(host.Admin!.Gossip.Members.Keys)
-            && host.Admin.Gossip.Members.Values.All(member => member.Status == AkkaStatus.Up)
-            && !host.Admin.Gossip.Unreachable.Any());
+            expected.All(one => host.Admin!.Gossip.Members.GetValueOrDefault(one)?.Status == AkkaStatus.Up) && !expected.Overlaps(host.Admin!.Gossip.Unreachable));
     }
 
     private void Look(AdminSupervisorHost observer, AdminSupervisorHost subject)

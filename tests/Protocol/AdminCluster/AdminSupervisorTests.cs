@@ -26,14 +26,51 @@ public sealed class AdminSupervisorTests(ITestOutputHelper output)
             $"after membership agreed: half within {seconds[seeds / 2]:0.0} s, 99 % within {seconds[seeds * 99 / 100]:0.0} s, all within {seconds[^1]:0.0} s"));
     }
 
+    /// <summary>The search begins at a seed that is known to show it, and goes on from there if the histories change.</summary>
     [Theory]
-    [InlineData(AdminSupervisorSabotage.EverybodyFounds)]
-    [InlineData(AdminSupervisorSabotage.NobodyDowns)]
-    [InlineData(AdminSupervisorSabotage.IslandsStay)]
-    [InlineData(AdminSupervisorSabotage.DivisionIsIgnored)]
-    [InlineData(AdminSupervisorSabotage.EndsInSilence)]
-    public void Without_one_of_the_rules_some_history_does_not(AdminSupervisorSabotage broken) =>
-        Assert.Contains(Enumerable.Range(0, Seeds), seed => AdminSupervisorHistory.Play((ulong)seed, broken).Took is null);
+    [InlineData(AdminSupervisorSabotage.EverybodyFounds, 0)]
+    [InlineData(AdminSupervisorSabotage.NobodyDowns, 0)]
+    [InlineData(AdminSupervisorSabotage.IslandsStay, 0)]
+    [InlineData(AdminSupervisorSabotage.EndsInSilence, 37)]
+    public void Without_one_of_the_rules_some_history_does_not(AdminSupervisorSabotage broken, int firstSeed) =>
+        Assert.Contains(Enumerable.Range(firstSeed, Seeds), seed => AdminSupervisorHistory.Play((ulong)seed, broken).Took is null);
+
+    /// <summary>The others ignore the gossip of a member that they never heard of, so it has to notice that itself.</summary>
+    [Theory]
+    [InlineData(AdminSupervisorSabotage.None, true)]
+    [InlineData(AdminSupervisorSabotage.DivisionIsIgnored, false)]
+    public void A_joiner_that_only_a_dead_member_knew_of_joins_again(AdminSupervisorSabotage broken, bool isTogether)
+    {
+        AdminSupervisorMesh mesh = FiveHosts(seed: 1, broken);
+        AdminSupervisorHost joiner = mesh.Add();
+        joiner.Boot();
+        for (int step = 0; step < 10_000 && joiner.Admin is not { Members.Length: > 0 }; step++)
+        {
+            mesh.RunFor(TimeSpan.FromMilliseconds(1));
+        }
+
+        mesh.Hosts.Single(host => host != joiner && host.Admin!.Members.Any(member => member.Host == joiner.Id)).CutPower();
+        mesh.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(isTogether, mesh.IsTogether());
+    }
+
+    [Fact]
+    public void A_host_that_was_taken_for_dead_for_some_seconds_does_not_restart()
+    {
+        AdminSupervisorMesh mesh = FiveHosts(seed: 1);
+
+        // Without the oldest the cluster changes its name, and hosts that notice that seconds apart take it for a split.
+        foreach (AdminSupervisorHost host in mesh.Hosts.Where(host => host.Place.Start != host.Place.Partition))
+        {
+            host.Freeze();
+            mesh.RunFor(TimeSpan.FromSeconds(15));
+            host.Resume();
+            mesh.RunFor(TimeSpan.FromSeconds(10));
+        }
+
+        Assert.True(mesh.IsClean() && mesh.Hosts.All(host => host.Restarts == 0), mesh.Log);
+    }
 
     [Theory]
     [InlineData(AdminSupervisorSabotage.None, true)]
@@ -66,7 +103,7 @@ public sealed class AdminSupervisorTests(ITestOutputHelper output)
         Assert.Null(supervisor.NextWakeUp);
     }
 
-    private static bool IsBackAfterFreeze(ulong seed, AdminSupervisorSabotage broken)
+    private static AdminSupervisorMesh FiveHosts(ulong seed, AdminSupervisorSabotage broken = AdminSupervisorSabotage.None)
     {
         AdminSupervisorMesh mesh = new(seed, broken);
         for (int i = 0; i < 5; i++)
@@ -75,8 +112,14 @@ public sealed class AdminSupervisorTests(ITestOutputHelper output)
         }
 
         mesh.RunFor(TimeSpan.FromSeconds(20));
+        return mesh;
+    }
+
+    private static bool IsBackAfterFreeze(ulong seed, AdminSupervisorSabotage broken)
+    {
+        AdminSupervisorMesh mesh = FiveHosts(seed, broken);
         mesh.Hosts[2].Freeze();
-        mesh.RunFor(TimeSpan.FromSeconds(20));
+        mesh.RunFor(mesh.Options.DownGrace + TimeSpan.FromSeconds(20));
         Assert.True(mesh.IsClean(), mesh.Log);
 
         mesh.Hosts[2].Resume();

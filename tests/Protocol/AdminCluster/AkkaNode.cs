@@ -58,11 +58,9 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
     /// <summary>As admin.conf sets it.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Between two ticks of a cluster that has nothing to do, as SleepingScheduler makes it.</summary>
-    private static readonly TimeSpan CalmTick = TimeSpan.FromSeconds(30);
-
     private readonly SortedSet<Incarnate> _quarantined = [];
-    private TimeSpan _restsUntil;
+    private TimeSpan _beatAt;
+    private TimeSpan _talkedAt;
     private NodeId? _joining;
     private int _ticksAsDown;
 
@@ -82,8 +80,6 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
     private bool IsMember => !Gossip.Members.IsEmpty;
 
     private bool IsDown => IsMember && Gossip.Members[Self].Status == AkkaStatus.Down;
-
-    private bool IsResting => host.AdminSupervisor.IsCalm && host.Now < _restsUntil;
 
     public void Begin()
     {
@@ -172,7 +168,7 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
 
     private void Beat()
     {
-        if (IsMember && !HasEnded && !IsResting)
+        if (IsDue(ref _beatAt) && IsMember && !HasEnded)
         {
             Observe();
             Lead();
@@ -184,14 +180,35 @@ internal sealed class AkkaNode(IAkkaHost host, uint start)
 
     private void Talk()
     {
-        if (IsMember && !HasEnded && !IsResting)
+        if (IsDue(ref _talkedAt) && IsMember && !HasEnded)
         {
             Spread();
-            _restsUntil = host.Now + CalmTick;
+            if (Hurries())
+            {
+                Again(Tick / 3, SpreadAgain);
+                Again(Tick * 2 / 3, SpreadAgain);
+            }
         }
 
-        bool hurries = Gossip.Members.Values.Any(member => member.Status == AkkaStatus.Down) || Gossip.Seen.Count < Gossip.Members.Count / 2;
-        Again(hurries ? Tick / 3 : Tick, Talk);
+        Again(Tick, Talk);
+
+        bool Hurries() => Gossip.Members.Values.Any(member => member.Status == AkkaStatus.Down) || Gossip.Seen.Count < Gossip.Members.Count / 2;
+
+        void SpreadAgain()
+        {
+            if (!HasEnded && Hurries())
+            {
+                Spread();
+            }
+        }
+    }
+
+    /// <summary>SleepingScheduler stretches a periodic timer to the supervisor's interval.</summary>
+    private bool IsDue(ref TimeSpan last)
+    {
+        bool isDue = host.Now - last > host.AdminSupervisor.Interval - (Tick / 2);
+        last = isDue ? host.Now : last;
+        return isDue;
     }
 
     private void Again(TimeSpan after, Action action)
