@@ -11,6 +11,6 @@ internal static class Figure
     {
         string sign = relation == Relation.Difference && spread.Median > 0 ? "+" : "";
         string range = spread.Lowest < spread.Highest ? $" ({Of(spread.Lowest)}–{Of(spread.Highest)})" : "";
-        return $"{sign}{Of(spread.Median)}{(relation == Relation.Ratio ? "" : $" {unit}")}{range}";
+        return $"{sign}{Of(spread.Median)}{(relation == Relation.Ratio || unit.Length == 0 ? "" : $" {unit}")}{range}";
     }
 }

@@ -60,21 +60,38 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
 
     public static Table Hosts { get; } = new(
         "Many hosts",
-        [.. from count in new[] { 25, 50, 100 }
-            from product in new[] { new Row("serf", "Serf"), new Row("meshnet", count < 100 ? MeshNet : $"{MeshNet} set up like Serf") }
+        [.. from count in HostCounts
+            from product in new[] { new Row("serf", "Serf"), new Row("meshnet", MeshNet) }
             select new Row($"{product.Key}{count}", $"{product.Title}, {count} hosts")],
         [
             new("news", "news is known to all", "ms", Relation.AsItIs),
             new("lost", "a dead host is known to all", "ms", Relation.AsItIs),
             new("traffic", "sent at rest", "kB/s", Relation.AsItIs),
             new("processor", "processor at rest", "%", Relation.AsItIs),
-            new("memory", "memory", "MB", Relation.AsItIs),
+            new("private", "private memory", "MB", Relation.AsItIs),
         ])
     {
         HasHeading = false,
     };
 
-    public static ImmutableArray<Table> All { get; } = [Packets, Containers, Hosts];
+    public static Table Recovery { get; } = Hosts with
+    {
+        Title = "Joining, and recovery from overload",
+        Columns =
+        [
+            new("failed", "failed joins", "", Relation.AsItIs),
+            new("joined", "all have joined", "s", Relation.AsItIs),
+            new("admin", "admin cluster, after that", "s", Relation.AsItIs),
+            new("restart", "at rest after all restart", "s", Relation.AsItIs),
+            new("stall", "at rest after a third stall", "s", Relation.AsItIs),
+            new("hog", "at rest after a CPU hog", "s", Relation.AsItIs),
+        ],
+    };
+
+    public static ImmutableArray<Table> All { get; } = [Packets, Containers, Hosts, Recovery];
+
+    /// <summary>The sizes that bench/gossip measures.</summary>
+    public static ImmutableArray<int> HostCounts => [25, 50, 100, 150];
 
     /// <summary>False where the document has one.</summary>
     public bool HasHeading { get; init; } = true;

@@ -21,6 +21,9 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 1, "gateway", "run32", Relation.Ratio, "bridge"),
         new(true, 12, "meshnet", "names"),
         new(false, 1, "meshnet", "name", Relation.Ratio, "bridge"),
+        .. Table.HostCounts.SelectMany(OfManyHosts),
+        new(false, 2, "meshnet100", "processor", Relation.Ratio, "serf100"),
+        new(false, 2, "meshnet100", "traffic", Relation.Ratio, "serf100"),
     ];
 
     /// <summary>For example: MeshNet: TCP, 1 flow: at least 1.12 × Swarm's overlay.</summary>
@@ -33,7 +36,7 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         {
             Relation.Ratio => $"{bound} × {table.TitleOf(Other)}",
             Relation.Difference => $"{bound} {column.Unit} above {table.TitleOf(Other)}",
-            _ => $"{bound} {column.Unit}",
+            _ => $"{bound} {column.Unit}".TrimEnd(),
         };
     }
 
@@ -44,4 +47,16 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
     public string Verdict(double value) => IsMissedBy(value) ? "**missed**" : (IsLeast ? value >= Bound : value <= Bound) ? "reached" : "within 5 %";
 
     public bool IsMissedBy(double value) => IsLeast ? value < Bound * (1 - Tolerance) : value > Bound * (1 + Tolerance);
+
+    private static Target[] OfManyHosts(int count) =>
+    [
+        new(false, 0, $"meshnet{count}", "failed"),
+        new(false, 120, $"meshnet{count}", "joined"),
+        new(false, 60, $"meshnet{count}", "restart"),
+        new(false, 60, $"meshnet{count}", "stall"),
+        new(false, 60, $"meshnet{count}", "hog"),
+        new(false, 0.25, $"meshnet{count}", "news", Relation.Ratio, $"serf{count}"),
+        new(false, 1, $"meshnet{count}", "lost", Relation.Ratio, $"serf{count}"),
+        new(false, 25, $"meshnet{count}", "private"),
+    ];
 }
