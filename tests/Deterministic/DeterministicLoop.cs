@@ -7,7 +7,7 @@ namespace MeshNet.Deterministic;
 /// <summary>
 /// Runs any number of actor systems on the calling thread, in virtual time. Whose turn it is, among all actors that have something to do, is
 /// drawn from a seeded generator; the clock stands still while any of them has, and moves only when the caller lets it. One seed gives one
-/// history, in every process, which <see cref="Hash"/> proves.
+/// history, in every process, which <see cref="Hash"/> proves. Only on a <see cref="Processor"/> do messages take time.
 /// </summary>
 public sealed class DeterministicLoop
 {
@@ -20,6 +20,7 @@ public sealed class DeterministicLoop
     private int _runningThread;
     private volatile bool _strayed;
     private long _turns;
+    private Processor? _charged;
 
     /// <param name="seed">Decides the order of everything.</param>
     public DeterministicLoop(ulong seed, LoopOptions? options = null)
@@ -53,7 +54,8 @@ public sealed class DeterministicLoop
     public static void Prepare() => AkkaInternals.MakeOrderOfChildrenStable();
 
     /// <summary>A system that runs here.</summary>
-    public ActorSystem CreateSystem(string name)
+    /// <param name="processor">Its machine's cores; null where messages take no time.</param>
+    public ActorSystem CreateSystem(string name, Processor? processor = null)
     {
         AkkaInternals.SetThreadsRandom(_akkasRandom);
         ActorSystem system = ActorSystem.Create(name, BootstrapSetup.Create().WithConfig(_config).And(new LoopSetup(this)));
@@ -62,6 +64,7 @@ public sealed class DeterministicLoop
             LogSink.Attach(system, _options.LogLevel, log);
         }
 
+        Own(system).Processor = processor;
         return system;
     }
 
@@ -118,6 +121,13 @@ public sealed class DeterministicLoop
         _ready.Add(owner, work);
     }
 
+    internal void RunOn(Processor processor, IRunnable work)
+    {
+        _charged = processor;
+        work.Run();
+        _charged = null;
+    }
+
     internal void Arm(LoopTimer timer) => _timers.Add(timer);
 
     internal void OnDelivery(ActorPath recipient, ulong recipientHash, object message)
@@ -134,6 +144,7 @@ public sealed class DeterministicLoop
         }
 
         Hash = StableHash.Append(StableHash.Append(StableHash.Append(Hash, (ulong)Now.Ticks), recipientHash), typeHash);
+        _charged?.Charge(message);
         Trace?.Invoke(Now, recipient, message);
     }
 

@@ -41,6 +41,12 @@ internal sealed class LoopDispatcher : MessageDispatcher
     /// <summary>What waits for the end of a pause; null outside of one.</summary>
     public List<(LoopDispatcher? Owner, IRunnable Work)>? Held { get; set; }
 
+    /// <summary>Null where messages take no time.</summary>
+    public Processor? Processor { get; set; }
+
+    /// <summary>What waits for a core of <see cref="Processor"/>.</summary>
+    public Queue<IRunnable> Backlog { get; } = new();
+
     public bool IsPaused => Held is not null;
 
     protected override void ExecuteTask(IRunnable run) => Loop.Execute(this, run);

@@ -16,7 +16,14 @@ internal sealed class RunQueue(SplitMix64 random)
             return;
         }
 
-        (owner?.Held ?? _ready).Add((owner, work));
+        if (owner is { Processor: { } processor, IsPaused: false })
+        {
+            processor.Add(owner, work);
+        }
+        else
+        {
+            (owner?.Held ?? _ready).Add((owner, work));
+        }
     }
 
     public bool TryTake([NotNullWhen(true)] out IRunnable? work)
@@ -52,7 +59,8 @@ internal sealed class RunQueue(SplitMix64 random)
 
     public void Resume(LoopDispatcher owner)
     {
-        _ready.AddRange(owner.Held ?? []);
+        List<(LoopDispatcher? Owner, IRunnable Work)> held = owner.Held ?? [];
         owner.Held = null;
+        held.ForEach(one => Add(owner, one.Work));
     }
 }
