@@ -3,7 +3,7 @@ using System.Buffers;
 namespace MeshNet.Actors.Transport;
 
 /// <summary>Between the sockets' threads and the transport's mailbox. Bounded (I8): what does not fit is dropped and counted.</summary>
-internal sealed class PacketIntake(IActorRef transport) : IPacketHandler
+internal sealed class PacketIntake(IActorRef transport, ITimeProvider clock) : IPacketHandler
 {
     private const int PacketsMax = 16_384;
 
@@ -27,7 +27,7 @@ internal sealed class PacketIntake(IActorRef transport) : IPacketHandler
 
         byte[] buffer = ArrayPool<byte>.Shared.Rent(packet.Length);
         packet.CopyTo(buffer);
-        transport.Tell(new InboundPacket(kind, source, buffer, packet.Length), ActorRefs.NoSender);
+        transport.Tell(new InboundPacket(kind, source, buffer, packet.Length, clock.MonotonicClock), ActorRefs.NoSender);
     }
 
     /// <summary>Releases a packet that the transport has read.</summary>
@@ -45,13 +45,15 @@ internal sealed class PacketIntake(IActorRef transport) : IPacketHandler
 }
 
 /// <summary>A packet queued for the transport, in a pooled buffer.</summary>
-internal sealed class InboundPacket(PacketKind kind, IPEndPoint source, byte[] buffer, int length)
+internal sealed class InboundPacket(PacketKind kind, IPEndPoint source, byte[] buffer, int length, TimeSpan arrivedAt)
 {
     public PacketKind Kind => kind;
 
     public IPEndPoint Source => source;
 
     public int Length => length;
+
+    public TimeSpan ArrivedAt => arrivedAt;
 
     public ReadOnlySpan<byte> Bytes => buffer.AsSpan(0, length);
 

@@ -39,7 +39,7 @@ public sealed class TransportActor : ReceiveActor
     {
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        _session.Start(_network, Self);
+        _session.Start(_network, Self, Context.System.Scheduler);
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
@@ -220,7 +220,7 @@ public sealed class TransportActor : ReceiveActor
             _session.Addresses.Heard(opened.Sender, source);
         }
 
-        Deliver(inbox, packet.Length, new Received(opened.Sender, source, message) { StartNonce = opened.StartNonce, IsRetired = key.IsRetired });
+        Deliver(inbox, packet.Length, new Received(opened.Sender, source, message) { StartNonce = opened.StartNonce, IsRetired = key.IsRetired, ArrivedAt = packet.ArrivedAt });
     }
 
     private void Deliver(Inbox inbox, int bytes, Delivery delivery)

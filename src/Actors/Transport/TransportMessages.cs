@@ -41,6 +41,12 @@ public sealed record Received(NodeId From, IPEndPoint Source, IWireMessage Messa
 
     /// <summary>Encrypted with a retired key, so the sender is not authenticated. Only <see cref="KeyNews"/> is accepted this way.</summary>
     public bool IsRetired { get; init; }
+
+    /// <summary>When the packet left the socket, by the scheduler's monotonic clock.</summary>
+    public TimeSpan? ArrivedAt { get; init; }
+
+    /// <summary>How long it has been in this host's queues.</summary>
+    public TimeSpan Waited(TimeSpan now) => now - (ArrivedAt ?? now);
 }
 
 /// <summary>From the transport, once per key: a member uses a newer key that this host has but does not use yet.</summary>

@@ -13,7 +13,7 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
 
     internal int DatagramBytesMax { get; } = settings.DatagramBytesMax;
 
-    internal PacketKeys Keys { get; } = new(settings.Cluster, settings.Keys, settings.Self, settings.StartNonce);
+    internal PacketKeys Keys { get; } = new(settings.Cluster, settings.Keys, settings.Self, settings.StartNonce, PacketOpener.SendersFor(settings.MembersMax));
 
     /// <summary>The reply to members that use a retired key; null until the first rotation.</summary>
     internal KeyNews? KeyNews { get; set; }
@@ -32,11 +32,11 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
     public void Dispose() => Keys.Dispose();
 
     /// <summary>Starts the network only once, because a restarted actor keeps its mailbox.</summary>
-    internal void Start(IPacketNetwork network, IActorRef transport)
+    internal void Start(IPacketNetwork network, IActorRef transport, ITimeProvider clock)
     {
         if (_intake is null)
         {
-            PacketIntake intake = new(transport);
+            PacketIntake intake = new(transport, clock);
             network.Start(intake);
             _intake = intake;
         }

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Actors.Transport;
 
@@ -10,4 +11,7 @@ public sealed record TransportSettings(ClusterId Cluster, Keyring Keys, NodeId S
 {
     /// <summary>The largest encrypted datagram; longer messages go by TCP. The default leaves room for IPv6, UDP and tunnels.</summary>
     public int DatagramBytesMax { get; init; } = 1400;
+
+    /// <summary>How many members the cache of senders' keys has room for.</summary>
+    public int MembersMax { get; init; } = SwimOptions.Default.MembersMax;
 }

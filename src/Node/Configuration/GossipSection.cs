@@ -36,9 +36,11 @@ internal static class GossipSection
         };
     }
 
-    public static PacketNetworkOptions ReadPackets(SettingsReader gossip, IPEndPoint listen) => new()
+    public static PacketNetworkOptions ReadPackets(SettingsReader gossip, IPEndPoint listen, int membersMax) => new()
     {
         Listen = listen,
+        InboundMax = PacketNetworkOptions.ConnectionsFor(membersMax),
+        OutboundPeersMax = PacketNetworkOptions.ConnectionsFor(membersMax),
         IdleTimeout = gossip.Duration("stream-idle", TimeSpan.FromSeconds(1), Hour),
         ConnectTimeout = gossip.Duration("stream-connect-timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1)),
         MessageTimeout = gossip.Duration("stream-message-timeout", TimeSpan.FromSeconds(1), Hour),

@@ -94,7 +94,7 @@ public static class SettingsLoader
             LogFormat = root.Choice("log-format", ("text", LogFormat.Text), ("json", LogFormat.Json)),
             UnderlayMtu = AdapterSections.ReadUnderlayMtu(driver),
             DatagramBytesMax = GossipSection.ReadDatagramBytes(gossip, membership.NewsBytesMax),
-            Packets = GossipSection.ReadPackets(gossip, new IPEndPoint(ReadListenAddress(root, advertise), gossipPort)),
+            Packets = GossipSection.ReadPackets(gossip, new IPEndPoint(ReadListenAddress(root, advertise), gossipPort), membership.MembersMax),
             Membership = membership,
             Mesh = mesh,
             Driver = AdapterSections.ReadDriver(driver),

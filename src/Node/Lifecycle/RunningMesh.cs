@@ -226,7 +226,11 @@ public sealed class RunningMesh : IAsyncDisposable
             rows.Founds,
             new NodeRecord(node.Name, underlay.Address.Address, underlay.Mtu, ProductVersion.Text) { Mac = underlay.Mac },
             node.Secret,
-            new TransportSession(new TransportSettings(node.Cluster, keys, node.Id, startNonce, settings.GossipPort)),
+            new TransportSession(new TransportSettings(node.Cluster, keys, node.Id, startNonce, settings.GossipPort)
+            {
+                DatagramBytesMax = settings.DatagramBytesMax,
+                MembersMax = settings.Membership.MembersMax,
+            }),
             settings.Membership,
             settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
             settings.Driver,

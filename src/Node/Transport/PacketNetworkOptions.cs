@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Membership;
+
 namespace MeshNet.Node.Transport;
 
 /// <summary>The sockets' listen address, timeouts and limits.</summary>
@@ -22,8 +24,8 @@ public sealed record PacketNetworkOptions
     /// <summary>The time allowed for a whole message, so that a slow sender cannot tie up memory and a connection.</summary>
     public TimeSpan MessageTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Concurrent inbound connections: one from each of 1,000 members, plus some that are closing.</summary>
-    public int InboundMax { get; init; } = 1200;
+    /// <summary>Concurrent inbound connections.</summary>
+    public int InboundMax { get; init; } = ConnectionsFor(SwimOptions.Default.MembersMax);
 
     /// <summary>Concurrent inbound connections from one address. Members share an address only behind NAT.</summary>
     public int InboundPerAddressMax { get; init; } = 16;
@@ -32,11 +34,14 @@ public sealed record PacketNetworkOptions
     public long InboundBytesMax { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>Peers with an outgoing connection or queue at once.</summary>
-    public int OutboundPeersMax { get; init; } = 4096;
+    public int OutboundPeersMax { get; init; } = ConnectionsFor(SwimOptions.Default.MembersMax);
 
     /// <summary>Messages queued for one peer.</summary>
     public int QueuedMessagesMax { get; init; } = 1024;
 
     /// <summary>Bytes queued for one peer.</summary>
     public long QueuedBytesMax { get; init; } = 128L * 1024 * 1024;
+
+    /// <summary>One connection for each member, since an epoch goes to all by TCP, plus some that are closing or belong to joiners.</summary>
+    public static int ConnectionsFor(int membersMax) => Math.Max(1200, membersMax + (membersMax / 5));
 }

@@ -11,13 +11,14 @@ internal sealed class PacketKeys : IDisposable
     private readonly ClusterId _cluster;
     private readonly NodeId _self;
     private readonly ulong _startNonce;
+    private readonly int _sendersMax;
     private readonly SortedDictionary<ulong, PacketSealer> _sealers = [];
     private readonly SortedDictionary<ulong, PacketOpener> _openers = [];
     private Keyring _ring;
 
-    public PacketKeys(ClusterId cluster, Keyring ring, NodeId self, ulong startNonce)
+    public PacketKeys(ClusterId cluster, Keyring ring, NodeId self, ulong startNonce, int sendersMax)
     {
-        (_cluster, _self, _startNonce, _ring) = (cluster, self, startNonce, ring);
+        (_cluster, _self, _startNonce, _ring, _sendersMax) = (cluster, self, startNonce, ring, sendersMax);
         Use(ring);
     }
 
@@ -36,7 +37,7 @@ internal sealed class PacketKeys : IDisposable
             if (!_openers.ContainsKey(fingerprint))
             {
                 ClusterKeys keys = new(_cluster, key.Secret);
-                _openers.Add(fingerprint, new PacketOpener(keys, _self, _startNonce));
+                _openers.Add(fingerprint, new PacketOpener(keys, _self, _startNonce, _sendersMax));
                 _sealers.TryAdd(fingerprint, new PacketSealer(keys, _self, _startNonce));
             }
         }

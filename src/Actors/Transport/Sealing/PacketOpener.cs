@@ -5,8 +5,7 @@ namespace MeshNet.Actors.Transport.Sealing;
 /// <summary>Authenticates and decrypts packets, or gives the drop reason. Nothing is trusted or decoded before that (I6). Not thread-safe.</summary>
 public sealed class PacketOpener : IDisposable
 {
-    /// <summary>Limit on cached keys, one per sender run and kind: 1,000 members with two kinds, and room for restarts.</summary>
-    private const int SendersMax = 4096;
+    private const int SendersMin = 4096;
 
     private readonly uint _tag;
     private readonly NodeId _self;
@@ -14,7 +13,7 @@ public sealed class PacketOpener : IDisposable
     private readonly SenderKeys _senders;
 
     /// <param name="self">With the start nonce, distinguishes this host's own packets from those of a clone with its id.</param>
-    public PacketOpener(ClusterKeys keys, NodeId self, ulong startNonce, int sendersMax = SendersMax)
+    public PacketOpener(ClusterKeys keys, NodeId self, ulong startNonce, int sendersMax = SendersMin)
     {
         _tag = keys.Tag;
         _self = self;
@@ -27,6 +26,9 @@ public sealed class PacketOpener : IDisposable
 
     /// <summary>How many senders' keys are kept now.</summary>
     public int SendersKept => _senders.Count;
+
+    /// <summary>How many keys to cache, one per sender run and kind: two kinds for each member, and room for restarts. A replay window ends with its key.</summary>
+    public static int SendersFor(int membersMax) => Math.Max(SendersMin, 3 * membersMax);
 
     /// <param name="kind">How the packet travelled.</param>
     public OpenedPacket Open(PacketKind kind, ReadOnlySpan<byte> packet)
