@@ -1,3 +1,4 @@
+using MeshNet.Simulation.Runs;
 using MeshNet.Simulation.Sabotages;
 
 namespace MeshNet.Simulation.Tests;
@@ -26,6 +27,14 @@ public sealed class SabotageTests
         StringWriter output = new();
         Broken broken = Broken.All.Single(one => one.Name == name);
         Assert.True(SabotageRun.IsCaught(broken, Nodes, FirstSeed(name), Seeds, jobs: 2, output), output.ToString());
+    }
+
+    /// <summary>One history is enough, and <see cref="ScenarioTests"/> plays it without the sabotage.</summary>
+    [Fact]
+    public void A_mesh_that_ignores_overload_collapses()
+    {
+        Broken broken = Broken.All.Single(one => one.Name == "ignore-overload");
+        Assert.Contains("busy", new SeedRun(1, broken.Nodes!.Value, broken).Run().Violation?.Summary, StringComparison.Ordinal);
     }
 
     /// <summary>Starts where a rare one is known to show. If the histories change, the search goes on from there.</summary>

@@ -22,6 +22,8 @@ public sealed class ScenarioTests
         "converge" => 66,
         "many-endpoints" => 4,
         "join-storm" => 30,
+        "overload" => 24,
+        "membership-overload" => 40,
         _ => scenario.Nodes,
     };
 }

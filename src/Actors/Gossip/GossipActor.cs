@@ -19,6 +19,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     /// <summary>How long writes that need no durability may wait to share a commit.</summary>
     private static readonly TimeSpan LazyInterval = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan ViewHoldMax = TimeSpan.FromSeconds(1);
+
     /// <summary>Bounds the memory used by lazy writes while the store is unwritable. Replicated rows can be fetched again.</summary>
     private const int LazyRowsMax = 200_000;
 
@@ -34,6 +36,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private MeshStateMachine _machine = null!;
     private MeshView? _published;
     private MembershipView? _members;
+    private TimeSpan _publishedAt;
     private TimeSpan _nextDismissal;
     private TimeSpan _nextLazyCommit;
     private long _lastRequest;
@@ -74,7 +77,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         Receive<Received>(
             received => Process(() => _machine.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
-        Receive<Received>(received => Process(() => _machine.Receive(received.From, received.Message, Now)));
+        Receive<Received>(OnReceived);
         Receive<NewerKeyHeard>(heard => Process(() => _machine.OnNewerKeySeen(heard.Key, Now)));
         Receive<RejectReceived>(_ => Process(() => _machine.Refused(Now)));
         Receive<IMeshRequest>(OnRequest);
@@ -132,9 +135,15 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _askers.Clear();
     }
 
+    private void OnReceived(Received received)
+    {
+        TimeSpan waited = _setup.Settings.Sabotage == Sabotage.IgnoreOverload ? TimeSpan.Zero : received.Waited(Now);
+        Process(() => _machine.Receive(received.From, received.Message, Now, waited), mayHoldView: true);
+    }
+
     private void OnTick()
     {
-        Process(() => _machine.Tick(Now));
+        Process(() => _machine.Tick(Now), mayHoldView: true);
         DismissFailedJoiners();
         if (_setup.Health.TryAgain(_setup.Store, Now))
         {
@@ -195,12 +204,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     }
 
     /// <summary>Group commit: queues a Commit message so that inputs already in the mailbox share one fsync.</summary>
-    private void Process(Action input)
+    private void Process(Action input, bool mayHoldView = false)
     {
         input();
         if (!_machine.Outbox.MustWrite && !_peersWait)
         {
-            Flush();
+            Flush(mayHoldView);
         }
         else if (++_uncommitted == 1)
         {
@@ -212,7 +221,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
-    private void Flush()
+    /// <param name="mayHoldView">A dozen actors read each view, so a host that is behind lets other hosts' changes share one. A later tick publishes it.</param>
+    private void Flush(bool mayHoldView = false)
     {
         _uncommitted = 0;
         if (!TryCommit())
@@ -226,9 +236,10 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
 
         _machine.Outbox.Effects.Clear();
-        MeshView view = _machine.View;
-        if (!ReferenceEquals(view, _published))
+        bool holdsView = mayHoldView && Now - _publishedAt < (_machine.Behind < ViewHoldMax ? _machine.Behind : ViewHoldMax);
+        if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {
+            _publishedAt = Now;
             LogNetworks(_published, view);
             _published = view;
             Context.System.EventStream.Publish(view);

@@ -39,7 +39,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         Receive<Received>(received =>
         {
             _mtuProbes.Receive(received.From, received.Message);
-            Execute(_swim.Receive(Now, received.From, received.StartNonce, received.Source, received.Message));
+            Execute(_swim.Receive(Now, received.From, received.StartNonce, received.Source, received.Message, received.Waited(Now)));
         });
         Receive<ProbePathMtu>(wanted =>
         {

@@ -89,7 +89,7 @@ public sealed class EpochCoordinator
 
     public void Tick()
     {
-        _proposer.Tick(_context.Now);
+        _proposer.Tick(_context.Now, _context.Lag.Grace);
         Propose();
     }
 
@@ -103,6 +103,7 @@ public sealed class EpochCoordinator
     private void Answer<T>(NodeId from, EpochRecord decided, Func<T, IWireMessage?> vote, T question)
     {
         Learnt?.Invoke(decided);
+        _openChecks = History.Current is not null && VoterCount > SmallMesh.MembersMax ? Math.Min(_openChecks, OpenChecksMax) : _openChecks;
         IWireMessage? answer = History.Number > decided.Number ? new EpochNews(History.Current!) : vote(question);
         if (answer is not null)
         {
@@ -122,7 +123,7 @@ public sealed class EpochCoordinator
             Removal[] removals = [.. _wanted.SelectMany(wanted => wanted.Targets).DistinctBy(target => target.Node).Select(MakeRemoval)];
             Begin(removals, admit: false, QuorumFor([.. _wanted.Where(wanted => wanted.AssertOff).SelectMany(wanted => wanted.Targets).Select(target => target.Node)]));
         }
-        else if (_context.Now >= _nextCheck)
+        else if (_context.Now >= _nextCheck + _context.Lag.Grace)
         {
             _nextCheck = _context.Now + _context.Settings.EpochInterval;
             if (IsLeftOpen())
@@ -140,7 +141,13 @@ public sealed class EpochCoordinator
     {
         bool open = History.IsVoter(_context.Self) && _acceptor.AcceptedFor(History.Number + 1) is not null && CanDecide([]);
         _openChecks = open ? _openChecks + 1 : 0;
-        return _openChecks > OpenChecksMax;
+        if (_openChecks <= OpenChecksMax || VoterCount <= SmallMesh.MembersMax || _context.Settings.Sabotage == Sabotage.IgnoreOverload)
+        {
+            return _openChecks > OpenChecksMax;
+        }
+
+        // If hundreds of voters all tried, each would reject the others' attempts. So one in so many does at first, and more while none is heard.
+        return _context.Random.Next(VoterCount) < _openChecks - OpenChecksMax;
     }
 
     private void Begin(Removal[] fresh, bool admit, EpochQuorum quorum)

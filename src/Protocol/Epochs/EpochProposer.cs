@@ -29,18 +29,19 @@ public sealed class EpochProposer(NodeId self, uint start, IRandomSource random,
         Ask(now);
     }
 
-    public void Tick(TimeSpan now)
+    /// <param name="grace">How much longer an answer takes because this node is behind.</param>
+    public void Tick(TimeSpan now, TimeSpan grace = default)
     {
         if (_attempt is not { } attempt)
         {
             return;
         }
 
-        if (now >= attempt.Deadline)
+        if (now >= attempt.Deadline + (2 * grace))
         {
             Fail(now);
         }
-        else if (now >= attempt.RepeatAt)
+        else if (now >= attempt.RepeatAt + grace)
         {
             Ask(now);
         }

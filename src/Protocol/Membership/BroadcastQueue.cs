@@ -3,11 +3,17 @@ namespace MeshNet.Protocol.Membership;
 /// <summary>Updates waiting to be gossiped, the newest per member. Least transmitted goes first, then newest; an update is dropped at its retransmit limit.</summary>
 internal sealed class BroadcastQueue(SwimOptions options)
 {
+    /// <summary>Ends the search for an update that fits the last bytes, which would otherwise read the whole queue for most datagrams.</summary>
+    private const int SkippedMax = 4;
+
     private readonly SortedDictionary<NodeId, Update> _updates = [];
     private readonly SortedSet<Update> _order = new(Comparer<Update>.Create(Compare));
     private ulong _sequence;
 
     public int Count => _updates.Count;
+
+    /// <summary>How often the least transmitted update has been sent; null without one.</summary>
+    public int? LeastSent => _order.Min?.Sent;
 
     /// <summary>Updates dropped early because the queue was full.</summary>
     public long Overflowed { get; private set; }
@@ -36,9 +42,10 @@ internal sealed class BroadcastQueue(SwimOptions options)
     public List<MemberClaim> Take(int bytes, int receivers, int members)
     {
         List<Update> taken = [];
+        int skipped = 0;
         foreach (Update update in _order)
         {
-            if (bytes < MemberClaim.WireBytesMin)
+            if (bytes < MemberClaim.WireBytesMin || skipped == SkippedMax)
             {
                 break;
             }
@@ -47,6 +54,10 @@ internal sealed class BroadcastQueue(SwimOptions options)
             {
                 taken.Add(update);
                 bytes -= update.Bytes;
+            }
+            else
+            {
+                skipped++;
             }
         }
 
@@ -63,7 +74,7 @@ internal sealed class BroadcastQueue(SwimOptions options)
         return taken.ConvertAll(update => update.Claim);
     }
 
-    private int TransmitLimit(int members) => options.RetransmitMultiplier * (int)Math.Ceiling(Math.Log10(members + 1));
+    public int TransmitLimit(int members) => options.RetransmitMultiplier * (int)Math.Ceiling(Math.Log10(members + 1));
 
     private void Insert(Update update)
     {

@@ -1,15 +1,20 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>
-/// Disseminates membership updates. They are pushed at once, piggybacked on every probe and ack and, above <see cref="SwimOptions.PushToAllUpTo"/> members, gossiped
-/// in rounds by every receiver.
+/// Disseminates membership updates. The originator pushes one to up to <see cref="SwimOptions.PushToAllUpTo"/> members, and all piggyback it on probes and acks. In a
+/// larger mesh receivers also gossip it in rounds: the more members the push left out, the more often.
 /// </summary>
 internal sealed class Broadcaster(SwimContext context)
 {
+    /// <summary>A push counts as one round for so many receivers.</summary>
+    private const int ReceiversPerRound = 32;
+
     private readonly BroadcastQueue _queue = new(context.Options);
     private readonly List<MemberClaim> _made = [];
     private bool _fresh;
-    private RoundAllowance _allowance = new(context.Options.GossipBurst, TimeSpan.Zero);
+
+    /// <summary>A token bucket: when the rounds so far would have ended at one per interval.</summary>
+    private TimeSpan _busyUntil;
 
     public TimeSpan? NextDue { get; private set; }
 
@@ -24,7 +29,22 @@ internal sealed class Broadcaster(SwimContext context)
         _fresh = true;
         if (made)
         {
+            _made.RemoveAll(older => older.Member.Id == claim.Member.Id);
             _made.Add(claim);
+        }
+    }
+
+    /// <summary>Sends an update at once to these members and, unless this node is behind, to a sample of the others.</summary>
+    public void TellFew(MemberClaim claim, IEnumerable<NodeId> concerned)
+    {
+        MemberNews news = new([claim]);
+        IEnumerable<NodeId> sample = context.Sample(context.Table.Reachable, context.Lag.IsBehind ? 0 : context.Options.PushFanOut).Select(member => member.Id);
+        foreach (NodeId id in new SortedSet<NodeId>(concerned.Concat(sample)))
+        {
+            if (id != context.Identity.Id && context.Table.TryGet(id, out MemberEntry entry))
+            {
+                context.Send(entry.Member.Address, news);
+            }
         }
     }
 
@@ -72,70 +92,84 @@ internal sealed class Broadcaster(SwimContext context)
     /// <summary>Runs after every input and sends the updates that it produced.</summary>
     public void Flush()
     {
-        int members = context.Table.ReachableCount;
-        if (members <= context.Options.PushToAllUpTo)
+        if (context.IsSmall)
         {
-            if (_made.Count > 0)
-            {
-                PushMadeToAll();
-            }
-
-            NextDue = null;
-        }
-        else if (_queue.Count == 0)
-        {
-            NextDue = null;
-        }
-        else if (_fresh || NextDue is null || context.Now >= NextDue)
-        {
-            PassOn(members);
+            PushMade();
         }
 
-        _made.Clear();
+        bool isDue = _fresh || NextDue is null || context.Now >= NextDue;
         _fresh = false;
-    }
-
-    private void PushMadeToAll()
-    {
-        foreach (List<MemberClaim> claims in Chunks(_made))
+        if (_made.Count == 0 && ForwardsLeft() == 0)
         {
-            MemberNews news = new(claims);
-            foreach (Member member in context.Table.Reachable)
-            {
-                context.Send(member.Address, news);
-            }
-        }
-    }
-
-    private void PassOn(int members)
-    {
-        SwimOptions options = context.Options;
-        if (!_allowance.TryTake(context.Now, options, out _allowance))
-        {
-            NextDue = _allowance.Since + options.GossipInterval;
+            NextDue = null;
             return;
         }
 
-        List<Member> receivers = context.Sample(context.Table.Reachable, options.PushFanOut);
-        MemberNews news = new(_queue.Take(options.NewsBytesMax, receivers.Count, members));
+        if (!isDue)
+        {
+            return;
+        }
+
+        // Updates that have to wait share the datagrams of the next round.
+        TimeSpan interval = context.Options.GossipInterval * (1 + Math.Min(context.Options.LocalHealthMax, context.Lag.Value / Lag.Noticeable));
+        TimeSpan allowedAt = _busyUntil - (context.Options.GossipInterval * (context.Options.GossipBurst - 1));
+        if (context.Now < allowedAt)
+        {
+            NextDue = allowedAt;
+            return;
+        }
+
+        int rounds = Math.Max(1, PushMade() / ReceiversPerRound);
+        Forward();
+        _busyUntil = (_busyUntil > context.Now ? _busyUntil : context.Now) + (interval * rounds);
+        NextDue = ForwardsLeft() == 0 ? null : context.Now + interval;
+    }
+
+    /// <summary>To how many more members the freshest update is sent in rounds. Its other transmissions, and all of a node that is behind, are piggybacked.</summary>
+    private int ForwardsLeft()
+    {
+        int members = context.Table.ReachableCount;
+        if (members <= context.Options.PushToAllUpTo || context.Lag.IsBehind || _queue.LeastSent is not { } sent)
+        {
+            return 0;
+        }
+
+        double leftOut = 1 - ((double)context.Options.PushToAllUpTo / members);
+        return Math.Max(0, (int)Math.Ceiling(_queue.TransmitLimit(members) * leftOut) - sent);
+    }
+
+    /// <summary>A node that is behind tells few members, and leaves the rest to piggybacking.</summary>
+    /// <returns>The number of datagrams.</returns>
+    private int PushMade()
+    {
+        IReadOnlyList<Member> reachable = context.Table.Reachable;
+        int limit = Math.Min(context.Options.PushToAllUpTo, context.Lag.IsBehind ? SmallMesh.MembersMax : int.MaxValue);
+        int datagrams = 0;
+        foreach (List<MemberClaim> claims in Chunks(_made))
+        {
+            Send(reachable.Count <= limit ? reachable : context.Sample(reachable, limit), claims);
+            datagrams += Math.Min(reachable.Count, limit);
+        }
+
+        _made.Clear();
+        return datagrams;
+    }
+
+    private void Forward()
+    {
+        List<Member> receivers = context.Sample(context.Table.Reachable, Math.Min(context.Options.PushFanOut, ForwardsLeft()));
+        if (receivers.Count > 0)
+        {
+            Send(receivers, _queue.Take(context.Options.NewsBytesMax, receivers.Count, context.Table.ReachableCount));
+        }
+    }
+
+    private void Send(IReadOnlyList<Member> receivers, List<MemberClaim> claims)
+    {
+        MemberNews news = new(claims);
         foreach (Member member in receivers)
         {
             context.Send(member.Address, news);
-        }
-
-        NextDue = _queue.Count == 0 ? null : context.Now + options.GossipInterval;
-    }
-
-    /// <summary>A token bucket: one round per interval, with a small burst.</summary>
-    private readonly record struct RoundAllowance(int Saved, TimeSpan Since)
-    {
-        public bool TryTake(TimeSpan now, SwimOptions options, out RoundAllowance rest)
-        {
-            int earned = (int)Math.Min(options.GossipBurst, Math.Floor((now - Since) / options.GossipInterval));
-            int saved = Math.Min(options.GossipBurst, Saved + earned);
-            TimeSpan since = saved == options.GossipBurst ? now : Since + (earned * options.GossipInterval);
-            rest = new RoundAllowance(Math.Max(0, saved - 1), since);
-            return saved > 0;
         }
     }
 

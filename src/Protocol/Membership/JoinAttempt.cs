@@ -14,7 +14,9 @@ internal sealed class JoinAttempt(SwimContext context)
     /// <summary>The last attempt's contact, which may list this node even if its answer was lost.</summary>
     public IPEndPoint? Asked { get; private set; }
 
-    public TimeSpan? NextDue => _contact is null ? null : _nextAt < _deadline ? _nextAt : _deadline;
+    public TimeSpan? NextDue => _contact is null ? null : _nextAt < Deadline ? _nextAt : Deadline;
+
+    private TimeSpan Deadline => _deadline + context.Lag.Grace;
 
     public void Begin(IPEndPoint contact)
     {
@@ -63,13 +65,13 @@ internal sealed class JoinAttempt(SwimContext context)
             return;
         }
 
-        if (context.Now >= _deadline)
+        if (context.Now >= Deadline)
         {
             Fail(_refusal is not null ? $"{_contact} {_refusal}" : _rejected ? RejectedReason(_contact) : SilentReason(_contact));
         }
         else if (context.Now >= _nextAt)
         {
-            _nextAt = context.Now + context.Options.JoinRetry;
+            _nextAt = context.Now + context.Options.JoinRetry + context.Lag.Grace;
             context.Send(_contact, new JoinRequest(new MemberClaim(context.Table.Self)));
         }
     }

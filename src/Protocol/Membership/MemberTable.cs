@@ -3,12 +3,14 @@ namespace MeshNet.Protocol.Membership;
 /// <summary>All members, this node included, with the indexes that the rest of membership asks for. Holds no rules.</summary>
 internal sealed class MemberTable
 {
+    private static readonly Comparer<Member> ById = Comparer<Member>.Create((left, right) => left.Id.CompareTo(right.Id));
+
     private readonly SortedDictionary<NodeId, MemberEntry> _entries = [];
     private readonly SortedSet<NodeId> _removed = [];
     // Looked up only, never iterated, so its order cannot matter.
     private readonly Dictionary<IPEndPoint, SortedSet<NodeId>> _atAddress = [];
-    private List<Member>? _reachable;
-    private List<Member>? _lost;
+    private readonly List<Member> _reachable = [];
+    private readonly List<Member> _lost = [];
 
     public MemberTable(Member self)
     {
@@ -30,11 +32,11 @@ internal sealed class MemberTable
 
     public IEnumerable<MemberEntry> Entries => _entries.Values;
 
-    /// <summary>Alive or suspect members other than this node, sorted by id.</summary>
-    public IReadOnlyList<Member> Reachable => _reachable ??= Select(entry => entry.IsReachable);
+    /// <summary>Alive or suspect members other than this node, sorted by id. Like <see cref="Lost"/>, it changes in place.</summary>
+    public IReadOnlyList<Member> Reachable => _reachable;
 
     /// <summary>Members that are dead or not yet contacted, sorted by id.</summary>
-    public IReadOnlyList<Member> Lost => _lost ??= Select(entry => entry.IsLost);
+    public IReadOnlyList<Member> Lost => _lost;
 
     /// <summary>The size that timeouts and retransmissions are computed from.</summary>
     public int ReachableCount => Reachable.Count + 1;
@@ -60,7 +62,8 @@ internal sealed class MemberTable
             }
         }
 
-        _entries[member.Id] = new MemberEntry(member, remembered);
+        MemberEntry entry = new(member, remembered);
+        _entries[member.Id] = entry;
         if (!_atAddress.TryGetValue(member.Address, out SortedSet<NodeId>? ids))
         {
             _atAddress[member.Address] = ids = [];
@@ -72,9 +75,14 @@ internal sealed class MemberTable
         {
             Self = member;
         }
+        else
+        {
+            Index(_reachable, member, entry.IsReachable);
+            Index(_lost, member, entry.IsLost);
+        }
 
         View = View with { Members = View.Members.SetItem(member.Id, member) };
-        Touch(now);
+        ChangedAt = now;
     }
 
     /// <summary>Updates the view's fields other than its members.</summary>
@@ -89,7 +97,9 @@ internal sealed class MemberTable
             Hash -= TableHash.Of(former.Member);
             ReleaseAddress(former.Member);
             View = View with { Members = View.Members.Remove(id), Displaced = View.Displaced.Remove(id) };
-            Touch(now);
+            Index(_reachable, former.Member, belongs: false);
+            Index(_lost, former.Member, belongs: false);
+            ChangedAt = now;
         }
     }
 
@@ -105,7 +115,7 @@ internal sealed class MemberTable
             .Where(id => id != holder.Id && !View.Displaced.Contains(id))
             .Select(id => _entries[id].Member)];
         View = View with { Displaced = View.Displaced.Remove(holder.Id).Union(displaced.ConvertAll(member => member.Id)) };
-        Touch(now);
+        ChangedAt = now;
         return displaced;
     }
 
@@ -119,25 +129,21 @@ internal sealed class MemberTable
         }
     }
 
-    private void Touch(TimeSpan now)
+    private static void Index(List<Member> sorted, Member member, bool belongs)
     {
-        ChangedAt = now;
-        _reachable = null;
-        _lost = null;
-    }
-
-    private List<Member> Select(Predicate<MemberEntry> wanted)
-    {
-        List<Member> members = [];
-        foreach (MemberEntry entry in _entries.Values)
+        int place = sorted.BinarySearch(member, ById);
+        if (place >= 0 && belongs)
         {
-            if (entry.Id != Self.Id && wanted(entry))
-            {
-                members.Add(entry.Member);
-            }
+            sorted[place] = member;
         }
-
-        return members;
+        else if (place >= 0)
+        {
+            sorted.RemoveAt(place);
+        }
+        else if (belongs)
+        {
+            sorted.Insert(~place, member);
+        }
     }
 }
 

@@ -6,7 +6,10 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
     /// <summary>Suspicions raised by other nodes last up to a tenth longer than our own; see <see cref="Suspicion"/>.</summary>
     private const double RemoteSuspicionJitter = 0.1;
 
-    private readonly SortedDictionary<NodeId, Suspicion> _suspicions = [];
+    /// <summary>Witnesses probe at random times within this share of the shortest suspicion, so that a refutation or earlier confirmations spare most probes.</summary>
+    private const double ConfirmationSpread = 0.25;
+
+    private readonly Suspicions _suspicions = new();
 
     /// <summary>How often a member came under suspicion.</summary>
     public long Suspicions { get; private set; }
@@ -14,19 +17,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
     /// <summary>How often a suspect turned out to be alive.</summary>
     public long Refutations { get; private set; }
 
-    public TimeSpan? NextDue
-    {
-        get
-        {
-            TimeSpan? due = null;
-            foreach (Suspicion suspicion in _suspicions.Values)
-            {
-                due = due is null || suspicion.NextDue < due ? suspicion.NextDue : due;
-            }
-
-            return due;
-        }
-    }
+    public TimeSpan? NextDue => _suspicions.NextDue + context.Lag.Grace;
 
     public void Apply(IEnumerable<MemberClaim> claims, ClaimChannel channel, NodeId sender)
     {
@@ -69,12 +60,12 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
     }
 
     /// <summary>Marks a member dead: its suspicion expired, or another node answers at its address.</summary>
-    public void DeclareDead(NodeId id)
+    public void DeclareDead(NodeId id, ClaimChannel channel = ClaimChannel.Made)
     {
         if (context.Table.TryGet(id, out MemberEntry entry) && entry.IsReachable)
         {
             Member dead = entry.Member with { Status = MemberStatus.Dead };
-            Apply(new MemberClaim(dead, context.Identity.Id), ClaimChannel.Made, context.Identity.Id);
+            Apply(new MemberClaim(dead, context.Identity.Id), channel, context.Identity.Id);
         }
     }
 
@@ -87,39 +78,36 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
         }
     }
 
-    /// <summary>Declares suspects dead on timeout, and probes the others again when due.</summary>
+    /// <summary>Declares suspects dead on timeout, and probes the others when due.</summary>
     public void Advance()
     {
-        if (_suspicions.Count == 0)
+        TimeSpan now = context.Now - context.Lag.Grace;
+        while (_suspicions.DueBy(now) is { } id && _suspicions.Find(id) is { } suspicion)
         {
-            return;
-        }
-
-        List<NodeId> expired = [];
-        foreach ((NodeId id, Suspicion suspicion) in _suspicions)
-        {
-            if (suspicion.Deadline <= context.Now)
+            if (suspicion.Deadline <= now)
             {
-                expired.Add(id);
+                // Every member's suspicion ends at about the same time, and they must not all tell all.
+                _suspicions.Remove(id);
+                DeclareDead(id, suspicion.IsWitness ? ClaimChannel.Made : ClaimChannel.News);
             }
-            else if (suspicion.NextInquiry <= context.Now)
+            else if (suspicion.ConfirmAt <= now)
             {
-                suspicion.Inquired(context.Now);
+                _suspicions.Change(id, due => due.ConfirmAt = null);
+                if (!suspicion.IsConfirmed)
+                {
+                    context.FreshSuspects.Add(id);
+                }
+            }
+            else
+            {
+                _suspicions.Change(id, due => due.Inquired(context.Now));
                 Inquire(id);
             }
         }
-
-        expired.ForEach(DeclareDead);
     }
 
     /// <summary>Extends every suspicion after a local stall: refutations may still be unread in the sockets.</summary>
-    public void Postpone(TimeSpan by)
-    {
-        foreach (Suspicion suspicion in _suspicions.Values)
-        {
-            suspicion.Postpone(by);
-        }
-    }
+    public void Postpone(TimeSpan by) => _suspicions.Postpone(by);
 
     public void Forget(NodeId id)
     {
@@ -129,7 +117,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
 
     private void Inquire(NodeId suspect)
     {
-        if (!context.IsLeaving && context.Table.TryGet(suspect, out MemberEntry entry))
+        if (!context.IsLeaving && !context.Lag.IsBehind && context.Table.TryGet(suspect, out MemberEntry entry))
         {
             broadcaster.Introduce(entry.Member);
         }
@@ -172,11 +160,25 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
         else if (claimed.Status == MemberStatus.Suspect
             && held.Member.Status == MemberStatus.Suspect
             && claimed.Incarnation == held.Member.Incarnation
-            && _suspicions.TryGetValue(claimed.Id, out Suspicion? suspicion)
-            && suspicion.Confirm(claim.Accuser))
+            && _suspicions.Find(claimed.Id) is { IsConfirmed: false })
         {
-            broadcaster.Add(claim, channel == ClaimChannel.Made);
+            _suspicions.Change(claimed.Id, suspicion => Confirm(suspicion, claim, channel));
         }
+    }
+
+    private void Confirm(Suspicion suspicion, MemberClaim claim, ClaimChannel channel)
+    {
+        if (!suspicion.Confirm(claim.Accuser))
+        {
+            return;
+        }
+
+        if (channel == ClaimChannel.Made)
+        {
+            suspicion.Witness(context.Now);
+        }
+
+        Spread(claim, channel);
     }
 
     private void Adopt(MemberClaim claim, MemberEntry held, ClaimChannel channel)
@@ -209,6 +211,20 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
     {
         if (channel != ClaimChannel.Welcome)
         {
+            Spread(claim, channel);
+        }
+    }
+
+    /// <summary>Most suspicions are refuted, so in a larger mesh only those concerned and a sample are told at once.</summary>
+    private void Spread(MemberClaim claim, ClaimChannel channel)
+    {
+        if (channel == ClaimChannel.Made && !context.IsSmall && _suspicions.Find(claim.Member.Id) is { } suspicion)
+        {
+            broadcaster.Add(claim, made: false);
+            broadcaster.TellFew(claim, [claim.Member.Id, .. suspicion.Accusers]);
+        }
+        else
+        {
             broadcaster.Add(claim, channel == ClaimChannel.Made);
         }
     }
@@ -225,11 +241,24 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
 
         bool own = claim.Accuser == context.Identity.Id;
         double stretch = own ? 1 : 1 + (RemoteSuspicionJitter * context.Random.NextFraction());
-        _suspicions[id] = new Suspicion(context.Options, context.Table.ReachableCount, context.Now, claim.Accuser, stretch);
-        if (!own)
+        int members = context.Table.ReachableCount;
+        Suspicion suspicion = new(context.Options, members, context.Now, claim.Accuser, stretch);
+        bool confirms = !own && context.Random.NextFraction() * members < context.Options.ConfirmersExpected;
+        if (own || confirms || context.IsSmall)
+        {
+            suspicion.Witness(context.Now);
+        }
+
+        if (confirms && context.IsSmall)
         {
             context.FreshSuspects.Add(id);
         }
+        else if (confirms)
+        {
+            suspicion.ConfirmAt = context.Now + (SuspicionTimeout.Shortest(context.Options, members) * ConfirmationSpread * context.Random.NextFraction());
+        }
+
+        _suspicions.Add(id, suspicion);
     }
 
     private void RaiseChange(Member member, Member former, NodeId accuser)

@@ -21,7 +21,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
             TimeSpan due = _nextProbeAt;
             foreach (ProbeInFlight probe in _inFlight.Values)
             {
-                due = probe.NextDue < due ? probe.NextDue : due;
+                due = DueAt(probe) < due ? DueAt(probe) : due;
             }
 
             return due;
@@ -35,7 +35,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
     {
         if (_inFlight.Count > 0)
         {
-            List<KeyValuePair<uint, ProbeInFlight>> due = [.. _inFlight.Where(probe => probe.Value.NextDue <= context.Now)];
+            List<KeyValuePair<uint, ProbeInFlight>> due = [.. _inFlight.Where(probe => DueAt(probe.Value) <= context.Now)];
             foreach ((uint sequence, ProbeInFlight probe) in due)
             {
                 Escalate(sequence, probe);
@@ -52,9 +52,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
         }
     }
 
-    /// <summary>
-    /// Probes members that others have just begun to suspect: each is probed by about <see cref="SwimOptions.ConfirmersExpected"/> nodes.
-    /// </summary>
+    /// <summary>Probes members that others suspect. A node that is behind would confirm any suspicion, so it leaves that to others.</summary>
     public void ProbeFreshSuspects()
     {
         if (context.FreshSuspects.Count == 0)
@@ -62,15 +60,14 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
             return;
         }
 
-        double probability = (double)context.Options.ConfirmersExpected / context.Table.ReachableCount;
         foreach (NodeId id in context.FreshSuspects)
         {
             if (context.Table.TryGet(id, out MemberEntry entry)
                 && entry.Member.Status == MemberStatus.Suspect
                 && _inFlight.Count < InFlightMax
                 && !context.IsLeaving
-                && !_inFlight.Values.Any(probe => probe.Target == id)
-                && context.Random.NextFraction() < probability)
+                && !context.Lag.IsBehind
+                && !_inFlight.Values.Any(probe => probe.Target == id))
             {
                 Probe(entry.Member);
             }
@@ -98,6 +95,8 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
     /// <summary>Drops pending probes after a local stall: their acks may still be unread.</summary>
     public void Abandon() => _inFlight.Clear();
+
+    private TimeSpan DueAt(ProbeInFlight probe) => probe.NextDue + context.Lag.Grace;
 
     private void Probe(Member target)
     {

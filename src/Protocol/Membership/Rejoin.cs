@@ -2,14 +2,14 @@ namespace MeshNet.Protocol.Membership;
 
 /// <summary>
 /// Retries dead members forever: all of them soon after start, then a random one each interval. This heals partitions, and lets nodes return in any order after a
-/// power cut.
+/// power cut. In a large mesh only a sample retries, or a host that stands still would find a probe of every member for each second.
 /// </summary>
 internal sealed class Rejoin(SwimContext context, Broadcaster broadcaster)
 {
     private readonly Queue<NodeId> _toContact = new();
     private TimeSpan _nextAt;
 
-    public TimeSpan NextDue => _nextAt;
+    public TimeSpan NextDue => _nextAt + context.Lag.Grace;
 
     public void Start()
     {
@@ -21,12 +21,12 @@ internal sealed class Rejoin(SwimContext context, Broadcaster broadcaster)
 
     public void Advance()
     {
-        if (context.Now < _nextAt)
+        if (context.Now < NextDue)
         {
             return;
         }
 
-        if (_toContact.Count > 0)
+        if (_toContact.Count > 0 && !context.Lag.IsBehind)
         {
             for (int i = 0; i < context.Options.ContactBatch && _toContact.TryDequeue(out NodeId id); i++)
             {
@@ -40,7 +40,12 @@ internal sealed class Rejoin(SwimContext context, Broadcaster broadcaster)
             return;
         }
 
-        context.Sample(context.Table.Lost, 1).ForEach(Contact);
+        IReadOnlyList<Member> lost = context.Table.Lost;
+        if (lost.Count > 0 && (context.IsSmall || SmallMesh.Draws(context.Random, context.Table.ReachableCount, lost.Count)))
+        {
+            context.Sample(lost, 1).ForEach(Contact);
+        }
+
         _nextAt = context.Now + context.Options.RejoinInterval;
     }
 

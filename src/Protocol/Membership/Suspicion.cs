@@ -1,8 +1,11 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>One member under suspicion: who accuses it, and when it counts as dead unless it refutes.</summary>
+/// <summary>One member under suspicion: who accuses it, and when it counts as dead unless it refutes. Only a witness probes the suspect.</summary>
 internal sealed class Suspicion
 {
+    /// <summary>The others wait this many times as long as a witness, whose verdict they expect.</summary>
+    private const int BystanderStretch = 2;
+
     private TimeSpan _startedAt;
     private readonly TimeSpan _shortest;
     private readonly TimeSpan _longest;
@@ -25,42 +28,53 @@ internal sealed class Suspicion
         // The suspect and the first accuser cannot confirm; with no other members there is nothing to wait for.
         _needed = Math.Min(options.SuspicionConfirmations, Math.Max(0, members - 2));
         _accusers.Add(accuser);
-        Deadline = ComputeDeadline();
         _inquiriesLeft = options.SuspicionInquiries;
         _inquiryInterval = _shortest / (options.SuspicionInquiries + 1);
-        NextInquiry = _inquiriesLeft > 0 ? now + _inquiryInterval : null;
     }
 
+    /// <summary>This node probes the suspect, and tells all members if it dies.</summary>
+    public bool IsWitness { get; private set; }
+
+    public IReadOnlyCollection<NodeId> Accusers => _accusers;
+
+    /// <summary>Further accusers change nothing.</summary>
+    public bool IsConfirmed => _accusers.Count > _needed;
+
+    /// <summary>When this node probes the suspect to confirm the suspicion; null if it does not, or has.</summary>
+    public TimeSpan? ConfirmAt { get; set; }
+
     /// <summary>When the suspect counts as dead.</summary>
-    public TimeSpan Deadline { get; private set; }
+    public TimeSpan Deadline =>
+        _startedAt + (SuspicionTimeout.Length(_shortest, _longest, _accusers.Count - 1, _needed) * _stretch * (IsWitness ? 1 : BystanderStretch));
 
     /// <summary>When this node next probes the suspect itself; null after the last attempt.</summary>
     public TimeSpan? NextInquiry { get; private set; }
 
-    public TimeSpan NextDue => NextInquiry < Deadline ? NextInquiry.Value : Deadline;
+    public TimeSpan NextDue
+    {
+        get
+        {
+            TimeSpan due = Deadline;
+            due = NextInquiry < due ? NextInquiry.Value : due;
+            return ConfirmAt < due ? ConfirmAt.Value : due;
+        }
+    }
+
+    public void Witness(TimeSpan now)
+    {
+        if (!IsWitness)
+        {
+            IsWitness = true;
+            NextInquiry = _inquiriesLeft > 0 ? now + _inquiryInterval : null;
+        }
+    }
 
     public void Inquired(TimeSpan now) => NextInquiry = --_inquiriesLeft > 0 ? now + _inquiryInterval : null;
 
     /// <summary>False if this accuser is known or enough have confirmed: the claim need not be gossiped.</summary>
-    public bool Confirm(NodeId accuser)
-    {
-        if (_accusers.Count > _needed || !_accusers.Add(accuser))
-        {
-            return false;
-        }
+    public bool Confirm(NodeId accuser) => !IsConfirmed && _accusers.Add(accuser);
 
-        Deadline = ComputeDeadline();
-        return true;
-    }
-
-    public void Postpone(TimeSpan by)
-    {
-        _startedAt += by;
-        Deadline = ComputeDeadline();
-    }
-
-    private TimeSpan ComputeDeadline() =>
-        _startedAt + (SuspicionTimeout.Length(_shortest, _longest, _accusers.Count - 1, _needed) * _stretch);
+    public void Postpone(TimeSpan by) => _startedAt += by;
 }
 
 /// <summary>The arithmetic of suspicion (Lifeguard, Dadgar et al. 2018, section IV-B).</summary>

@@ -7,6 +7,10 @@ namespace MeshNet.Protocol.Membership;
 /// </summary>
 public sealed class Swim
 {
+    /// <summary>Several actors read each view whole, so the time between two views grows with the members.</summary>
+    private static readonly TimeSpan ViewIntervalPerMember = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ViewIntervalMax = TimeSpan.FromSeconds(2);
+
     private readonly SwimContext _context;
     private readonly Broadcaster _broadcaster;
     private readonly Refutation _self;
@@ -22,6 +26,7 @@ public sealed class Swim
     private IPEndPoint? _formerAddress;
     private bool _isAnnounced;
     private MembershipView _published;
+    private TimeSpan _publishedAt;
     private bool _started;
     private TimeSpan? _leaveUntil;
     private TimeSpan? _leaveAgainAt;
@@ -139,7 +144,27 @@ public sealed class Swim
     });
 
     /// <param name="startNonce">From the packet's authenticated header, like <paramref name="from"/>.</param>
-    public IReadOnlyList<SwimEffect> Receive(TimeSpan now, NodeId from, ulong startNonce, IPEndPoint source, IWireMessage message) => Run(now, () =>
+    /// <param name="waited">How long ago the packet arrived.</param>
+    public IReadOnlyList<SwimEffect> Receive(TimeSpan now, NodeId from, ulong startNonce, IPEndPoint source, IWireMessage message, TimeSpan waited = default)
+    {
+        _context.Lag.Observe(now, _context.IgnoresOverload ? TimeSpan.Zero : waited, _context.Table.Count);
+        return Run(now, () => Handle(from, startNonce, source, waited >= Lag.Stale && !_context.IgnoresOverload ? WithoutStale(message) : message));
+    }
+
+    /// <summary>An old request for an indirect probe has been given up, and an old suspicion has been refuted or is about to be followed by a death.</summary>
+    private IWireMessage WithoutStale(IWireMessage message) => message switch
+    {
+        Probe probe => probe with { Claims = WithoutSuspicions(probe.Claims) },
+        ProbeAck ack => ack with { Claims = WithoutSuspicions(ack.Claims) },
+        ProbeRequest request => new MemberNews(WithoutSuspicions(request.Claims)),
+        MemberNews news => new MemberNews(WithoutSuspicions(news.Claims)),
+        _ => message,
+    };
+
+    private List<MemberClaim> WithoutSuspicions(IReadOnlyList<MemberClaim> claims) =>
+        [.. claims.Where(claim => claim.Member.Status != MemberStatus.Suspect || claim.Member.Id == _context.Identity.Id)];
+
+    private void Handle(NodeId from, ulong startNonce, IPEndPoint source, IWireMessage message)
     {
         if (_cloneCheck.State != IdentityState.Announced)
         {
@@ -161,7 +186,7 @@ public sealed class Swim
 
         _challenges.Notice(from, startNonce, source);
         Dispatch(from, startNonce, source, message);
-    });
+    }
 
     private void Dispatch(NodeId from, ulong startNonce, IPEndPoint source, IWireMessage message)
     {
@@ -271,6 +296,7 @@ public sealed class Swim
     private IReadOnlyList<SwimEffect> Run(TimeSpan now, Action input)
     {
         _context.Now = now;
+        _context.Lag.Advance(now);
         if (_started && _context.Options.ForgivesOwnStalls && now - NextWakeUp >= _context.Options.ProbeInterval)
         {
             RecoverFromStall(now - NextWakeUp);
@@ -314,11 +340,24 @@ public sealed class Swim
 
     private void PublishView()
     {
-        if (!ReferenceEquals(_published, View))
+        if (ViewDue() <= _context.Now)
         {
-            _published = View;
+            (_published, _publishedAt) = (View, _context.Now);
             _context.ViewChanged();
         }
+    }
+
+    /// <summary>Changes of members may wait to share a view. The other fields stop allocations and traffic (R9, R22), and never wait.</summary>
+    private TimeSpan? ViewDue()
+    {
+        if (ReferenceEquals(_published, View))
+        {
+            return null;
+        }
+
+        TimeSpan interval = (ViewIntervalPerMember * _context.Table.Count) + _context.Lag.Grace;
+        bool mayWait = _context.Table.Count > SmallMesh.MembersMax && !_context.IgnoresOverload && _published with { Members = View.Members } == View;
+        return mayWait ? _publishedAt + (interval < ViewIntervalMax ? interval : ViewIntervalMax) : _context.Now;
     }
 
     private void AdvanceLeave()
@@ -348,7 +387,7 @@ public sealed class Swim
     {
         TimeSpan due = _prober.NextDue < _rejoin.NextDue ? _prober.NextDue : _rejoin.NextDue;
         ReadOnlySpan<TimeSpan?> others =
-            [_rules.NextDue, _relay.NextDue, _broadcaster.NextDue, _join.NextDue, _challenges.NextDue, _leaveAgainAt, _leaveUntil];
+            [_rules.NextDue, _relay.NextDue, _broadcaster.NextDue, _join.NextDue, _challenges.NextDue, _leaveAgainAt, _leaveUntil, ViewDue()];
         foreach (TimeSpan? other in others)
         {
             due = other < due ? other.Value : due;

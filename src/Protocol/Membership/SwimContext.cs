@@ -14,14 +14,21 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     public MemberTable Table { get; } = new(new Member(
         identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive));
 
-    public LocalHealth Health { get; } = new(options.LocalHealthMax);
+    public Lag Lag { get; } = new();
+
+    public LocalHealth Health => field ??= new(options.LocalHealthMax, Lag);
+
+    public bool IgnoresOverload => options.Sabotage == Sabotage.IgnoreOverload;
+
+    /// <inheritdoc cref="SmallMesh"/>
+    public bool IsSmall => Table.ReachableCount <= SmallMesh.MembersMax || IgnoresOverload;
 
     public MembershipProblems Problems => field ??= new(this);
 
     /// <summary>Monotonic, of the current input.</summary>
     public TimeSpan Now { get; set; }
 
-    /// <summary>Members that another node has just begun to suspect, to be probed at once.</summary>
+    /// <summary>Members that another node suspects, to be probed at once.</summary>
     public List<NodeId> FreshSuspects { get; } = [];
 
     /// <summary>Members whose address has just been learned: another member may have the same.</summary>
@@ -50,15 +57,17 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     /// <summary>This many different members at random, or all if there are fewer.</summary>
     public List<Member> Sample(IReadOnlyList<Member> members, int count)
     {
-        List<Member> pool = [.. members];
-        int wanted = Math.Min(count, pool.Count);
-        for (int i = 0; i < wanted; i++)
+        // The first steps of a Fisher-Yates shuffle, which keeps only the swapped places instead of a copy of the list.
+        Dictionary<int, Member> swapped = [];
+        List<Member> sample = [];
+        for (int i = 0; i < Math.Min(count, members.Count); i++)
         {
-            int other = i + random.Next(pool.Count - i);
-            (pool[i], pool[other]) = (pool[other], pool[i]);
+            int other = i + random.Next(members.Count - i);
+            sample.Add(swapped.GetValueOrDefault(other, members[other]));
+            swapped[other] = swapped.GetValueOrDefault(i, members[i]);
         }
 
-        return pool.GetRange(0, wanted);
+        return sample;
     }
 }
 

@@ -32,10 +32,10 @@ public sealed record SwimOptions
     /// <summary>How many further accusers bring a suspicion down to the shortest.</summary>
     public int SuspicionConfirmations { get; init; } = 2;
 
-    /// <summary>About how many members probe a new suspect at once, to confirm or to let it refute.</summary>
+    /// <summary>About how many members become witnesses of a suspicion: they probe the suspect, to confirm or to let it refute.</summary>
     public int ConfirmersExpected { get; init; } = 10;
 
-    /// <summary>How often each node probes a suspect itself, in case only its refutation was lost.</summary>
+    /// <summary>How often each witness probes a suspect itself, in case only its refutation was lost.</summary>
     public int SuspicionInquiries { get; init; } = 4;
 
     /// <summary>Extends every suspicion by the time this node was stalled, so that a local stall is not blamed on members.</summary>
@@ -50,10 +50,10 @@ public sealed record SwimOptions
     /// <summary>Each node retransmits an update multiplier × ceil(log10(members + 1)) times.</summary>
     public int RetransmitMultiplier { get; init; } = 4;
 
-    /// <summary>Up to this many members, an update's originator sends it to all of them at once.</summary>
-    public int PushToAllUpTo { get; init; } = 64;
+    /// <summary>Up to this many members, an update's originator sends it to all of them at once; in a larger mesh, to this many.</summary>
+    public int PushToAllUpTo { get; init; } = 256;
 
-    /// <summary>In larger meshes an update goes to this many random members at once, then every GossipInterval up to its limit.</summary>
+    /// <summary>In larger meshes each receiver forwards an update to this many random members at once, then every GossipInterval up to its limit.</summary>
     public int PushFanOut { get; init; } = 4;
 
     public TimeSpan GossipInterval { get; init; } = TimeSpan.FromMilliseconds(100);
@@ -96,4 +96,7 @@ public sealed record SwimOptions
 
     /// <summary>A member beyond this many is refused and reported.</summary>
     public int MembersMax { get; init; } = 10_000;
+
+    /// <summary>For simulations only.</summary>
+    public Sabotage Sabotage { get; init; }
 }

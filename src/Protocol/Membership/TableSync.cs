@@ -17,7 +17,7 @@ internal sealed class TableSync(SwimContext context, MembershipRules rules)
             return;
         }
 
-        if (!IsTime())
+        if (context.Lag.IsBehind || !IsTime())
         {
             return;
         }

@@ -24,6 +24,12 @@ internal sealed class ChangeFollower(MeshContext context)
         TimeSpan since = context.Now;
         TimeSpan interval = IntervalPerPeer * peers;
         _next = since + (interval > IntervalMin ? interval : IntervalMin);
+        if (context.Settings.Sabotage != Sabotage.IgnoreOverload && !SmallMesh.Draws(context.Random, peers))
+        {
+            // Hosts that start together write together, and must not all query all.
+            return;
+        }
+
         _isFollowing = true;
         context.Acknowledgements.Await(context.Self, context.Replicas.Own.Watermark, since, () => Arrived(since), HaveAll);
     }

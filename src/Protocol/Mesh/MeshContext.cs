@@ -40,6 +40,8 @@ public sealed class MeshContext
     /// <summary>Which addresses were released anywhere a moment ago.</summary>
     public RecentReleases Releases { get; } = new();
 
+    public Lag Lag { get; } = new();
+
     /// <summary>Who votes, and who was removed.</summary>
     public EpochHistory Epochs { get; }
 

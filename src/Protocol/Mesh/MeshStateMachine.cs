@@ -62,7 +62,7 @@ public sealed class MeshStateMachine
             Requester = new BlockRequester(settings, epoch, now, ledger, owners, replicas, Outbox, table.NameOf),
             Now = now,
         };
-        _replicator = new Replicator(settings, epoch, replicas, new PushTree(settings, random, Outbox), random, Outbox, now);
+        _replicator = new Replicator(settings, epoch, replicas, new PushTree(settings, random, Outbox), random, Outbox, _context.Lag, now);
         _echo = new EchoGuard(_context);
         _replicator.OwnLogAhead += _echo.OnOwnLogAhead;
         _replicator.DigestReceived += _context.Acknowledgements.Hear;
@@ -91,6 +91,9 @@ public sealed class MeshStateMachine
 
     /// <summary>This node has not synced yet, and peers do not depend on it.</summary>
     public bool IsJoining => _join.IsPending;
+
+    /// <inheritdoc cref="Lag"/>
+    public TimeSpan Behind => _context.Lag.Value;
 
     public ReplicaSet Replicas => _context.Replicas;
 
@@ -159,12 +162,7 @@ public sealed class MeshStateMachine
         _replicator.Peers = peers;
         _context.Acknowledgements.Peers = peers;
         _context.Requester.Peers = [.. peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
-        if (fresh.Length > 0)
-        {
-            // Sync with a new or returning peer at once: waiting for a round would leave the two different for seconds.
-            _replicator.SyncWith(fresh[_context.Random.Next(fresh.Length)]);
-        }
-
+        _replicator.Meet(fresh);
         Finish();
     }
 
@@ -179,8 +177,15 @@ public sealed class MeshStateMachine
     public bool NeverJoined(NodeId node) =>
         !IsJoining && View.IsSynced && _context.Epochs.Current is not null && Replicas.Log(node)?.Entry(RecordKey.Node) is null && !_context.Epochs.IsVoter(node);
 
-    public void Receive(NodeId from, IWireMessage message, TimeSpan now)
+    /// <param name="waited">How long ago the packet arrived.</param>
+    public void Receive(NodeId from, IWireMessage message, TimeSpan now, TimeSpan waited = default)
     {
+        _context.Lag.Observe(now, waited, _replicator.Peers.Count + _dead.Count + 1);
+        if (waited >= Lag.Stale && Replicator.IsRepeated(message))
+        {
+            return;
+        }
+
         if (_echo.Identity != IdentityState.Announced)
         {
             // Any answer could show records that the original does not have.
@@ -257,14 +262,15 @@ public sealed class MeshStateMachine
     public void Tick(TimeSpan now)
     {
         _context.Now = now;
+        _context.Lag.Advance(now);
         _replicator.Tick(now);
         _context.Requester.Tick(now);
-        _context.Acknowledgements.Tick();
+        _context.Acknowledgements.Tick(now, _context.Lag.Grace);
         _context.Allocators.Tick(now);
         _tombstones.Tick();
         _epochs.Tick();
         _keys.Tick();
-        if (Quarantine is null && !_leaving.IsLeaving && !IsJoining)
+        if (Quarantine is null && !_leaving.IsLeaving && !IsJoining && !_context.Lag.IsBehind)
         {
             _shares.Tick(IsSynced);
         }

@@ -70,4 +70,7 @@ public enum Sabotage
 
     /// <summary>R23: every change goes down one tree, always the same.</summary>
     OnePushTree,
+
+    /// <summary>A node ignores its lag, retries at a fixed rate, and reacts to every event as in a small mesh.</summary>
+    IgnoreOverload,
 }

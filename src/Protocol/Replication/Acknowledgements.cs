@@ -7,6 +7,10 @@ namespace MeshNet.Protocol.Replication;
 /// </summary>
 public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas, Outbox outbox)
 {
+    /// <summary>Limits the repeats to 100 a second.</summary>
+    private static readonly TimeSpan PausePerMember = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan BackOffMax = TimeSpan.FromSeconds(2);
+
     private readonly List<Awaited> _awaited = [];
     private IReadOnlyList<NodeId> _peers = [];
 
@@ -31,7 +35,7 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
     {
         Awaited awaited = new(owner, version, now + settings.AcknowledgeTimeout, [.. _peers], done, isEnough ?? (_ => true));
         _awaited.Add(awaited);
-        Ask(awaited);
+        Ask(awaited, now);
     }
 
     /// <summary>Handles a peer's digest.</summary>
@@ -49,12 +53,17 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
         }
     }
 
-    /// <summary>Asks again those that have not answered yet: a datagram may be lost.</summary>
-    public void Tick()
+    /// <summary>Asks again those that have not answered yet: a datagram may be lost. They may also be overloaded, so the repeats slow down after the timeout.</summary>
+    /// <param name="grace">How much longer an answer takes because this node is behind.</param>
+    public void Tick(TimeSpan now, TimeSpan grace)
     {
         foreach (Awaited awaited in _awaited)
         {
-            Ask(awaited);
+            TimeSpan backOff = TimeSpan.FromTicks(Math.Clamp((now - awaited.Deadline).Ticks / 2, 0, BackOffMax.Ticks));
+            if (now >= awaited.AskedAt + (PausePerMember * awaited.Missing.Count) + backOff + grace || settings.Sabotage == Sabotage.IgnoreOverload)
+            {
+                Ask(awaited, now);
+            }
         }
     }
 
@@ -68,8 +77,9 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
         }
     }
 
-    private void Ask(Awaited awaited)
+    private void Ask(Awaited awaited, TimeSpan now)
     {
+        awaited.AskedAt = now;
         foreach (NodeId peer in awaited.Missing)
         {
             outbox.Send(peer, replicas.DigestOf(awaited.Owner, peer));
@@ -80,6 +90,8 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
         NodeId Owner, LogVersion Version, TimeSpan Deadline, SortedSet<NodeId> Missing, Action Done, Func<IReadOnlySet<NodeId>, bool> IsEnough)
     {
         public SortedSet<NodeId> Holders { get; } = [];
+
+        public TimeSpan AskedAt { get; set; }
 
         public bool MayGoOn(TimeSpan now) => (Missing.Count == 0 || now >= Deadline) && IsEnough(Holders);
     }

@@ -35,7 +35,8 @@ public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox
             return;
         }
 
-        LogDelta repeating = WithLast(delta, last, own);
+        // Two changes take different trees, and a host that gets the later one first could pull only from hosts that also lack the earlier one.
+        LogDelta repeating = (last is null ? null : Join(last, delta, own)) ?? delta;
         for (int tree = 0; tree < (_isOneTree ? 1 : settings.PushRedundancy); tree++)
         {
             Spread(new Push(repeating, _isOneTree ? 0 : random.NextUInt64(), 0, ulong.MaxValue), members);
@@ -43,15 +44,14 @@ public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox
     }
 
     /// <summary>
-    /// Prepends the previous change. The two take different trees, and a host that gets the later one first could pull only from hosts that also lack the earlier
-    /// one. A collected tombstone cannot be resent: a host that lacks it needs a snapshot (R8).
+    /// The newest change of a log with the one before it, as one; null if that is large or has a collected tombstone. A host that lacks such a tombstone needs a
+    /// snapshot (R8).
     /// </summary>
-    private static LogDelta WithLast(LogDelta delta, LogDelta? last, NodeLog own)
+    public static LogDelta? Join(LogDelta last, LogDelta delta, NodeLog own)
     {
-        if (last is null || last.To != delta.Base || last.Entries.Length > RepeatedEntriesMax
-            || last.Entries.Any(entry => own.Entry(entry.Key) is null))
+        if (last.To != delta.Base || last.Entries.Length > RepeatedEntriesMax || last.Entries.Any(entry => own.Entry(entry.Key) is null))
         {
-            return delta;
+            return null;
         }
 
         return delta with { Base = last.Base, Entries = [.. last.Entries.Where(entry => own.Entry(entry.Key)!.Version == entry.Version), .. delta.Entries] };

@@ -2,7 +2,7 @@ namespace MeshNet.Protocol.Replication;
 
 /// <summary>Keeps replicas in sync: pushes each change, and runs cheap anti-entropy with one random peer per interval.</summary>
 public sealed class Replicator(
-    MeshSettings settings, uint epoch, ReplicaSet replicas, PushTree pushTree, IRandomSource random, Outbox outbox, TimeSpan now)
+    MeshSettings settings, uint epoch, ReplicaSet replicas, PushTree pushTree, IRandomSource random, Outbox outbox, Lag lag, TimeSpan now)
 {
     /// <summary>Deltas are cut to pieces of about this size, which travel as streams.</summary>
     private const int DeltaBytesMax = 256 * 1024;
@@ -23,6 +23,8 @@ public sealed class Replicator(
 
     private TimeSpan _now = now;
     private TimeSpan _nextRound;
+    private LogDelta? _held;
+    private TimeSpan _heldSince;
     private (NodeId By, TimeSpan Until) _initialSync;
 
     /// <summary>Whether this node had only its own log at its first sync; null before that.</summary>
@@ -43,12 +45,17 @@ public sealed class Replicator(
     public IReadOnlyList<NodeId> Peers { get; set; } = [];
 
     /// <summary>A peer is sending the initial sync. Pulling from others meanwhile would fetch more copies, each as large as the mesh's state.</summary>
-    private bool IsInInitialSync => !IsSynced && _isNewcomer == true && _now < _initialSync.Until;
+    private bool IsInInitialSync => !IsSynced && _isNewcomer == true && _now < _initialSync.Until + lag.Grace;
 
     public void Tick(TimeSpan now)
     {
         _now = now;
-        if (now < _nextRound || Peers.Count == 0 || settings.Sabotage == Sabotage.NoAntiEntropy)
+        if (_held is not null && now >= _heldSince + lag.Value)
+        {
+            PushHeld();
+        }
+
+        if (now < _nextRound + lag.Grace || Peers.Count == 0 || settings.Sabotage == Sabotage.NoAntiEntropy)
         {
             return;
         }
@@ -65,11 +72,28 @@ public sealed class Replicator(
         }
     }
 
+    /// <summary>Whether the message is a question that its sender repeats, so that one which has waited long can be dropped.</summary>
+    public static bool IsRepeated(IWireMessage message) => message is RootHash or BucketHashes or Digest { Reply: false };
+
+    /// <summary>
+    /// Syncs with one of these new or returning peers at once: waiting for a round would leave the two different for seconds. Every member meets such a peer, so in a
+    /// large mesh a sample is enough.
+    /// </summary>
+    public void Meet(IReadOnlyList<NodeId> fresh)
+    {
+        bool isFirst = _isNewcomer is null;
+        if (fresh.Count > 0
+            && (isFirst || settings.Sabotage == Sabotage.IgnoreOverload || (!lag.IsBehind && (!IsSynced || SmallMesh.Draws(random, Peers.Count, fresh.Count)))))
+        {
+            SyncWith(fresh[random.Next(fresh.Count)]);
+        }
+    }
+
     /// <summary>
     /// Syncs with a peer without waiting for the next round: by full digest until the first sync is done, later by root hash, since after a mass power cut every
     /// node meets all others within a second.
     /// </summary>
-    public void SyncWith(NodeId peer)
+    private void SyncWith(NodeId peer)
     {
         _isNewcomer ??= !replicas.Logs.Skip(1).Any();
         if (IsInInitialSync)
@@ -83,10 +107,33 @@ public sealed class Replicator(
         outbox.Send(peer, IsSynced ? new RootHash(replicas.RootHash) : replicas.Digest(AllBuckets, reply: false));
     }
 
+    /// <summary>A push costs every member a message. A node of a larger mesh that is behind holds its changes for as long as it lags, and pushes them as one.</summary>
     public void PushOwn(LogDelta delta)
     {
         replicas.Touch(replicas.Own);
-        pushTree.Start(delta, replicas.Own, Peers);
+        if (_held is not null && PushTree.Join(_held, delta, replicas.Own) is { } joined)
+        {
+            _held = joined;
+        }
+        else
+        {
+            PushHeld();
+            (_held, _heldSince) = (delta, _now);
+        }
+
+        if (!lag.IsBehind || Peers.Count < SmallMesh.MembersMax)
+        {
+            PushHeld();
+        }
+    }
+
+    private void PushHeld()
+    {
+        if (_held is not null)
+        {
+            pushTree.Start(_held, replicas.Own, Peers);
+            _held = null;
+        }
     }
 
     /// <summary>Handles a replication message and returns the record changes.</summary>

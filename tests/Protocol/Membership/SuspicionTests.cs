@@ -32,6 +32,7 @@ public sealed class SuspicionTests
     public void One_accuser_counts_once_and_those_beyond_need_not_be_passed_on()
     {
         Suspicion suspicion = new(Options, members: 50, now: TimeSpan.Zero, Node(1), stretch: 1);
+        suspicion.Witness(TimeSpan.Zero);
         TimeSpan alone = suspicion.Deadline;
         Assert.False(suspicion.Confirm(Node(1)));
         Assert.Equal(alone, suspicion.Deadline);
@@ -45,13 +46,17 @@ public sealed class SuspicionTests
     [Theory]
     [InlineData(2)]
     [InlineData(1)]
-    public void Where_nobody_can_confirm_the_shortest_time_holds_from_the_start(int members) =>
-        Assert.Equal(TimeSpan.FromSeconds(3), new Suspicion(Options, members, TimeSpan.Zero, Node(1), stretch: 1).Deadline);
+    public void Where_nobody_can_confirm_the_shortest_time_holds_from_the_start(int members)
+    {
+        Suspicion suspicion = new(Options, members, TimeSpan.Zero, Node(1), stretch: 1);
+        suspicion.Witness(TimeSpan.Zero);
+        Assert.Equal(TimeSpan.FromSeconds(3), suspicion.Deadline);
+    }
 
     [Fact]
     public void Local_health_stretches_times_by_one_more_than_its_score_within_its_bounds()
     {
-        LocalHealth health = new(max: 3);
+        LocalHealth health = new(max: 3, new Lag());
         health.Improve();
         Assert.Equal(TimeSpan.FromSeconds(1), health.Stretch(TimeSpan.FromSeconds(1)));
         health.Worsen(2);

@@ -29,6 +29,9 @@ internal sealed class SwimCluster
 
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>How long a node needs to send or to handle a message, one after the other; null where that takes no time.</summary>
+    public Func<IWireMessage, TimeSpan>? Cost { get; set; }
+
     /// <summary>True for a pair between which nothing passes.</summary>
     public Func<SwimNode, SwimNode, bool> Cut { get; set; } = (_, _) => false;
 

@@ -9,6 +9,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
     private Swim? _swim;
     private uint _epoch;
     private TimeSpan _stalledUntil;
+    private Queue<(IWireMessage Message, Action Work)> _backlog = new();
     private int _start;
 
     public NodeId Id { get; } = id;
@@ -29,16 +30,24 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
 
     public bool IsJoining { get; set; }
 
+    public SwimOptions Options { get; set; } = cluster.Options;
+
     public bool IsRunning => _swim is not null;
 
     /// <summary>How long what arrives waits before it is read.</summary>
     public TimeSpan InboundDelay { get; set; }
+
+    /// <summary>That wait is in the node's own queues, where it can measure it.</summary>
+    public bool SeesDelay { get; set; }
 
     public bool IsStalled => cluster.Now < _stalledUntil;
 
     public Swim Swim => _swim ?? throw new InvalidOperationException($"{name} is not running");
 
     public MembershipView View => Swim.View;
+
+    /// <summary>The view that the node's other actors have.</summary>
+    public MembershipView? Published { get; private set; }
 
     public MemberStatus? StatusOf(SwimNode other) => View.Members.GetValueOrDefault(other.Id)?.Status;
 
@@ -70,7 +79,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
         StartNonce = cluster.NextSeed();
         IEnumerable<RememberedPeer> peers = _disk.Values.Select(row => RememberedPeer.FromRow(row.Key, row.Value!)).ToList();
         SwimIdentity identity = new(Id, name, Address, _epoch, StartNonce) { IsJoining = IsJoining };
-        _swim = new Swim(cluster.Options, identity, peers, new SplitMix64(cluster.NextSeed()));
+        _swim = new Swim(Options, identity, peers, new SplitMix64(cluster.NextSeed()));
         cluster.Bind(this);
         Do(swim => swim.Start(cluster.Now));
     }
@@ -78,7 +87,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
     /// <summary>The power goes.</summary>
     public void Crash()
     {
-        _swim = null;
+        (_swim, _backlog) = (null, new());
         cluster.Unbind(this);
     }
 
@@ -111,8 +120,38 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
         }
 
         IWireMessage message = MessageCodec.Decode(bytes);
-        Do(swim => swim.Receive(cluster.Now, from, nonce, source, message));
+        TimeSpan arrivedAt = cluster.Now - (SeesDelay ? InboundDelay : default);
+        Queue(message, () => Do(swim => swim.Receive(cluster.Now, from, nonce, source, message, cluster.Now - arrivedAt)));
     }
+
+    /// <summary>Sends or handles a message after those that wait, and after the time that it takes itself.</summary>
+    private void Queue(IWireMessage message, Action work)
+    {
+        if (cluster.Cost is null)
+        {
+            work();
+            return;
+        }
+
+        _backlog.Enqueue((message, work));
+        if (_backlog.Count == 1)
+        {
+            Serve(_backlog);
+        }
+    }
+
+    private void Serve(Queue<(IWireMessage Message, Action Work)> backlog) => cluster.At(cluster.Now + cluster.Cost!(backlog.Peek().Message), () =>
+    {
+        if (backlog == _backlog)
+        {
+            backlog.Peek().Work();
+            backlog.Dequeue();
+            if (backlog.Count > 0)
+            {
+                Serve(backlog);
+            }
+        }
+    });
 
     private void Wake(int start, TimeSpan wakeUp)
     {
@@ -139,7 +178,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
                 BytesSent += bytes.Length;
                 DatagramsSent++;
                 LargestDatagram = send.Message is MemberSync or JoinAccept ? LargestDatagram : Math.Max(LargestDatagram, bytes.Length);
-                cluster.Deliver(this, send.To, bytes);
+                Queue(send.Message, () => cluster.Deliver(this, send.To, bytes));
                 break;
             case SwimEffect.Remember remember:
                 Write(remember.Row);
@@ -152,11 +191,11 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
                 }
 
                 break;
-            case SwimEffect.ViewChanged changed:
-                Assert.Same(Swim.View, changed.View);
+            case SwimEffect.ViewChanged changed when ReferenceEquals(Swim.View, changed.View):
+                Published = changed.View;
                 break;
             default:
-                throw new InvalidOperationException($"unknown effect {effect}");
+                throw new InvalidOperationException($"unexpected effect {effect}");
         }
     }
 

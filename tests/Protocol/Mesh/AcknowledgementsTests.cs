@@ -57,13 +57,26 @@ public sealed class AcknowledgementsTests
         Assert.Equal([Other], AskedNow());
     }
 
+    [Fact]
+    public void The_silent_are_asked_at_each_tick_until_the_timeout_and_then_ever_more_rarely()
+    {
+        _acknowledgements.Await(Self, Version, TimeSpan.Zero, () => _done++, _ => false);
+
+        int[] asked = [.. Enumerable.Range(1, 600).Where(tick => AskedAt(TimeSpan.FromMilliseconds(100 * tick)).Length > 0)];
+
+        Assert.Equal(Enumerable.Range(1, 10), asked[..10]);
+        Assert.InRange(asked.Length, 35, 50);
+    }
+
     private void Hear(NodeId peer) =>
         _acknowledgements.Hear(peer, new Digest(0, Reply: true, [new LogState(Self, Version, 0), new LogState(peer, LogVersion.Zero, 0)]));
 
-    private NodeId[] AskedNow()
+    private NodeId[] AskedNow() => AskedAt(Late);
+
+    private NodeId[] AskedAt(TimeSpan now)
     {
         _outbox.Effects.Clear();
-        _acknowledgements.Tick();
+        _acknowledgements.Tick(now, grace: TimeSpan.Zero);
         return [.. _outbox.Effects.OfType<Effect.Send>().Select(send => send.To)];
     }
 }

@@ -71,6 +71,12 @@ internal sealed class Host
 
     public NameServers Names { get; private set; } = new();
 
+    /// <summary>The cores that its next daemon runs on, perhaps with other hosts' daemons; null where messages take no time.</summary>
+    public Processor? Processor { get; set; }
+
+    /// <summary>As <c>admin.enabled</c>.</summary>
+    public bool HasAdmin { get; set; } = true;
+
     public ActorSystem? System { get; private set; }
 
     public MeshNodeParts? Parts { get; private set; }
@@ -88,7 +94,10 @@ internal sealed class Host
     public Host? JoinsThrough { get; set; }
 
     /// <summary>Its start is made for one <c>meshnet join</c>. Otherwise it keeps its id through every failure, and tries for ever.</summary>
-    public bool IsJoining { get; init; }
+    public bool IsJoining { get; set; }
+
+    /// <summary>The outcome of its last <c>meshnet join</c>.</summary>
+    public Task<MembershipEvent>? Joining { get; private set; }
 
     /// <summary>What it tells of itself.</summary>
     public NodeRecord Record => new(Name, Address.Address, 1500, "1");
@@ -301,7 +310,7 @@ internal sealed class Host
             seeds.Child,
             new MeshNodeAdapters(Disk, Network, Kernel, engine, gateway, gateway, Names, _sandboxes, engine, engine, Routes, new QuietIngress(), new QuietBridges(),
                 new QuietTunnel()));
-        System = _world.Loop.CreateSystem(Name);
+        System = _world.Loop.CreateSystem(Name, Processor);
         IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");
         IActorRef plugin = System.ActorOf(PluginActor.Props(engine, engine, new PluginOptions()), "plugin");
         Plugin.Open(plugin);
@@ -320,7 +329,7 @@ internal sealed class Host
         }
 
         Parts = asked.Result;
-        AdminActor = system.ActorOf(PropsFactory.Create(() => new AdminActor(_world, this, Parts.Membership, random)), "admin");
+        AdminActor = HasAdmin ? system.ActorOf(PropsFactory.Create(() => new AdminActor(_world, this, Parts.Membership, random)), "admin") : null;
         if (HasMoved)
         {
             // Perhaps while it was starting.
@@ -346,7 +355,7 @@ internal sealed class Host
         }
         else
         {
-            parts.Membership.Tell(new JoinCluster(Contact().Address), ActorRefs.NoSender);
+            Joining = _world.Loop.Ask<MembershipEvent>(parts.Membership, new JoinCluster(Contact().Address), TimeSpan.FromMinutes(1));
         }
     }
 

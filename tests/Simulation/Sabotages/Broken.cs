@@ -79,6 +79,8 @@ internal sealed record Broken(
             Faults: menu => menu.Without(Fault.Rollbacks).With(Fault.KeyChanges, Fault.DaemonCrashes, Fault.Partitions)),
         new("one-push-tree", "R23", "every change goes down one tree, always the same, whose interior nodes die",
             Sabotage.OnePushTree, Faults: _ => Menu.Nothing.With(Fault.PushTrees), Nodes: 9, Plot: InteriorDeath.Play),
+        new("ignore-overload", "R23", "a host that is behind works and retries as if it were not, and all react to every event",
+            Sabotage.IgnoreOverload, Faults: _ => Menu.Nothing, Nodes: 24, Plot: Overload.Play),
     ];
 
     /// <summary>The same faults with nothing broken.</summary>
@@ -92,6 +94,7 @@ internal sealed record Broken(
 
     public WorldOptions Apply(WorldOptions options) => options with
     {
+        Membership = options.Membership with { Sabotage = Machine },
         Mesh = options.Mesh with { Sabotage = Machine },
         Docker = options.Docker with { Sabotage = Machine },
     };
