@@ -3,10 +3,7 @@ namespace MeshNet.Protocol.AdminCluster;
 /// <summary>Timing of the admin cluster supervisor. The defaults are those of a small mesh, and <see cref="For"/> gives those of a larger one.</summary>
 public sealed record AdminSupervisorOptions
 {
-    /// <summary>Up to this size the admin cluster is cheap enough to follow membership at once.</summary>
-    public const int SmallMeshHostsMax = 16;
-
-    /// <summary>So many more hosts add one <see cref="GossipInterval"/>.</summary>
+    /// <summary>Beyond a small mesh, so many more hosts add one <see cref="GossipInterval"/>.</summary>
     private const double HostsPerStep = 8;
 
     private const double StepsMax = 59;
@@ -46,7 +43,7 @@ public sealed record AdminSupervisorOptions
     /// </summary>
     public AdminSupervisorOptions For(int hosts)
     {
-        double steps = Math.Clamp((hosts - SmallMeshHostsMax) / HostsPerStep, 0, StepsMax);
+        double steps = Math.Clamp((hosts - SmallMesh.MembersMax) / HostsPerStep, 0, StepsMax);
         TimeSpan idle = IdleInterval * (1 + steps);
         return this with
         {

@@ -1,4 +1,4 @@
-using MeshNet.Protocol.AdminCluster;
+using MeshNet.Protocol;
 using MeshNet.Protocol.Tests.AdminCluster;
 
 namespace MeshNet.Simulation.Checks;
@@ -9,7 +9,7 @@ internal static class Admins
     public static string? FindDivision(World world)
     {
         Host[] hosts = [.. world.Members];
-        if (world.Hosts.Count > AdminSupervisorOptions.SmallMeshHostsMax)
+        if (world.Hosts.Count > SmallMesh.MembersMax)
         {
             return null;
         }
