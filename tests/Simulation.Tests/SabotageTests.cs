@@ -26,7 +26,7 @@ public sealed class SabotageTests
     {
         StringWriter output = new();
         Broken broken = Broken.All.Single(one => one.Name == name);
-        Assert.True(SabotageRun.IsCaught(broken, Nodes, FirstSeed(name), Seeds, jobs: 2, output), output.ToString());
+        Assert.True(SabotageRun.IsCaught(broken, Nodes, FirstSeed(name), Seeds, jobs: 1, output), output.ToString());
     }
 
     /// <summary>One history is enough, and <see cref="ScenarioTests"/> plays it without the sabotage.</summary>
@@ -38,5 +38,11 @@ public sealed class SabotageTests
     }
 
     /// <summary>Starts where a rare one is known to show. If the histories change, the search goes on from there.</summary>
-    private static ulong FirstSeed(string name) => name == "free-vni-at-tombstone" ? 93UL : 1;
+    private static ulong FirstSeed(string name) => name switch
+    {
+        "create-without-reservation" => 8,
+        "leak-pools" => 11,
+        "free-vni-at-tombstone" => 93,
+        _ => 1,
+    };
 }
