@@ -8,6 +8,8 @@ namespace MeshNet.Node.Tests.Dns;
 /// <summary>A name server of a test, by UDP and TCP: Docker's own in a sandbox, or one of the outside.</summary>
 internal sealed class FakeResolver : IDisposable
 {
+    private const int PortTriesMax = 10;
+
     private readonly Socket _datagrams;
     private readonly Socket _listener;
     private readonly Dictionary<string, string> _addresses;
@@ -17,12 +19,25 @@ internal sealed class FakeResolver : IDisposable
     public FakeResolver(NetworkNamespace? sandbox, string address, Dictionary<string, string> addresses, int port = 0)
     {
         _addresses = addresses;
-        _datagrams = Open(sandbox, SocketType.Dgram);
-        _datagrams.Bind(new IPEndPoint(IPAddress.Parse(address), port));
-        EndPoint = (IPEndPoint)_datagrams.LocalEndPoint!;
         _listener = Open(sandbox, SocketType.Stream);
-        // Docker's resolver has two different ports; an outside server has one.
-        _listener.Bind(sandbox is null ? EndPoint : new IPEndPoint(EndPoint.Address, port));
+        for (int tries = 1; ; tries++)
+        {
+            _datagrams = Open(sandbox, SocketType.Dgram);
+            _datagrams.Bind(new IPEndPoint(IPAddress.Parse(address), port));
+            EndPoint = (IPEndPoint)_datagrams.LocalEndPoint!;
+            try
+            {
+                // Docker's resolver has two different ports; an outside server has one.
+                _listener.Bind(sandbox is null ? EndPoint : new IPEndPoint(EndPoint.Address, port));
+                break;
+            }
+            catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressAlreadyInUse && port == 0 && tries < PortTriesMax)
+            {
+                // The port is free for UDP, but another test's connection has it for TCP.
+                _datagrams.Dispose();
+            }
+        }
+
         _listener.Listen();
         _ = ServeDatagramsAsync();
         _ = ServeStreamsAsync();
