@@ -37,6 +37,8 @@ public sealed class BootstrapTests : IAsyncLifetime
         Assert.Contains("founds the mesh", first.Log, StringComparison.Ordinal);
         _ = (await third.MeshNet("network", "create", "kept")).Output;
 
+        // Hosts become voters about a second after they join, and a removal needs a voter that is left.
+        await Eventually.Prints("three voters", () => third.MeshNet("node", "ls"), text => text.Contains("3 voters", StringComparison.Ordinal), Timeout);
         await Wipe(first, second);
         await Start(first, second);
         Assert.Equal(mesh, await OneMesh());
