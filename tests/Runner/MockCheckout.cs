@@ -29,6 +29,8 @@ internal sealed class MockCheckout : IDisposable
               [ -n "$DEPLOY_SPECIMENS" ] || exec printf '  Passed MeshNet.Deploy.Tests.One [1 ms]\nTest Run Successful.\n'
               export SPECIMENS=$DEPLOY_SPECIMENS MESHNET_LAB_ENGINE=none
             fi
+            # The watchdog for hangs is a third process, and changes the runner's output only in a run that is aborted.
+            if [[ ${*: -5:1} = --blame-hang && $SPECIMENS != *@(crash|time-up)* ]]; then set -- "${@:1:$#-5}"; fi
             exec '{{Environment.ProcessPath}}' test '{{Repository.Root}}/tests/Runner.Specimens/bin/Release/net10.0/MeshNet.Runner.Specimens.dll' "${@:3}"
             """);
         Write("bin/id", "#!/bin/sh\necho 0");
