@@ -270,6 +270,8 @@ public sealed class FlowCacheTests : IDisposable
         using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(60));
         using Socket listener = receiver.Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
         using Socket client = _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+        // A veth with GRO queues 256 packets and counts those beyond as dropped. The window keeps fewer in flight.
+        listener.ReceiveBufferSize = 96 * 1024;
         listener.Bind(new IPEndPoint(IPAddress.IPv6Any, 0));
         listener.Listen();
         await client.ConnectAsync(IPAddress.Parse(address), ((IPEndPoint)listener.LocalEndPoint!).Port, timeout.Token);
