@@ -49,7 +49,12 @@ internal sealed class AdminSystemRun
     }
 
     /// <summary>Joins the host's cluster, or founds a new one if the host is this one.</summary>
-    public void Join(NodeId host) => _cluster.Join(AdminAddress.Of(host));
+    public void Join(NodeId host)
+    {
+        // An earlier attempt may have gone out on a link that nobody reads.
+        System.Settings.Setup.Get<LinksSetup>().Value.Links.Reset(host);
+        _cluster.Join(AdminAddress.Of(host));
+    }
 
     public void Down(NodeId host) => _cluster.Down(AdminAddress.Of(host));
 

@@ -12,12 +12,14 @@ internal sealed class ClusterLink : AssociationHandle
     private readonly ClusterLinks _links;
     private readonly Lock _order = new();
     private readonly Queue<IHandleEvent> _waiting = new();
+    private readonly TimeSpan _opened;
     private IHandleEventListener? _reader;
 
     public ClusterLink(ClusterLinks links, MeshTransport owner, NodeId peer, ulong number)
         : base(AdminAddress.Below(links.Self), AdminAddress.Below(peer))
     {
         _links = links;
+        _opened = owner.System.Scheduler.MonotonicClock;
         Owner = owner;
         Peer = peer;
         Number = number;
@@ -31,6 +33,8 @@ internal sealed class ClusterLink : AssociationHandle
     public NodeId Peer { get; }
 
     public ulong Number { get; }
+
+    public TimeSpan Age => Owner.System.Scheduler.MonotonicClock - _opened;
 
     /// <returns>False if the payload is too large.</returns>
     public override bool Write(ByteString payload)

@@ -16,11 +16,33 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
     /// </summary>
     private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>A younger link may still be in its handshake (admin.conf).</summary>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
+
     private readonly Lock _gate = new();
     private readonly SortedDictionary<(NodeId Peer, ulong Number), ClusterLink> _links = [];
     private (MeshTransport Owner, IAssociationEventListener Listener)? _listening;
 
     internal NodeId Self => self;
+
+    /// <summary>
+    /// Closes the established links with a host that does not answer, so that the next message opens a new one. Akka can lose track of a link when a peer restarts,
+    /// and then neither reads nor closes it.
+    /// </summary>
+    public void Reset(NodeId peer)
+    {
+        ClusterLink[] links;
+        lock (_gate)
+        {
+            links = [.. _links.Values.Where(link => link.Peer == peer && link.Age > HandshakeTimeout)];
+        }
+
+        foreach (ClusterLink link in links)
+        {
+            End(link);
+            link.Ended();
+        }
+    }
 
     /// <summary>Starts accepting inbound links for the admin system that owns this transport.</summary>
     internal void Listen(MeshTransport owner, IAssociationEventListener listener)

@@ -20,17 +20,21 @@ public sealed class AdminSystem : IAsyncDisposable
     /// <summary>Timeout of the first lookup of a host's admin system; it doubles on each retry.</summary>
     private static readonly TimeSpan FirstTry = TimeSpan.FromMilliseconds(300);
 
+    /// <summary>After so many lookups without an answer, two seconds in all, the links with the host are reset.</summary>
+    private const int LookupsBeforeReset = 3;
+
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Leaving the Akka cluster and terminating the system may take 8 s.</summary>
     private static readonly TimeSpan SupervisorTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HostApi _api;
+    private readonly ClusterLinks _links;
     private readonly IActorRef _receiver;
     private readonly IActorRef _supervisor;
 
-    private AdminSystem(HostApi api, EventWatchers watchers, IActorRef receiver, IActorRef supervisor) =>
-        (_api, EventWatchers, _receiver, _supervisor) = (api, watchers, receiver, supervisor);
+    private AdminSystem(HostApi api, ClusterLinks links, EventWatchers watchers, IActorRef receiver, IActorRef supervisor) =>
+        (_api, _links, EventWatchers, _receiver, _supervisor) = (api, links, watchers, receiver, supervisor);
 
     public EventWatchers EventWatchers { get; }
 
@@ -46,7 +50,7 @@ public sealed class AdminSystem : IAsyncDisposable
         HostApi api = new(socketPath);
         EventWatchers watchers = new();
         IActorRef receiver = node.ActorOf(PropsFactory.Create(() => new LinksActor(transport, links)));
-        return new(api, watchers, receiver, node.ActorOf(AdminSupervisorActor.Props(self, membership, () => Task.Run(Make))));
+        return new(api, links, watchers, receiver, node.ActorOf(AdminSupervisorActor.Props(self, membership, () => Task.Run(Make))));
 
         ActorSystem Make()
         {
@@ -91,7 +95,7 @@ public sealed class AdminSystem : IAsyncDisposable
     }
 
     /// <summary>Resolves the remote actor first: a request may have side effects, so it is sent only once, and messages to a host that has just restarted are lost.</summary>
-    private static async Task<IActorRef> FindAsync(ActorSystem system, NodeId host, TimeSpan timeout, CancellationToken cancellation)
+    private async Task<IActorRef> FindAsync(ActorSystem system, NodeId host, TimeSpan timeout, CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
         ActorSelection there = system.ActorSelection(new RootActorPath(AdminAddress.Of(host)) / "user" / HostActor.Name);
@@ -108,6 +112,10 @@ public sealed class AdminSystem : IAsyncDisposable
             {
                 // The lookup can fail at once if the actor does not exist yet, so wait before retrying.
                 await next.ConfigureAwait(false);
+                if (attempt >= LookupsBeforeReset)
+                {
+                    _links.Reset(host);
+                }
             }
         }
     }

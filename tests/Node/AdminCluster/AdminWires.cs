@@ -18,6 +18,9 @@ internal sealed class AdminWires(ActorSystem rim)
     /// <summary>Sees every frame that is sent, with its receiver.</summary>
     public Action<NodeId, ClusterFrame>? Tap { get; set; }
 
+    /// <summary>Chooses frames that their receiver never reads.</summary>
+    public Func<ClusterFrame, bool>? IsUnread { get; set; }
+
     public void Join(NodeId host) =>
         Say(new Member(host, host.ToString(), new IPEndPoint(IPAddress.Loopback, 1), default, 0, MemberStatus.Alive));
 
@@ -77,7 +80,7 @@ internal sealed class AdminWires(ActorSystem rim)
 
     private void Deliver(NodeId from, SendTo send)
     {
-        if (Receivers.ContainsKey(from) && Receivers.TryGetValue(send.To, out IActorRef? receiver))
+        if (IsUnread?.Invoke((ClusterFrame)send.Message) != true && Receivers.ContainsKey(from) && Receivers.TryGetValue(send.To, out IActorRef? receiver))
         {
             receiver.Tell(new Received(from, new IPEndPoint(IPAddress.Loopback, 1), MessageCodec.Decode(MessageCodec.Encode(send.Message))));
         }
@@ -85,8 +88,12 @@ internal sealed class AdminWires(ActorSystem rim)
 
     private void Say(Member member)
     {
-        _members[member.Id] = member;
-        rim.EventStream.Publish(ViewOf(member.Id));
+        // Two hosts may move at once, and the older view must not be published last.
+        lock (_members)
+        {
+            _members[member.Id] = member;
+            rim.EventStream.Publish(ViewOf(member.Id));
+        }
     }
 }
 
