@@ -54,8 +54,8 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
     /// <exception cref="IOException">nftables cannot be queried.</exception>
     public (long Strangers, long Containers) CountRefused()
     {
-        TableContents? contents = _table.Read();
-        return (contents?.PacketsOf(UnderlayRules.Strangers) ?? 0, contents?.PacketsOf(UnderlayRules.Containers) ?? 0);
+        string table = _table.Name.Split(' ')[1];
+        return (NftablesQueries.Packets(host.Namespace, table, UnderlayRules.Strangers), NftablesQueries.Packets(host.Namespace, table, UnderlayRules.Containers));
     }
 
     /// <summary>Calls back when part of the table is removed, perhaps by <see cref="Ensure"/> itself. One watch at a time.</summary>

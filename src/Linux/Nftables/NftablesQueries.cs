@@ -1,0 +1,86 @@
+using System.Buffers.Binary;
+using MeshNet.Linux.Namespaces;
+using Tmds.Linux;
+using static MeshNet.Linux.Interop.NftablesConstants;
+
+namespace MeshNet.Linux.Nftables;
+
+/// <summary>Single numbers of nftables that are polled. Each costs one netlink request, where libnftables would start a thread and list a whole table.</summary>
+public static class NftablesQueries
+{
+    /// <summary>A number that changes with every transaction in the namespace, also those of iptables-nft.</summary>
+    /// <exception cref="NetlinkException">nftables cannot be queried.</exception>
+    public static uint Generation(NetworkNamespace inside)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(NFT_GETGEN, 0))
+        {
+            request.Structure(new NetfilterHeader());
+        }
+
+        return Get<uint>(inside, request, "read the generation of nftables", TryReadGeneration);
+    }
+
+    /// <summary>The packets of a named counter in a table of the inet family; 0 if there is none.</summary>
+    /// <exception cref="NetlinkException">nftables cannot be queried.</exception>
+    public static long Packets(NetworkNamespace inside, string table, string counter)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(NFT_GETOBJ, 0))
+        {
+            request.Structure(new NetfilterHeader { Family = NFPROTO_INET });
+            request.Attribute(NFTA_TABLE, table);
+            request.Attribute(NFTA_OBJ_NAME, counter);
+            request.Attribute(NFTA_OBJ_TYPE, BinaryPrimitives.ReverseEndianness(NFT_OBJECT_COUNTER));
+        }
+
+        try
+        {
+            return Get<long>(inside, request, $"read counter {counter} of table {table}", TryReadPackets);
+        }
+        catch (NetlinkException refusal) when (refusal.Errno == LibC.ENOENT)
+        {
+            return 0;
+        }
+    }
+
+    private static T Get<T>(NetworkNamespace inside, NetlinkWriter request, string operation, NetlinkParser<T> parser)
+    {
+        ArgumentNullException.ThrowIfNull(inside);
+        using NetlinkSocket socket = inside.Run(NetlinkSocket.OpenNetfilter);
+        return socket.Get(request, operation, parser);
+    }
+
+    private static bool TryReadGeneration(in NetlinkMessage message, out uint generation)
+    {
+        foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
+        {
+            if (attribute.Type == NFTA_GEN_ID)
+            {
+                generation = attribute.AsUInt32BigEndian();
+                return true;
+            }
+        }
+
+        generation = 0;
+        return false;
+    }
+
+    private static bool TryReadPackets(in NetlinkMessage message, out long packets)
+    {
+        foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
+        {
+            foreach (NetlinkAttribute number in attribute.Type == NFTA_OBJ_DATA ? attribute.Nested : default)
+            {
+                if (number.Type == NFTA_COUNTER_PACKETS)
+                {
+                    packets = BinaryPrimitives.ReverseEndianness(number.As<long>());
+                    return true;
+                }
+            }
+        }
+
+        packets = 0;
+        return false;
+    }
+}
