@@ -30,8 +30,18 @@ public static class DescriptorLimit
     }
 
     /// <summary>The number of open descriptors. Counting needs one, so a failure means that the limit is reached.</summary>
-    public static int CountOpen()
+    public static unsafe int CountOpen()
     {
+        // Since Linux 6.2 the directory's size is that number. Listing it costs a system call for each descriptor.
+        Tmds.Linux.stat directory;
+        fixed (byte* path = "/proc/self/fd\0"u8)
+        {
+            if (Tmds.Linux.LibC.stat(path, &directory) == 0 && (long)directory.st_size > 0)
+            {
+                return (int)(long)directory.st_size;
+            }
+        }
+
         try
         {
             return Directory.EnumerateFileSystemEntries("/proc/self/fd").Count();

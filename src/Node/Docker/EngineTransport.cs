@@ -25,6 +25,12 @@ internal sealed class EngineTransport(string socketPath, EngineLimits limits) : 
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        if (!File.Exists(socketPath))
+        {
+            // A host without Docker retries for ever, and a failed connection costs far more than this check.
+            throw new HttpRequestException($"not reachable at {socketPath}: there is no such socket; {Remedy}");
+        }
+
         string path = request.RequestUri!.AbsolutePath;
         if (request.Method == HttpMethod.Post && path == "/networks/create")
         {
@@ -118,7 +124,6 @@ internal sealed class EngineTransport(string socketPath, EngineLimits limits) : 
             {
                 return $"not reachable at {socketPath}: " + socket.SocketErrorCode switch
                 {
-                    _ when !File.Exists(socketPath) => $"there is no such socket; {Remedy}",
                     SocketError.ConnectionRefused => $"no Docker daemon listens there; {Remedy}",
                     SocketError.AccessDenied => "access is denied; run as root",
                     _ => $"{socket.Message}; {Remedy}",

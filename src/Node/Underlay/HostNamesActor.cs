@@ -23,9 +23,10 @@ internal sealed class HostNamesActor : CoalescingActor
     public static IEnumerable<Problem> Duplicates(MembershipView view) =>
         from member in view.Members.Values
         where member.Status == MemberStatus.Alive && !view.Displaced.Contains(member.Id)
-        group $"{member.Id.ToShortString()} at {member.Address.Address}" by member.Name into hosts
+        group member by member.Name into hosts
         where hosts.Count() > 1
-        select UnderlayProblems.SameHostName.Raise(hosts.Key, hosts.Count().ToString(CultureInfo.InvariantCulture), hosts.Key, string.Join(", ", hosts.Take(ListedMax)));
+        let listed = hosts.Take(ListedMax).Select(member => $"{member.Id.ToShortString()} at {member.Address.Address}")
+        select UnderlayProblems.SameHostName.Raise(hosts.Key, hosts.Count().ToString(CultureInfo.InvariantCulture), hosts.Key, string.Join(", ", listed));
 
     protected override void PreStart()
     {

@@ -45,6 +45,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private volatile IReadOnlyList<Member> _peers = [];
     private volatile UnderlayLink _current;
     private LastUnderlay? _remembered;
+    private bool _isUsed = true;
     private ImmutableArray<IPAddress> _secondariesSeen;
 
     /// <param name="record">This host's record at startup.</param>
@@ -136,7 +137,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         {
             while (true)
             {
-                await Task.Delay(MeasureInterval, _stop.Token).ConfigureAwait(false);
+                await Task.Delay(_isUsed ? MeasureInterval : Interval, _stop.Token).ConfigureAwait(false);
                 await MeasureNextAsync().ConfigureAwait(false);
             }
         }
@@ -191,7 +192,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
             ];
             OverlayCount overlays = await _parts.Actors.Driver
                 .AskAsync<OverlayCount>("the driver", new CountOverlays(), MeasureInterval, _stop.Token).ConfigureAwait(false);
-            return overlays.Count > 0;
+            return _isUsed = overlays.Count > 0;
         }
         catch (ControlException)
         {
