@@ -14,12 +14,8 @@ namespace MeshNet.Actors.Gossip;
 /// </summary>
 public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 {
-    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
-
     /// <summary>How long writes that need no durability may wait to share a commit.</summary>
     private static readonly TimeSpan LazyInterval = TimeSpan.FromMilliseconds(500);
-
-    private static readonly TimeSpan ViewHoldMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Bounds the memory used by lazy writes while the store is unwritable. Replicated rows can be fetched again.</summary>
     private const int LazyRowsMax = 200_000;
@@ -33,15 +29,16 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private readonly GossipSetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<long, IActorRef> _askers = [];
+    private readonly GossipPace _pace = new();
     private MeshStateMachine _machine = null!;
     private MeshView? _published;
     private MembershipView? _members;
-    private TimeSpan _publishedAt;
     private TimeSpan _nextDismissal;
     private TimeSpan _nextLazyCommit;
     private long _lastRequest;
     private int _uncommitted;
     private bool _peersWait;
+    private bool _ticksFast;
 
     public GossipActor(GossipSetup setup)
     {
@@ -61,7 +58,6 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<MembershipEvent.RemovedByOthers>(Self);
         Context.System.EventStream.Subscribe<RememberPeers>(Self);
-        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TickInterval);
         Begin();
     }
 
@@ -119,9 +115,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
         _machine.Describe(_setup.Described.Record, Now, _setup.Joins);
         _nextDismissal = Now + DismissInterval;
+        _pace.NoteWork(Now);
         // Request the members, so that a restarted actor has peers before the next change.
         _setup.Membership.Tell(new GetMembershipView());
         _setup.Membership.Tell(new RecallPeers());
+        Pace();
         Flush();
     }
 
@@ -138,12 +136,18 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void OnReceived(Received received)
     {
         TimeSpan waited = _setup.Settings.Sabotage == Sabotage.IgnoreOverload ? TimeSpan.Zero : received.Waited(Now);
-        Process(() => _machine.Receive(received.From, received.Message, Now, waited), mayHoldView: true);
+        Process(() => _machine.Receive(received.From, received.Message, Now, waited));
     }
 
     private void OnTick()
     {
-        Process(() => _machine.Tick(Now), mayHoldView: true);
+        Process(() => _machine.Tick(Now));
+        if (!_pace.IsBusy(Now))
+        {
+            _ticksFast = false;
+            Timers.StartSingleTimer(nameof(Tick), new Tick(), GossipPace.IdleTickInterval(_setup.Settings));
+        }
+
         DismissFailedJoiners();
         if (_setup.Health.TryAgain(_setup.Store, Now))
         {
@@ -188,6 +192,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
                 .Select(member => member.Id),
         ];
         _members = view;
+        _pace.NotePeers(Now, peers);
         _machine.SetIdentity(view.Identity, view.Quarantine, Now);
         ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
         Process(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
@@ -204,12 +209,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     }
 
     /// <summary>Group commit: queues a Commit message so that inputs already in the mailbox share one fsync.</summary>
-    private void Process(Action input, bool mayHoldView = false)
+    private void Process(Action input)
     {
         input();
+        Pace();
         if (!_machine.Outbox.MustWrite && !_peersWait)
         {
-            Flush(mayHoldView);
+            Flush();
         }
         else if (++_uncommitted == 1)
         {
@@ -221,8 +227,22 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
-    /// <param name="mayHoldView">A dozen actors read each view, so a host that is behind lets other hosts' changes share one. A later tick publishes it.</param>
-    private void Flush(bool mayHoldView = false)
+    /// <summary>Starts the fast ticks when there is work.</summary>
+    private void Pace()
+    {
+        if (_machine.IsBusy || _askers.Count > _machine.Outbox.Effects.Count(effect => effect is Effect.Reply))
+        {
+            _pace.NoteWork(Now);
+        }
+
+        if (!_ticksFast && _pace.IsBusy(Now))
+        {
+            _ticksFast = true;
+            Timers.StartPeriodicTimer(nameof(Tick), new Tick(), GossipPace.TickInterval);
+        }
+    }
+
+    private void Flush()
     {
         _uncommitted = 0;
         if (!TryCommit())
@@ -235,11 +255,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             Execute(effect);
         }
 
+        // Whoever gets a reply may rely on the view that goes with it. Any other view can wait for a later tick.
+        bool holdsView = _pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply);
         _machine.Outbox.Effects.Clear();
-        bool holdsView = mayHoldView && Now - _publishedAt < (_machine.Behind < ViewHoldMax ? _machine.Behind : ViewHoldMax);
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {
-            _publishedAt = Now;
+            _pace.NoteView(Now);
             LogNetworks(_published, view);
             _published = view;
             Context.System.EventStream.Publish(view);

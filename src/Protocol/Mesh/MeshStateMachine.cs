@@ -95,6 +95,10 @@ public sealed class MeshStateMachine
     /// <inheritdoc cref="Lag"/>
     public TimeSpan Behind => _context.Lag.Value;
 
+    /// <summary>The outbox holds more than replies and anti-entropy's routine question, or the node is joining or behind.</summary>
+    public bool IsBusy =>
+        IsJoining || _context.Lag.IsBehind || Outbox.Writes.Count > 0 || !Outbox.Effects.TrueForAll(effect => effect is Effect.Reply or Effect.Send { Message: RootHash });
+
     public ReplicaSet Replicas => _context.Replicas;
 
     /// <summary>True when an epoch has removed this node: <see cref="Quarantine"/> says so too.</summary>
