@@ -34,6 +34,14 @@ internal sealed class Samples(IEnumerable<string> lines)
         : Spread.Of(ByRound(row, column).Join(ByRound(other, column), own => own.Key, its => its.Key, (own, its) =>
             relation == Relation.Ratio ? Median(own) / Median(its) : Median(own) - Median(its)));
 
+    /// <summary>What a row adds to a baseline, divided by what another adds, round by round. A round in which the other adds nothing has no ratio.</summary>
+    public Spread? RatioAbove(string baseline, string row, string column, string other) => Spread.Of(
+        from least in ByRound(baseline, column)
+        join own in ByRound(row, column) on least.Key equals own.Key
+        join its in ByRound(other, column) on least.Key equals its.Key
+        where Median(its) > Median(least)
+        select (Median(own) - Median(least)) / (Median(its) - Median(least)));
+
     private static double Median(IEnumerable<double> round) => Spread.Of(round)!.Median;
 
     private IEnumerable<IGrouping<string, double>> ByRound(string row, string column) => _lines

@@ -13,6 +13,7 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
     private const string Bridge = "Docker's bridge";
     private const string Swarm = "Swarm's overlay";
     private const string Store = "Docker's overlay with etcd";
+    private const string Noop = "a driver that does nothing";
     private const string MeshNet = "**MeshNet**";
 
     public static Table Packets { get; } = new(
@@ -27,6 +28,10 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
             new("meshnet", MeshNet),
             new("direct", $"{MeshNet}, `-o mode=direct`"),
             new("encrypted", $"{MeshNet}, `-o encrypted=true`"),
+            new("wireguard", "bare WireGuard"),
+            new("nebula", "Nebula"),
+            new("vip", $"{MeshNet}, virtual IP"),
+            new("policy", $"{MeshNet}, policy"),
         ],
         [
             new("flow", "TCP, 1 flow", "Gbit/s"),
@@ -35,6 +40,7 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
             new("typical", "answer, median", "µs"),
             new("slow", "answer, 99th of 100", "µs"),
             new("cpu", "processor time", "ms/Gbit"),
+            new("connections", "new TCP connections", "thousand/s"),
         ]);
 
     public static Table Containers { get; } = new(
@@ -44,7 +50,9 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
             new("bridge", Bridge),
             new("swarm", Swarm),
             new("etcd", Store),
+            new("noop", Noop),
             new("meshnet", MeshNet),
+            new("noopgateway", $"{Noop}, no `docker_gwbridge`"),
             new("gateway", $"{MeshNet}, `gateway = meshnet`"),
         ],
         [

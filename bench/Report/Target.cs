@@ -2,22 +2,30 @@ namespace MeshNet.Report;
 
 /// <summary>What a row is to reach, beside another row of the same run.</summary>
 /// <param name="Bound">The least or the most.</param>
-internal sealed record Target(bool IsLeast, double Bound, string Row, string Column, Relation Relation = Relation.AsItIs, string Other = "")
+/// <param name="Above">If given, the ratio is of what the two rows add to this one.</param>
+internal sealed record Target(bool IsLeast, double Bound, string Row, string Column, Relation Relation = Relation.AsItIs, string Other = "", string? Above = null)
 {
     /// <summary>A run that misses by less may have been unlucky.</summary>
     private const double Tolerance = 0.05;
 
     public static ImmutableArray<Target> All { get; } =
     [
-        new(true, 0.80, "meshnet", "flow", Relation.Ratio, "underlay"),
-        new(true, 1.12, "meshnet", "flow", Relation.Ratio, "swarm"),
+        new(true, 0.86, "meshnet", "flow", Relation.Ratio, "underlay"),
+        new(true, 1.25, "meshnet", "flow", Relation.Ratio, "swarm"),
         new(true, 0.93, "direct", "flow", Relation.Ratio, "underlay"),
+        new(true, 0.90, "encrypted", "flow", Relation.Ratio, "wireguard"),
+        new(true, 0.85, "meshnet", "small", Relation.Ratio, "underlay"),
+        new(true, 1.2, "meshnet", "connections", Relation.Ratio, "swarm"),
+        // Swarm has no policy, and its virtual IPs need a kernel with IPVS. Its plain figure is the harder one to beat.
+        new(true, 1.2, "vip", "connections", Relation.Ratio, "swarm"),
+        new(true, 1.2, "policy", "connections", Relation.Ratio, "swarm"),
+        new(false, 1, "bridged", "typical", Relation.Ratio, "swarm"),
         new(false, 1.08, "meshnet", "typical", Relation.Ratio, "underlay"),
         new(false, 1.04, "direct", "typical", Relation.Ratio, "underlay"),
         new(false, 1.25, "meshnet", "cpu", Relation.Ratio, "underlay"),
         new(false, 1.08, "direct", "cpu", Relation.Ratio, "underlay"),
-        new(false, 165, "meshnet", "run1", Relation.Difference, "none"),
-        new(false, 110, "gateway", "run1", Relation.Difference, "none"),
+        new(false, 1.05, "meshnet", "run1", Relation.Ratio, "noop", Above: "none"),
+        new(false, 1.10, "gateway", "run1", Relation.Ratio, "noopgateway", Above: "none"),
         new(false, 1, "gateway", "run32", Relation.Ratio, "bridge"),
         new(true, 12, "meshnet", "names"),
         new(false, 1, "meshnet", "name", Relation.Ratio, "bridge"),
@@ -26,22 +34,18 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 2, "meshnet100", "traffic", Relation.Ratio, "serf100"),
     ];
 
-    /// <summary>For example: MeshNet: TCP, 1 flow: at least 1.12 × Swarm's overlay.</summary>
+    /// <summary>For example: MeshNet: TCP, 1 flow: at least 1.25 × Swarm's overlay.</summary>
     public override string ToString()
     {
         Table table = Table.With(Column);
         Column column = table.ColumnOf(Column);
-        string bound = $"{table.TitleOf(Row)}: {column.Title}: at {(IsLeast ? "least" : "most")} {Figure.Of(Bound)}";
-        return Relation switch
-        {
-            Relation.Ratio => $"{bound} × {table.TitleOf(Other)}",
-            Relation.Difference => $"{bound} {column.Unit} above {table.TitleOf(Other)}",
-            _ => $"{bound} {column.Unit}".TrimEnd(),
-        };
+        string what = Above is null ? column.Title : $"time added to {column.Title}";
+        string bound = $"{table.TitleOf(Row)}: {what}: at {(IsLeast ? "least" : "most")} {Figure.Of(Bound)}";
+        return Relation == Relation.Ratio ? $"{bound} × {table.TitleOf(Other)}" : $"{bound} {column.Unit}".TrimEnd();
     }
 
-    /// <returns>Null if one of the two rows was not measured.</returns>
-    public Spread? Reached(Samples samples) => samples.Of(Row, Column, Relation, Other);
+    /// <returns>Null if one of the rows was not measured.</returns>
+    public Spread? Reached(Samples samples) => Above is null ? samples.Of(Row, Column, Relation, Other) : samples.RatioAbove(Above, Row, Column, Other);
 
     /// <summary>In Markdown.</summary>
     public string Verdict(double value) => IsMissedBy(value) ? "**missed**" : (IsLeast ? value >= Bound : value <= Bound) ? "reached" : "within 5 %";

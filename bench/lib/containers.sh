@@ -1,18 +1,33 @@
 # What a network costs those who start containers: docker run, the names, and how soon the other host knows.
 
-# The own gateway is a setting of the hosts, so its row cannot take turns with MeshNet's other one.
+# The own gateway is a setting of the hosts, so its rows cannot take turns with the others. The driver that does nothing has no names and only one link.
 measure_containers() {
-  local rows targets='none|bridge|meshnet|gateway'
-  mapfile -t rows < <(due "${container_rows[@]}" | grep -vx gateway)
+  local rows targets='none|bridge|noop|meshnet'
+  mapfile -t rows < <(due "${container_rows[@]}" | grep -v gateway)
+  measure_runs "${rows[@]}"
+  mapfile -t rows < <(printf '%s\n' "${rows[@]}" | grep -vx noop)
   measure_in_turns "${rows[@]}"
-  if [[ " ${container_rows[*]} " = *' gateway '* ]]; then with_own_gateway measure_in_turns gateway; fi
+  mapfile -t rows < <(printf '%s\n' "${container_rows[@]}" | grep gateway)
+  if [ ${#rows[@]} != 0 ]; then with_own_gateway measure_own_gateway "${rows[@]}"; fi
+}
+
+measure_own_gateway() {
+  measure_runs none "$@"
+  if [[ " $* " = *' gateway '* ]]; then measure_in_turns gateway; fi
+}
+
+# measure_runs ROWS...: a ratio of two differences needs many samples, so its rows get more. In a fixed order one row would always wait for the cleanup of
+# the same other.
+measure_runs() {
+  local row turn rows=("$@")
+  for turn in {1..11}; do
+    for row in $(shuf -e "${rows[@]}"); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
+    if [ "$turn" = 5 ]; then mapfile -t rows < <(targets='none|noop|meshnet|noopgateway|gateway' judged "$@"); fi
+  done
 }
 
 measure_in_turns() {
   local row
-  for _ in 1 2 3 4 5; do
-    for row in none $(printf '%s\n' "$@" | grep -vx none); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
-  done
   # In a fixed order one row would always meet the same timer of a daemon.
   # shellcheck disable=SC2046 # one word a row
   for row in $(shuf -e "$@" $(targets='bridge|meshnet' judged "$@" "$@")); do if [ "$row" != none ]; then measure_name "$row"; fi; done

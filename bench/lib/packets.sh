@@ -1,7 +1,8 @@
-# What packets between two hosts cost: iperf3 and sockperf from the near host's place of a row to the far one's.
+# What packets between two hosts cost: iperf3, sockperf and ab from the near host's place of a row to the far one's.
 
 # The hosts' own programs listen beside the ports that the bridge publishes.
-port_of() { if [ "$1" = underlay ]; then echo 5200; else echo 5201; fi; }
+port_of() { case $1 in underlay) echo 5200 ;; wireguard) echo 5202 ;; nebula) echo 5203 ;; *) echo 5201 ;; esac; }
+web_port_of() { echo $(($(port_of "$1") + 200)); }
 
 # Each end has a processor of its own, as on real hosts. Left to the scheduler they share one now and then, and a row has two speeds.
 at_near() { choose_hosts "$1" && in_place "$1" "$near" taskset --cpu-list 0 "${@:2}"; }
@@ -14,19 +15,66 @@ start_servers() {
   at_far "$1" sockperf server --port $((port + 100)) >/dev/null 2>&1 </dev/null &
 }
 
+start_web_server() {
+  local port
+  port=$(web_port_of "$1")
+  at_far "$1" nginx -c "$(nginx_settings "$1" "listen $port; return 204;")" >/dev/null 2>&1 </dev/null &
+  choose_hosts "$1"
+  wait_until 20 at_near "$1" curl -sf -m 1 "http://${address[$1]}:$port/" || say "the web server of $1 does not answer"
+}
+
 # flow ROW OPTIONS...: iperf3's report.
 flow() { at_near "$1" iperf3 --client "${address[$1]}" --port "$(port_of "$1")" --time "$seconds" --json "${@:2}"; }
 
 # Column by column, so that what is compared is seconds apart. Rows that are judged get more samples.
 measure_packets() {
-  local row rows targets='underlay|swarm|meshnet|direct'
+  local row rows targets='underlay|swarm|meshnet|direct|encrypted|wireguard'
   mapfile -t rows < <(due "${packet_rows[@]}")
   for row in "${rows[@]}" $(judged "${rows[@]}" "${rows[@]}"); do measure_flow "$row"; done
-  measure_answers "${rows[@]}"
+  mapfile -t rows < <(targets='underlay|swarm|bridged|meshnet|direct' due "${packet_rows[@]}")
+  tunnels_alone measure_answers "${rows[@]}"
+  mapfile -t rows < <(targets='underlay|meshnet' due "${packet_rows[@]}")
+  tunnels_alone measure_small "${rows[@]}"
   if ((round > whole_rounds)); then return; fi
   for row in "${packet_rows[@]}"; do sample "$row" flows "$(flow "$row" --parallel 8 | jq '.end.sum_received.bits_per_second * 1e-9')"; done
-  for row in "${packet_rows[@]}"; do
-    sample "$row" small "$(flow "$row" --udp --bitrate 0 --length 64 | jq '.end.sum | (.packets - .lost_packets) / .seconds / 1000')"
+}
+
+# tunnels_alone MEASURE ROWS...: a tunnel cannot take turns. It would work off its queues in those of others, and has too few answers in one of its own.
+tunnels_alone() {
+  local row targets='encrypted|wireguard|nebula'
+  # shellcheck disable=SC2046 # one word a row
+  "$1" $(printf '%s\n' "${@:2}" | grep -vxE "$targets")
+  for row in $(judged "${@:2}"); do "$1" "$row"; done
+}
+
+# start_client ROW COMMAND...: adds a process to the caller's $clients. Its output goes to $lab/client-ROW.
+start_client() {
+  choose_hosts "$1"
+  nsenter --net="$(host_root "$near")/proc/${process[$1$near]}/ns/net" taskset --cpu-list 0 "${@:2}" >"$lab/client-$1" &
+  clients+=($!)
+}
+
+# measure_small ROWS...: they take turns, so each has its share of the time.
+measure_small() {
+  local row clients=()
+  for row; do
+    start_client "$row" iperf3 --client "${address[$row]}" --port "$(port_of "$row")" --time $(($# * seconds)) --json --udp --bitrate 0 --length 64
+  done
+  take_turns 0.02 "${clients[@]}"
+  for row; do sample "$row" small "$(jq ".end.sum | (.packets - .lost_packets) / .seconds * $# / 1000" "$lab/client-$row")"; done
+}
+
+# Each connection has one request and an empty answer, and eight are open at a time. The rows take turns. One with a failed request has no figure.
+measure_connections() {
+  local row rows clients=() targets='underlay|swarm|meshnet|vip|policy'
+  mapfile -t rows < <(due "${packet_rows[@]}" "${connection_rows[@]}")
+  for row in "${rows[@]}"; do
+    # Without -n after it, -t ends at 50,000 requests.
+    start_client "$row" ab -q -c 8 -t $((${#rows[@]} * seconds)) -n 2000000 "http://${address[$row]}:$(web_port_of "$row")/"
+  done
+  take_turns 0.02 "${clients[@]}"
+  for row in "${rows[@]}"; do
+    sample "$row" connections "$(awk -v rows=${#rows[@]} '/^Failed requests/ && $3 > 0 { exit } /^Requests per second/ { print $4 * rows / 1000 }' "$lab/client-$row")"
   done
 }
 
@@ -35,23 +83,21 @@ measure_packets() {
 measure_answers() {
   local row clients=()
   for row; do
-    choose_hosts "$row"
-    nsenter --net="$(host_root "$near")/proc/${process[$row$near]}/ns/net" taskset --cpu-list 0 \
-      sockperf ping-pong --ip "${address[$row]}" --port $(($(port_of "$row") + 100)) --time $((($# + 1) * seconds / 2 + 1)) --full-rtt >"$lab/answers-$row" &
-    clients+=($!)
+    start_client "$row" sockperf ping-pong --ip "${address[$row]}" --port $(($(port_of "$row") + 100)) --time $((($# + 1) * seconds / 2 + 1)) --full-rtt
   done
   # sockperf measures its clock first, and then sleeps for two seconds.
   sleep 1
-  take_turns "${clients[@]}"
+  take_turns 0.05 "${clients[@]}"
   for row; do
-    sample "$row" typical "$(percentile 50 <"$lab/answers-$row")"
-    sample "$row" slow "$(percentile 99 <"$lab/answers-$row")"
+    sample "$row" typical "$(percentile 50 <"$lab/client-$row")"
+    sample "$row" slow "$(percentile 99 <"$lab/client-$row")"
   done
 }
 
-# take_turns PROCESSES...: lets one at a time run, for 50 ms, until all have ended.
+# take_turns SECONDS PROCESSES...: lets one at a time run, for so long, until all have ended.
 take_turns() {
-  local one empty running=yes
+  local turn=$1 one empty running=yes
+  shift
   # A pipe that stays empty: to wait at it starts no process, as sleep does.
   exec {empty}<> <(:)
   kill -STOP "$@" || true
@@ -59,7 +105,7 @@ take_turns() {
     running=''
     for one; do
       kill -CONT "$one" || continue
-      read -rt 0.05 -u "$empty" || true
+      read -rt "$turn" -u "$empty" || true
       if kill -STOP "$one"; then running=yes; fi
     done
   done

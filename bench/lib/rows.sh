@@ -1,5 +1,6 @@
 # What is compared. A row is a way of packets between two hosts, a way to give containers a network, or both. Its network is bench-ROW, and it
-# has a container on each of its hosts, ROW1, ROW2 and so on, in whose namespaces everything is measured.
+# has a container on each of its hosts, ROW1, ROW2 and so on, in whose namespaces everything is measured. The tunnels and the driver that does nothing
+# have no such containers.
 
 describe_rows() {
   cat <<'TXT'
@@ -11,20 +12,27 @@ describe_rows() {
                   meshnet     MeshNet as it is
                   direct      MeshNet with -o mode=direct
                   encrypted   MeshNet with -o encrypted=true
+                  wireguard   the same WireGuard between the hosts themselves
+                  nebula      Nebula between the hosts themselves
+                  vip         new connections on MeshNet, to a virtual IP
+                  policy      new connections on MeshNet with -o icc=false and meshnet.allow
                   gateway     MeshNet with egress.gateway = meshnet
+                  noop        docker run with a driver that does nothing, and docker_gwbridge
+                  noopgateway the same without docker_gwbridge, as with egress.gateway = meshnet
                 The hosts themselves, and containers without a network, are always there to compare with.
 TXT
 }
 
-# choose_rows LIST: leaves what is to be measured in $packet_rows and $container_rows. What the others are compared with comes first.
+# choose_rows LIST: leaves what is to be measured in $packet_rows, $connection_rows and $container_rows. What the others are compared with comes first.
 choose_rows() {
   local row known
   known=$(describe_rows | sed -n 's/^ \{18\}\([a-z]*\) .*/\1/p')
   [[ $1 =~ ^([a-z]+(,[a-z]+)*)?$ ]] || die "--only '$1': put commas between some of" $known
   for row in ${1//,/ }; do grep -qx "$row" <<<"$known" || die "'$row' is not a row: use some of" $known; done
-  packet_rows=(underlay) container_rows=()
-  for row in bridge routes swarm etcd bridged meshnet direct encrypted; do if is_wanted "$row" "$1"; then packet_rows+=("$row"); fi; done
-  for row in bridge swarm etcd meshnet gateway; do if is_wanted "$row" "$1"; then container_rows+=("$row"); fi; done
+  packet_rows=(underlay) connection_rows=() container_rows=()
+  for row in bridge routes swarm etcd bridged meshnet direct encrypted wireguard nebula; do if is_wanted "$row" "$1"; then packet_rows+=("$row"); fi; done
+  for row in vip policy; do if is_wanted "$row" "$1"; then connection_rows+=("$row"); fi; done
+  for row in bridge swarm etcd noop meshnet noopgateway gateway; do if is_wanted "$row" "$1"; then container_rows+=("$row"); fi; done
   if [ ${#container_rows[@]} != 0 ]; then container_rows=(none "${container_rows[@]}"); fi
 }
 
@@ -53,12 +61,14 @@ declare -A creation=(
 for row in bridged gateway; do creation[$row]=${creation[meshnet]}; done
 creation[direct]="${creation[meshnet]} -o mode=direct"
 creation[encrypted]="${creation[meshnet]} -o encrypted=true"
+creation[vip]="${creation[meshnet]} --subnet 192.168.223.0/24 --aux-address vip2=192.168.223.200"
+creation[policy]="${creation[meshnet]} -o icc=false"
 
 make_rows() {
   local row from=$EPOCHREALTIME
   # Its hosts leave the mesh before that has networks: an engine that starts with one waits for its driver.
   if is_wanted etcd "$only"; then share_store; fi
-  for row in $(printf '%s\n' "${packet_rows[@]}" "${container_rows[@]}" | sort -u); do make_row "$row"; done
+  for row in $(printf '%s\n' "${packet_rows[@]}" "${connection_rows[@]}" "${container_rows[@]}" | sort -u); do make_row "$row"; done
   report "made the networks" "$from"
 }
 
@@ -70,7 +80,7 @@ make_row() {
     underlay) process[underlay1]=1 process[underlay2]=1 address[underlay]=$(host_address 2) ;;
     bridge)
       for host in 1 2 3; do docker_on $host network create bench-bridge >/dev/null; done
-      populate bridge -p 5201:5201 -p 5201:5201/udp -p 5301:5301/udp
+      populate bridge -p 5201:5201 -p 5201:5201/udp -p 5301:5301/udp -p 5401:5401
       address[bridge]=$(host_address 2)
       ;;
     routes)
@@ -78,18 +88,39 @@ make_row() {
       make_routes
       populate routes
       ;;
+    wireguard) make_tunnel wireguard 192.168.221 ;;
+    nebula) make_tunnel nebula 192.168.222 ;;
+    noop) make_noop_driver noop 192.168.224 5501 false ;;
+    noopgateway) make_noop_driver noopgateway 192.168.225 5502 true ;;
     *)
       if [ "$1" = swarm ]; then make_swarm; fi
       if ! share_network "$1"; then
         if [[ $1 != @(encrypted|etcd) ]]; then has_gaps=yes; fi
         mapfile -t packet_rows < <(printf '%s\n' "${packet_rows[@]}" | grep -vx "$1")
+        mapfile -t connection_rows < <(printf '%s\n' "${connection_rows[@]}" | grep -vx -e "$1" -e '')
         mapfile -t container_rows < <(printf '%s\n' "${container_rows[@]}" | grep -vx -e "$1" -e '')
         return
       fi
-      if [ "$1" = gateway ]; then with_own_gateway populate "$1"; else populate "$1"; fi
-      if [ "$1" = bridged ]; then keep_on_bridge; fi
+      populate_shared "$1"
       ;;
   esac
+}
+
+populate_shared() {
+  case $1 in
+    gateway) with_own_gateway populate gateway ;;
+    bridged) populate bridged; keep_on_bridge ;;
+    vip) populate vip; address[vip]=192.168.223.200 ;;
+    policy) populate policy --label "meshnet.allow=from:policy1 tcp/$(web_port_of policy)" ;;
+    *) populate "$1" ;;
+  esac
+}
+
+# make_tunnel ROW NET
+make_tunnel() {
+  "make_$1" "$2"
+  process[${1}1]=1 process[${1}2]=1 address[$1]=$2.2
+  wait_until 20 enter 1 ping -c 1 -W 1 "$2.2" >/dev/null 2>&1 || die "the tunnel of $1 carries nothing: see $(daemon_log 1 "$1")"
 }
 
 # populate ROW [OPTIONS...]: its containers, with further options of docker run.
@@ -179,10 +210,10 @@ keep_on_bridge() {
     enter $host nsenter --net="$namespace" nft 'table ip bench { chain output { type filter hook output priority 0; }; }'
     restart_meshnet $host
   done
-  wait_until 20 is_bridged || die "packets of bench-bridged do not take the bridge: lab/meshnet --prefix $prefix 1 trace bridged1 bridged2"
+  for host in 1 2; do wait_until 20 is_bridged $host || die "packets of bench-bridged do not take the bridge: $(meshnet_on $host status)"; done
 }
 
-is_bridged() { [ "$(meshnet_on 1 trace bridged1 bridged2 | grep -c 'over the bridge')" = 2 ]; }
+is_bridged() { [[ $(meshnet_on "$1" status) =~ (off|not\ on\ bench-bridged),\ because\ the\ table ]]; }
 
 restart_meshnet() {
   stop_daemon "$1" meshnet TERM

@@ -42,6 +42,17 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void A_start_is_judged_by_the_time_that_it_adds_beside_a_driver_that_does_nothing()
+    {
+        // The whole times are only 1.06 apart. In the second round the driver that does nothing seems to save time.
+        Samples samples = Measured("1 none run1 400", "1 noopgateway run1 500", "1 gateway run1 530", "2 none run1 400", "2 noopgateway run1 390", "2 gateway run1 530");
+
+        Assert.Contains(
+            "| **MeshNet**, `gateway = meshnet`: time added to `docker run`: at most 1.10 × a driver that does nothing, no `docker_gwbridge` | 1.30 | **missed** |",
+            Markdown.Of(samples).Split('\n'));
+    }
+
+    [Fact]
     public void Many_hosts_are_judged_beside_as_many_of_Serf_and_one_failed_join_is_a_miss()
     {
         string[] report = Markdown.Of(Measured("1 serf25 news 100", "1 serf150 news 800", "1 meshnet150 news 160", "1 meshnet150 failed 1", "1 meshnet150 hog 9")).Split('\n');
