@@ -30,7 +30,12 @@ flow() { at_near "$1" iperf3 --client "${address[$1]}" --port "$(port_of "$1")" 
 measure_packets() {
   local row rows targets='underlay|swarm|meshnet|direct|encrypted|wireguard'
   mapfile -t rows < <(due "${packet_rows[@]}")
-  for row in "${rows[@]}" $(judged "${rows[@]}" "${rows[@]}"); do measure_flow "$row"; done
+  tunnels_alone measure_flow "${rows[@]}"
+  # shellcheck disable=SC2046 # one word a row
+  for _ in 1 2; do tunnels_alone measure_flow $(judged "${rows[@]}"); done
+  targets='underlay|meshnet|direct'
+  # In a fixed order one row would always meet what the same other has left behind.
+  for row in $({ due "${packet_rows[@]}" && judged "${rows[@]}" "${rows[@]}"; } | shuf); do measure_processor "$row"; done
   mapfile -t rows < <(targets='underlay|swarm|bridged|meshnet|direct' due "${packet_rows[@]}")
   tunnels_alone measure_answers "${rows[@]}"
   mapfile -t rows < <(targets='underlay|meshnet' due "${packet_rows[@]}")
@@ -54,15 +59,22 @@ start_client() {
   clients+=($!)
 }
 
-# measure_small ROWS...: they take turns, so each has its share of the time.
-measure_small() {
-  local row clients=()
-  for row; do
-    start_client "$row" iperf3 --client "${address[$row]}" --port "$(port_of "$row")" --time $(($# * seconds)) --json --udp --bitrate 0 --length 64
-  done
-  take_turns 0.02 "${clients[@]}"
-  for row; do sample "$row" small "$(jq ".end.sum | (.packets - .lost_packets) / .seconds * $# / 1000" "$lab/client-$row")"; done
+# iperf_in_turns COLUMN TURN FIGURE OPTIONS ROWS...: FIGURE is a rate in iperf3's report, in jq's words. Each row has had only its share of the time.
+iperf_in_turns() {
+  local column=$1 turn=$2 figure=$3 options=$4 row clients=()
+  shift 4
+  # shellcheck disable=SC2086 # the options' words
+  for row; do start_client "$row" iperf3 --client "${address[$row]}" --port "$(port_of "$row")" --time $(($# * seconds)) --json $options; done
+  # iperf3 fails if it is stopped while it waits for the server's first datagram.
+  sleep 0.3
+  take_turns "$turn" "${clients[@]}"
+  for row; do sample "$row" "$column" "$(jq "if .error then error(.error) else ($figure) * $# end" "$lab/client-$row")"; done
 }
+
+# Long turns, so that little of a flow is left in its socket for the next one's.
+measure_flow() { iperf_in_turns flow 0.05 '.end.sum_received.bits_per_second * 1e-9' '' "$@"; }
+
+measure_small() { iperf_in_turns small 0.02 '.end.sum | (.packets - .lost_packets) / .seconds / 1000' '--udp --bitrate 0 --length 64' "$@"; }
 
 # Each connection has one request and an empty answer, and eight are open at a time. The rows take turns. One with a failed request has no figure.
 measure_connections() {
@@ -112,13 +124,12 @@ take_turns() {
   exec {empty}>&-
 } 2>/dev/null
 
-# One flow, and the processor time that the kernel spends for each gigabit. Programs' own time is left out: others may be busy.
-measure_flow() {
+# The processor time that the kernel spends for each gigabit of one flow. Programs' own time is left out: others may be busy.
+measure_processor() {
   local before gigabits
   before=$(kernel_time)
-  gigabits=$(flow "$1" | jq '.end.sum_received.bytes * 8e-9') || { sample "$1" flow '' && return; }
+  gigabits=$(flow "$1" | jq '.end.sum_received.bytes * 8e-9') || { sample "$1" cpu '' && return; }
   sample "$1" cpu "$(quotient $((($(kernel_time) - before) * 10)) "$gigabits")"
-  sample "$1" flow "$(quotient "$gigabits" "$seconds")"
 }
 
 # Hundredths of a second.
