@@ -14,9 +14,6 @@ namespace MeshNet.Actors.Gossip;
 /// </summary>
 public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 {
-    /// <summary>How long writes that need no durability may wait to share a commit.</summary>
-    private static readonly TimeSpan LazyInterval = TimeSpan.FromMilliseconds(500);
-
     /// <summary>Bounds the memory used by lazy writes while the store is unwritable. Replicated rows can be fetched again.</summary>
     private const int LazyRowsMax = 200_000;
 
@@ -29,7 +26,6 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private readonly GossipSetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<long, IActorRef> _askers = [];
-    private readonly GossipPace _pace = new();
     private MeshStateMachine _machine = null!;
     private MeshView? _published;
     private MembershipView? _members;
@@ -49,6 +45,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private GossipPace Pace => _machine.Pace;
 
     protected override void PreStart()
     {
@@ -115,11 +113,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
         _machine.Describe(_setup.Described.Record, Now, _setup.Joins);
         _nextDismissal = Now + DismissInterval;
-        _pace.NoteWork(Now);
+        Pace.NoteWork(Now);
         // Request the members, so that a restarted actor has peers before the next change.
         _setup.Membership.Tell(new GetMembershipView());
         _setup.Membership.Tell(new RecallPeers());
-        Pace();
+        SpeedUp();
         Flush();
     }
 
@@ -142,7 +140,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void OnTick()
     {
         Process(() => _machine.Tick(Now));
-        if (!_pace.IsBusy(Now))
+        if (!Pace.IsBusy(Now))
         {
             _ticksFast = false;
             Timers.StartSingleTimer(nameof(Tick), new Tick(), GossipPace.IdleTickInterval(_setup.Settings));
@@ -155,10 +153,10 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
-    /// <summary>A joiner that was killed or partitioned could not announce its leave.</summary>
+    /// <summary>A joiner that was killed or partitioned could not announce its leave. During churn it is more likely to be slow.</summary>
     private void DismissFailedJoiners()
     {
-        if (Now < _nextDismissal)
+        if (Now < _nextDismissal || Pace.IsChurning(Now))
         {
             return;
         }
@@ -192,7 +190,6 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
                 .Select(member => member.Id),
         ];
         _members = view;
-        _pace.NotePeers(Now, peers);
         _machine.SetIdentity(view.Identity, view.Quarantine, Now);
         ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
         Process(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
@@ -205,14 +202,14 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             _machine.Outbox.WriteLater(row.Bucket, row.Key, row.Value);
         }
 
-        _peersWait |= peers.Rows.Count > 0;
+        _peersWait |= peers.Rows.Count > 0 && !Pace.IsChurning(Now);
     }
 
     /// <summary>Group commit: queues a Commit message so that inputs already in the mailbox share one fsync.</summary>
     private void Process(Action input)
     {
         input();
-        Pace();
+        SpeedUp();
         if (!_machine.Outbox.MustWrite && !_peersWait)
         {
             Flush();
@@ -228,14 +225,14 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     }
 
     /// <summary>Starts the fast ticks when there is work.</summary>
-    private void Pace()
+    private void SpeedUp()
     {
         if (_machine.IsBusy || _askers.Count > _machine.Outbox.Effects.Count(effect => effect is Effect.Reply))
         {
-            _pace.NoteWork(Now);
+            Pace.NoteWork(Now);
         }
 
-        if (!_ticksFast && _pace.IsBusy(Now))
+        if (!_ticksFast && Pace.IsBusy(Now))
         {
             _ticksFast = true;
             Timers.StartPeriodicTimer(nameof(Tick), new Tick(), GossipPace.TickInterval);
@@ -256,11 +253,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
 
         // Whoever gets a reply may rely on the view that goes with it. Any other view can wait for a later tick.
-        bool holdsView = _pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply);
+        bool holdsView = Pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply);
         _machine.Outbox.Effects.Clear();
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {
-            _pace.NoteView(Now);
+            Pace.NoteView(Now);
             LogNetworks(_published, view);
             _published = view;
             Context.System.EventStream.Publish(view);
@@ -285,7 +282,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             return true;
         }
 
-        _nextLazyCommit = Now + LazyInterval;
+        _nextLazyCommit = Now + Pace.LazyInterval(Now);
         _peersWait = false;
         try
         {

@@ -81,6 +81,8 @@ public sealed class MeshStateMachine
 
     public Outbox Outbox { get; } = new();
 
+    public GossipPace Pace { get; } = new();
+
     public NodeId Self => _context.Self;
 
     /// <summary>This node has completed a full sync with a peer.</summary>
@@ -161,6 +163,7 @@ public sealed class MeshStateMachine
     {
         _context.Now = now;
         _dead = dead ?? [];
+        Pace.NotePeers(now, peers);
         _context.Table.Displaced = displaced ?? [];
         NodeId[] fresh = [.. peers.Except(_replicator.Peers)];
         _replicator.Peers = peers;
@@ -274,7 +277,11 @@ public sealed class MeshStateMachine
         _tombstones.Tick();
         _epochs.Tick();
         _keys.Tick();
-        if (Quarantine is null && !_leaving.IsLeaving && !IsJoining && !_context.Lag.IsBehind)
+        if (Pace.IsChurning(now))
+        {
+            _shares.Postpone(_replicator.Peers.Count);
+        }
+        else if (Quarantine is null && !_leaving.IsLeaving && !IsJoining && !_context.Lag.IsBehind)
         {
             _shares.Tick(IsSynced);
         }

@@ -5,7 +5,13 @@ public sealed class SharePrefetcher(MeshContext context)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>A share costs every member several pushes, so hosts that joined together get theirs about this far apart.</summary>
+    private static readonly TimeSpan Spacing = TimeSpan.FromSeconds(2);
+
     private TimeSpan _next;
+
+    /// <summary>Waits for a random turn among so many members. A request for a network still gets its share at once.</summary>
+    public void Postpone(int members) => _next = context.Now + (Spacing * context.Random.Next(members + 1));
 
     public void Tick(bool synced)
     {

@@ -35,6 +35,7 @@ public sealed class GossipPaceTests
 
         _pace.NotePeers(At(10.5), Peers(peers + 1));
         Assert.Equal(holds, _pace.HoldsView(At(10.9), TimeSpan.Zero));
+        Assert.Equal((holds, false), (_pace.IsChurning(At(13.4)), _pace.IsChurning(At(13.5))));
         Assert.False(_pace.HoldsView(At(11), TimeSpan.Zero));
     }
 
