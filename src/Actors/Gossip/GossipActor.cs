@@ -242,6 +242,9 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void Flush()
     {
         _uncommitted = 0;
+
+        // This host's own changes, and the view that goes with a reply, are published at once. Any other view can wait for a later tick.
+        bool holdsView = Pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.MustWrite && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply);
         if (!TryCommit())
         {
             return;
@@ -252,8 +255,6 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             Execute(effect);
         }
 
-        // Whoever gets a reply may rely on the view that goes with it. Any other view can wait for a later tick.
-        bool holdsView = Pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply);
         _machine.Outbox.Effects.Clear();
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Mesh;
-
 namespace MeshNet.Protocol.Tests.Mesh;
 
 public sealed class GossipPaceTests
