@@ -28,7 +28,13 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
     public async Task Traefik_and_prometheus_see_all_hosts_and_a_rolling_restart_loses_no_request()
     {
         await CreateNetworkEverywhere("demo");
-        await Task.WhenAll([StartTraefik(), StartPrometheus(), .. Hosts.Select(host => Start(host, ["--network", "demo", .. s_checked]))]);
+        await Task.WhenAll([StartPrometheus(), .. Hosts.Select(host => Start(host, ["--network", "demo", .. s_checked]))]);
+
+        // Traefik lists the containers before it subscribes to events, so it misses a change in between until the next one.
+        await Eventually.Becomes(
+            "three containers are healthy", () => Api(Node1, "ps", "-q", "--filter", "name=shop", "--filter", "health=healthy"), listed => listed.Ok && listed.Lines.Length == 3,
+            TimeSpan.FromSeconds(40));
+        await StartTraefik();
         await Serves(1, 2, 3);
         Assert.DoesNotContain("secret", (await Api(Node1, "inspect", "shop2")).Output, StringComparison.Ordinal);
         (await Api(Node1, "kill", "shop2")).Complains("read-only Docker API");

@@ -96,11 +96,14 @@ public sealed class UpgradeTests : IAsyncLifetime
     private static async Task<string[]> Listings(LabHost host) =>
         [(await host.MeshNet("network", "ls", "--json")).Output, (await host.MeshNet("endpoint", "ls", "--json")).Output];
 
-    /// <summary>A network that either host creates works on both, and neither gives out an address that the other holds.</summary>
+    /// <summary>Each host answers the other, a network that either creates works on both, and neither gives out an address that the other holds.</summary>
     private async Task WorkTogether(LabHost one, LabHost other)
     {
         foreach ((LabHost creator, LabHost peer) in new[] { (one, other), (other, one) })
         {
+            await Eventually.Prints(
+                $"{peer.Name} answers {creator.Name}", () => creator.MeshNet("status", "--all"), status => status.Contains($"{peer.Name}: ready", StringComparison.Ordinal),
+                TimeSpan.FromSeconds(30));
             string network = $"mixed{++_rounds}";
             _ = (await creator.CreateNetwork(network, "--subnet", $"10.90.{_rounds}.0/24")).Output;
             await Eventually.Becomes($"{network} is on {peer.Name}", peer.Networks, networks => networks.Contains(network));
