@@ -16,7 +16,10 @@ internal static class UnderlayRules
     public const string OwnIPv4 = "own4";
     public const string OwnIPv6 = "own6";
 
-    public static string Table(ushort port) => string.Create(CultureInfo.InvariantCulture, $"inet {TablePrefix}{port}");
+    public static string Table(ushort port) => $"inet {TableName(port)}";
+
+    /// <summary>Without the family.</summary>
+    public static string TableName(ushort port) => string.Create(CultureInfo.InvariantCulture, $"{TablePrefix}{port}");
 
     public static string Body(ushort port) => string.Create(CultureInfo.InvariantCulture, $$"""
         set {{MembersIPv4}} {

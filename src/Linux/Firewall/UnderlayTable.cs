@@ -54,7 +54,7 @@ public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile
     /// <exception cref="IOException">nftables cannot be queried.</exception>
     public (long Strangers, long Containers) CountRefused()
     {
-        string table = _table.Name.Split(' ')[1];
+        string table = UnderlayRules.TableName(port);
         return (NftablesQueries.Packets(host.Namespace, table, UnderlayRules.Strangers), NftablesQueries.Packets(host.Namespace, table, UnderlayRules.Containers));
     }
 

@@ -45,7 +45,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private volatile IReadOnlyList<Member> _peers = [];
     private volatile UnderlayLink _current;
     private LastUnderlay? _remembered;
-    private bool _isUsed = true;
+    private bool _hasOverlays = true;
     private ImmutableArray<IPAddress> _secondariesSeen;
 
     /// <param name="record">This host's record at startup.</param>
@@ -137,7 +137,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         {
             while (true)
             {
-                await Task.Delay(_isUsed ? MeasureInterval : Interval, _stop.Token).ConfigureAwait(false);
+                await Task.Delay(_hasOverlays ? MeasureInterval : Interval, _stop.Token).ConfigureAwait(false);
                 await MeasureNextAsync().ConfigureAwait(false);
             }
         }
@@ -192,7 +192,8 @@ public sealed class UnderlayWatch : IAsyncDisposable
             ];
             OverlayCount overlays = await _parts.Actors.Driver
                 .AskAsync<OverlayCount>("the driver", new CountOverlays(), MeasureInterval, _stop.Token).ConfigureAwait(false);
-            return _isUsed = overlays.Count > 0;
+            _hasOverlays = overlays.Count > 0;
+            return _hasOverlays;
         }
         catch (ControlException)
         {
