@@ -29,12 +29,7 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
     {
         await CreateNetworkEverywhere("demo");
         await Task.WhenAll([StartPrometheus(), .. Hosts.Select(host => Start(host, ["--network", "demo", .. s_checked]))]);
-
-        // Traefik lists the containers before it subscribes to events, so it misses a change in between until the next one.
-        await Eventually.Becomes(
-            "three containers are healthy", () => Api(Node1, "ps", "-q", "--filter", "name=shop", "--filter", "health=healthy"), listed => listed.Ok && listed.Lines.Length == 3,
-            TimeSpan.FromSeconds(40));
-        await StartTraefik();
+        await StartTraefik(containers: 3, "health=healthy");
         await Serves(1, 2, 3);
         Assert.DoesNotContain("secret", (await Api(Node1, "inspect", "shop2")).Output, StringComparison.Ordinal);
         (await Api(Node1, "kill", "shop2")).Complains("read-only Docker API");
@@ -63,7 +58,8 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
     public async Task Traefik_follows_a_pause_a_dead_host_and_a_restart_of_its_own_daemon()
     {
         await CreateNetworkEverywhere("demo");
-        await Task.WhenAll(StartTraefik(), Start(Node1, "--network", "demo"));
+        await Start(Node1, "--network", "demo");
+        await StartTraefik(containers: 1, "label=traefik.enable");
         await Serves(1);
         await Start(Node2, "--network", "none", "--label", "meshnet.network=demo");
         Figures.Print($"discovery: Traefik served a container of another host {Figures.Milliseconds(await Serves(1, 2))} after docker run, at most");
@@ -111,11 +107,18 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
     private static async Task Start(LabHost host, params string[] options) => _ = (await host.Docker(
         ["run", "-d", "--name", $"shop{host.Number}", "--hostname", $"shop{host.Number}", .. s_labels, .. options, "lab", "sh", "-c", Serve])).Output;
 
-    private Task StartTraefik() => StartClient(
-        "traefik",
-        TraefikFactAttribute.Program!,
-        "exec /program --entrypoints.web.address=:80 --providers.docker.endpoint=unix:///mesh/docker.sock --providers.docker.exposedbydefault=false "
-            + "--providers.providersthrottleduration=100ms --global.checknewversion=false");
+    /// <summary>Waits for the containers first: Traefik lists them before it subscribes to events, so it misses a change in between until the next one.</summary>
+    private async Task StartTraefik(int containers, string filter)
+    {
+        await Eventually.Becomes(
+            $"{containers} containers have {filter}", () => Api(Node1, "ps", "-q", "--filter", "name=shop", "--filter", filter),
+            listed => listed.Ok && listed.Lines.Length == containers, TimeSpan.FromSeconds(40));
+        await StartClient(
+            "traefik",
+            TraefikFactAttribute.Program!,
+            "exec /program --entrypoints.web.address=:80 --providers.docker.endpoint=unix:///mesh/docker.sock --providers.docker.exposedbydefault=false "
+                + "--providers.providersthrottleduration=100ms --global.checknewversion=false");
+    }
 
     private Task StartPrometheus() =>
         StartClient("prometheus", "/usr/bin/prometheus", $"echo '{Scrape}' >/tmp/conf; exec /program --config.file=/tmp/conf --storage.tsdb.path=/tmp/data");

@@ -51,7 +51,7 @@ public static class NftablesQueries
         return socket.Get(request, operation, parser);
     }
 
-    private static bool TryReadGeneration(in NetlinkMessage message, out uint generation)
+    internal static bool TryReadGeneration(in NetlinkMessage message, out uint generation)
     {
         foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
         {
@@ -66,7 +66,7 @@ public static class NftablesQueries
         return false;
     }
 
-    private static bool TryReadPackets(in NetlinkMessage message, out long packets)
+    internal static bool TryReadPackets(in NetlinkMessage message, out long packets)
     {
         foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
         {

@@ -2,6 +2,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Neighbours;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
 using MeshNet.Testing;
 
@@ -24,6 +25,35 @@ public sealed class NetlinkFuzzTests
         Assert.True(read > 0, "no message was readable");
         Assert.True(refused > 0, "no datagram was refused");
     }
+
+    [Fact]
+    public void Damaged_answers_of_nftables_are_read_or_refused()
+    {
+        int read = 0, refused = 0;
+        foreach (Random random in Fuzz.Rounds())
+        {
+            NetlinkWriter writer = new();
+            using (writer.Message(NftablesConstants.NFT_GETOBJ, 0))
+            {
+                writer.Structure(new NetfilterHeader());
+                writer.Attribute(NftablesConstants.NFTA_GEN_ID, new byte[random.Next(6)]);
+                using (writer.Nested(NftablesConstants.NFTA_OBJ_DATA))
+                {
+                    writer.Attribute(NftablesConstants.NFTA_COUNTER_PACKETS, new byte[random.Next(10)]);
+                }
+            }
+
+            byte[] datagram = writer.Written.ToArray();
+            datagram[random.Next(datagram.Length)] = (byte)random.Next(256);
+            refused += Fuzz.Takes<InvalidDataException>(datagram, bytes => read += HasBothNumbers(bytes) ? 1 : 0) ? 0 : 1;
+        }
+
+        Assert.True(read > 0, "no answer was readable");
+        Assert.True(refused > 0, "no answer was refused");
+    }
+
+    private static bool HasBothNumbers(ReadOnlySpan<byte> datagram) =>
+        new NetlinkReader(datagram).TryRead(out NetlinkMessage message) && NftablesQueries.TryReadPackets(message, out _) && NftablesQueries.TryReadGeneration(message, out _);
 
     /// <summary>Half of the time pure noise; else a sound message, cut and with a few bytes changed.</summary>
     private static int Mutate(Random random, byte[] datagram)
