@@ -28,7 +28,7 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
     /// <summary>Until the replica is synced, encrypted networks may be unknown here.</summary>
     protected override bool IsReady => View is { } view && (view.IsSynced || Desire() is not null);
 
-    protected override TunnelPlan? Desire() => TunnelPlan.Of(View!);
+    protected override TunnelPlan? Desire() => TunnelPlan.Of(View!, ImmutableDictionary<NodeId, NodeId>.Empty);
 
     protected override KernelResult Apply(TunnelPlan desired) => (_error = _kernel.FindError() ?? "").Length > 0
         ? new KernelResult().Failed(KernelObject.Setting, TunnelProblems.Unavailable.Raise("", _error))

@@ -3,8 +3,8 @@ using MeshNet.Actors.Driver;
 namespace MeshNet.Actors.Tunnel;
 
 /// <summary>
-/// The desired state of this host's WireGuard tunnels for encrypted networks: a pure function of the mesh view. Hosts use their underlay addresses inside the tunnels
-/// too, so an overlay's tables are the same with or without encryption.
+/// The desired state of this host's WireGuard device. Between plain pairs, hosts use their underlay addresses inside the tunnel too, so an overlay's tables are the same
+/// with or without encryption. While some pair is tunnelled, every host also has its <see cref="TunnelAddresses"/>.
 /// </summary>
 /// <param name="Vtep">This host's address.</param>
 /// <param name="Mtu">The tunnel MTU.</param>
@@ -14,37 +14,67 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
     /// <summary>Keep unknown peers: until the replica is synced, they may be members.</summary>
     public bool KeepsUnknown { get; init; }
 
-    /// <returns>Null while the mesh has no encrypted network, or this host has no record in it.</returns>
-    public static TunnelPlan? Of(MeshView view)
+    /// <summary>Null while no pair is tunnelled.</summary>
+    public TunnelAddresses? Own { get; init; }
+
+    /// <summary>It forwards between its peers, and gives those packets its own source address.</summary>
+    public bool Relays { get; init; }
+
+    /// <summary>The destinations whose path is narrower than <see cref="Mtu"/>, with their tunnel MTU.</summary>
+    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
+
+    /// <param name="relays">The relay of each peer whose packets take one.</param>
+    /// <returns>Null while the mesh has no encrypted network and no tunnelled pair, or this host has no record in it.</returns>
+    public static TunnelPlan? Of(MeshView view, IReadOnlyDictionary<NodeId, NodeId> relays)
     {
-        if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self) || view.Secret is not { } secret || !view.Networks.Values.Any(network => network.IsEncrypted))
+        HostPaths paths = new(view);
+        bool isTunnelled = paths.NeedsTunnel;
+        if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self) || view.Secret is not { } secret
+            || !(isTunnelled || view.Networks.Values.Any(network => network.IsEncrypted)))
         {
             return null;
         }
 
-        return new(
-            self.Vtep,
-            NetworkPlanner.TunnelMtuOver(view),
-            [
-                .. from host in view.Nodes
-                   where host.Key != view.Self && host.Value.Vtep.AddressFamily == self.Vtep.AddressFamily && !host.Value.Vtep.Equals(self.Vtep)
-                   let tunnel = view.Tunnels.GetValueOrDefault(host.Key)
-                   let key = tunnel?.Key
-                   where key is not null
-                   select new TunnelPeer(key, host.Value.Vtep, tunnel.Port),
-            ],
-            secret)
+        int mtu = NetworkPlanner.TunnelMtuOver(view);
+        NodeId[] peers = [.. view.Nodes.Keys.Where(host => host != view.Self && view.Tunnels.GetValueOrDefault(host)?.Key is not null)];
+        NodeId[] addressed = isTunnelled ? [.. peers.Where(paths.Traverses)] : [];
+        ILookup<NodeId, IPAddress> destinations = addressed.ToLookup(
+            peer => relays.TryGetValue(peer, out NodeId relay) && addressed.Contains(relay) ? relay : peer, peer => paths.AddressesOf(peer).Destination);
+        return new(self.Vtep, mtu, [.. peers.Select(Peer).Where(peer => !peer.Allowed.IsEmpty)], secret)
         {
             KeepsUnknown = !view.IsSynced,
+            Own = isTunnelled ? paths.AddressesOf(view.Self) : null,
+            Relays = isTunnelled && paths.IsOpen(view.Self),
+            Narrow =
+            [
+                .. addressed.Select(peer => (paths.AddressesOf(peer).Destination, Mtu: view.Nodes[peer].UnderlayMtu - OverlayPlan.TunnelOverhead)).Where(path => path.Mtu < mtu),
+            ],
         };
+
+        TunnelPeer Peer(NodeId peer)
+        {
+            TunnelRecord tunnel = view.Tunnels[peer];
+            IPAddress[] own = paths.To(peer, isEncrypted: true) is HostPath.Plain { Vtep: var vtep } && vtep.AddressFamily == self.Vtep.AddressFamily && !vtep.Equals(self.Vtep)
+                ? [vtep]
+                : [];
+            IPAddress[] source = isTunnelled && paths.Traverses(peer) ? [paths.AddressesOf(peer).Source] : [];
+            return new(tunnel.Key!, paths.To(peer) is HostPath.Plain plain ? new(plain.Vtep, tunnel.Port) : null, [.. own, .. source, .. destinations[peer]]);
+        }
     }
 
     public bool Equals(TunnelPlan? other) =>
-        other is not null && Vtep.Equals(other.Vtep) && Mtu == other.Mtu && Secret.Equals(other.Secret) && KeepsUnknown == other.KeepsUnknown
-            && Peers.AsSpan().SequenceEqual(other.Peers.AsSpan());
+        other is not null && Vtep.Equals(other.Vtep) && (Mtu, KeepsUnknown, Own, Relays) == (other.Mtu, other.KeepsUnknown, other.Own, other.Relays)
+            && Secret.Equals(other.Secret) && Peers.SequenceEqual(other.Peers) && Narrow.SequenceEqual(other.Narrow);
 
     public override int GetHashCode() => HashCode.Combine(Vtep, Mtu, Peers.Length);
 }
 
 /// <summary>A WireGuard peer.</summary>
-public sealed record TunnelPeer(WireGuardKey Key, IPAddress Vtep, ushort Port);
+/// <param name="Endpoint">Null for a tunnelled host, whose endpoint the choice of paths dials and WireGuard follows.</param>
+/// <param name="Allowed">The first identifies the host across a change of its key: its underlay address if it has that in the tunnel, else its source address.</param>
+public sealed record TunnelPeer(WireGuardKey Key, IPEndPoint? Endpoint, ImmutableArray<IPAddress> Allowed)
+{
+    public bool Equals(TunnelPeer? other) => other is not null && Key.Equals(other.Key) && Equals(Endpoint, other.Endpoint) && Allowed.SequenceEqual(other.Allowed);
+
+    public override int GetHashCode() => Key.GetHashCode();
+}

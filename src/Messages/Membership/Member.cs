@@ -15,6 +15,12 @@ public sealed record Member(
     /// <summary>The admin cluster that the member belongs to.</summary>
     public AdminPosition Admin { get; init; }
 
+    /// <summary>How gossip reaches it; null for a version without NAT traversal.</summary>
+    public Reach? Reach { get; init; }
+
+    /// <summary>It is behind NAT or a firewall, so its address may be of no use to others, and may be another member's too.</summary>
+    public bool IsOutboundOnly => Reach is { Inbound: not Inbound.Open };
+
     /// <summary>Fields added by a later version; only the member itself writes them.</summary>
     public LaterFields Later { get; init; }
 }

@@ -44,6 +44,7 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         }
 
         claim.UInt64(((ulong)Member.Admin.Start << 32) | Member.Admin.Partition);
+        Member.Reach?.Write(claim);
         Member.Later.Write(claim);
         writer.Bytes(claim.Written);
     }
@@ -60,10 +61,11 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         NodeId accuser = (flags & AccuserFlag) != 0 ? reader.Node() : default;
         MemberStatus status = (MemberStatus)(flags & StatusMask);
 
-        // Earlier versions have no admin system and omit this field.
+        // Earlier versions omit these fields.
         ulong admin = reader.AtEnd ? 0 : reader.UInt64();
+        Reach? reach = reader.AtEnd ? null : Reach.Read(ref reader);
         LaterFields later = LaterFields.Read(ref reader, Member.LaterBytesMax);
-        Member member = new(id, name, address, incarnation, nonce, status) { Admin = new((uint)(admin >> 32), (uint)admin), Later = later };
+        Member member = new(id, name, address, incarnation, nonce, status) { Admin = new((uint)(admin >> 32), (uint)admin), Reach = reach, Later = later };
         return status <= MemberStatus.Left
             ? new(member, accuser, (flags & RememberedFlag) != 0)
             : throw new WireFormatException($"member status {(byte)status} is not known to this version");

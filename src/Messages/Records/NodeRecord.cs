@@ -11,7 +11,7 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     public MacAddress? Mac { get; init; }
 
     /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
-    public ProtocolRevision Revision { get; init; } = ProtocolRevision.SyntheticNonces;
+    public ProtocolRevision Revision { get; init; } = ProtocolRevision.NatTraversal;
 
     public byte[] Encode()
     {
@@ -57,6 +57,9 @@ public enum ProtocolRevision : byte
 
     /// <summary>It supports encrypted networks, and decrypts packets with synthetic nonces.</summary>
     SyntheticNonces = 2,
+
+    /// <summary>It reaches hosts behind NAT, and keeps its <see cref="PathsRecord"/> current.</summary>
+    NatTraversal = 3,
 }
 
 /// <summary>The header record of a log: tombstones up to <paramref name="Floor"/> are collected everywhere (R8).</summary>

@@ -33,6 +33,7 @@ public static class RecordCodec
         RecordKind.Ingress => IngressRecord.Decode(value),
         RecordKind.Bridges => BridgesRecord.Decode(value),
         RecordKind.Tunnel => TunnelRecord.Decode(value),
+        RecordKind.Paths => PathsRecord.Decode(value),
         RecordKind.Epoch => EpochRecord.Decode(value),
         RecordKind.RemovalSeen => RemovalSeen.Decode(value),
         RecordKind.AssertedOff => AssertedOff.Decode(value),

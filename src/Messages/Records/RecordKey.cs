@@ -28,6 +28,8 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
 
     public static readonly RecordKey Tunnel = new(RecordKind.Tunnel, 0, 0);
 
+    public static readonly RecordKey Paths = new(RecordKind.Paths, 0, 0);
+
     public static RecordKey Network(NetworkId network) => new(RecordKind.Network, network.Value, 0);
 
     public static RecordKey NetworkClosing(NetworkId network) => new(RecordKind.NetworkClosing, network.Value, 0);
@@ -139,6 +141,9 @@ public enum RecordKind : byte
 
     /// <summary>How this host takes part in encrypted networks.</summary>
     Tunnel = 13,
+
+    /// <summary>What this host has found out about its paths to the others.</summary>
+    Paths = 14,
 
     /// <summary>The newest epoch that this node helped to decide or had to pass on (R19).</summary>
     Epoch = 16,

@@ -25,3 +25,6 @@ public sealed record DescribeIngress(ImmutableArray<PortRange> Open) : IMeshRequ
 
 /// <summary>How this host takes part in encrypted networks. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeTunnel(TunnelRecord Tunnel) : IMeshRequest;
+
+/// <summary>What this host has found out about its paths. Answer: <see cref="Acknowledged"/>.</summary>
+public sealed record DescribePaths(PathsRecord Paths) : IMeshRequest;

@@ -30,6 +30,9 @@ public sealed record MeshView(
     /// <summary>How each host takes part in encrypted networks.</summary>
     public ImmutableSortedDictionary<NodeId, TunnelRecord> Tunnels { get; init; } = ImmutableSortedDictionary<NodeId, TunnelRecord>.Empty;
 
+    /// <summary>What each host has found out about its paths. <see cref="HostPaths"/> interprets them.</summary>
+    public ImmutableSortedDictionary<NodeId, PathsRecord> Paths { get; init; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
+
     /// <summary>The current mesh key. Hosts of encrypted networks prove to each other that they have it.</summary>
     public ClusterSecret? Secret { get; init; }
 }

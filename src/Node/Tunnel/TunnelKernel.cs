@@ -45,8 +45,8 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
     private WireGuardPeer Peer(TunnelPeer peer, WireGuardSecret shared) => new(peer.Key)
     {
         Shared = shared,
-        Endpoint = new IPEndPoint(peer.Vtep, peer.Port),
-        Allowed = [TunnelEnd.Whole(peer.Vtep)],
+        Endpoint = peer.Endpoint,
+        Allowed = [.. peer.Allowed.Select(TunnelEnd.Whole)],
         Keepalive = isTranslated ? WireGuardPeer.NatKeepalive : TimeSpan.Zero,
     };
 

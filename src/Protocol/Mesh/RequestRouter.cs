@@ -106,6 +106,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case CloseNetwork network: services.Networks.Close(request, network); break;
             case DescribeHostSubnets host: services.Subnets.Describe(request, host); break;
             case DescribeTunnel host: services.Encryption.Describe(request, host); break;
+            case DescribePaths host: services.Encryption.Describe(request, host); break;
             case ExportBridge bridge: services.Bridges.Export(request, bridge); break;
             case WithdrawBridge bridge: services.Bridges.Withdraw(request, bridge); break;
             case BindAddress endpoint: services.Endpoints.Create(request, endpoint); break;

@@ -46,6 +46,7 @@ internal sealed class ViewBuilder
                     Ingress = _context.Table.Ingress,
                     Bridges = _context.Table.Bridges,
                     Tunnels = _context.Table.Tunnels,
+                    Paths = _context.Table.Paths,
                     Secret = revision.Secret,
                 };
             }

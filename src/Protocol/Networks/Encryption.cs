@@ -9,6 +9,12 @@ public sealed class Encryption(MeshContext context)
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
+    public void Describe(long request, DescribePaths asked)
+    {
+        context.Journal.Put(RecordKey.Paths, asked.Paths.Encode());
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
     public NetworkTraits TraitsOf(DriverOptions options) =>
         context.Settings.EncryptsAll || options.Encrypted == true ? NetworkTraits.Encrypted : NetworkTraits.None;
 

@@ -77,6 +77,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>Each host's tunnel record for encrypted networks.</summary>
     public ImmutableSortedDictionary<NodeId, TunnelRecord> Tunnels { get; private set; } = ImmutableSortedDictionary<NodeId, TunnelRecord>.Empty;
 
+    /// <summary>What each host has found out about its paths.</summary>
+    public ImmutableSortedDictionary<NodeId, PathsRecord> Paths { get; private set; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
+
     /// <summary>The nodes that still hold their underlay address. The same instance until one changes.</summary>
     public ImmutableSortedDictionary<NodeId, NodeRecord> Located =>
         _located ??= sabotage == Sabotage.TwoNodesOneVtep ? _nodes : _nodes.RemoveRange(Displaced);
@@ -185,6 +188,10 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 break;
             case RecordKind.Tunnel:
                 Tunnels = change.New is null ? Tunnels.Remove(change.Owner) : Tunnels.SetItem(change.Owner, TunnelRecord.Decode(change.New));
+                Revision++;
+                break;
+            case RecordKind.Paths:
+                Paths = change.New is null ? Paths.Remove(change.Owner) : Paths.SetItem(change.Owner, PathsRecord.Decode(change.New));
                 Revision++;
                 break;
             case RecordKind.Network:

@@ -40,7 +40,7 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
         Publish(View(2, isEncrypted: true));
         TunnelPlan plan = Assert.Single(_plans);
         Assert.Equal((IPAddress.Parse("192.0.2.1"), 1420), (plan.Vtep, plan.Mtu));
-        Assert.Equal(new TunnelPeer(s_other, IPAddress.Parse("192.0.2.2"), 7950), Assert.Single(plan.Peers));
+        Assert.Equal(new TunnelPeer(s_other, IPEndPoint.Parse("192.0.2.2:7950"), [IPAddress.Parse("192.0.2.2")]), Assert.Single(plan.Peers));
         Assert.Equal(new TunnelRecord(s_own, 7949, ""), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
 
         int before = _removals;

@@ -1,0 +1,70 @@
+namespace MeshNet.Messages;
+
+/// <summary>How containers' packets go from this host to each other one: a pure function of the replica, whatever membership says (I2).</summary>
+public sealed class HostPaths(MeshView view)
+{
+    private SortedDictionary<NodeId, TunnelAddresses>? _addresses;
+
+    /// <summary>Some pair of hosts is tunnelled, so every host needs WireGuard, as an end or as a relay.</summary>
+    public bool NeedsTunnel => view.Paths.Keys.Select(RecordOf).Any(record => record.Inbound != Inbound.Open || record.Links.Values.Any(link => !link.IsPlain));
+
+    /// <summary>Some plain path starts at another address of this host than its advertised one, so the routes must choose VXLAN's source.</summary>
+    public bool UsesOtherAddress => view.Nodes.TryGetValue(view.Self, out NodeRecord? self) && !view.Paths.IsEmpty
+        && view.Nodes.Keys.Any(peer => LinkBetween(view.Self, peer) is { IsPlain: true } link && !link.Local.Equals(self.Vtep));
+
+    /// <summary>The smallest underlay MTU of this host, the open hosts and those on its LAN. The others limit only the tunnels to them.</summary>
+    public int UnderlayMtu => view.Nodes.Where(host => host.Key == view.Self || IsOpen(host.Key) || IsPlain(view.Self, host.Key)).Min(host => host.Value.UnderlayMtu);
+
+    /// <summary>Whether two views give the same answers.</summary>
+    public static bool AreSame(MeshView former, MeshView view) =>
+        former.Self == view.Self && ReferenceEquals(former.Nodes, view.Nodes) && ReferenceEquals(former.Paths, view.Paths) && ReferenceEquals(former.Tunnels, view.Tunnels);
+
+    /// <summary>False for a host of a version without NAT traversal.</summary>
+    public bool Traverses(NodeId host) => view.Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.NatTraversal;
+
+    /// <summary>The record of a host that was downgraded is stale, and does not count.</summary>
+    public PathsRecord RecordOf(NodeId host) => view.Paths.TryGetValue(host, out PathsRecord? record) && Traverses(host) ? record : PathsRecord.Default;
+
+    public bool IsOpen(NodeId host) => RecordOf(host).Inbound == Inbound.Open;
+
+    /// <summary>Whether two hosts reach each other without WireGuard.</summary>
+    public bool IsPlain(NodeId from, NodeId to) => LinkBetween(from, to)?.IsPlain ?? (IsOpen(from) && IsOpen(to));
+
+    /// <summary>The link as <paramref name="from"/> has verified it, else as <paramref name="to"/> has, so that a pair changes over with one record.</summary>
+    public PeerLink? LinkBetween(NodeId from, NodeId to) =>
+        RecordOf(from).Links.GetValueOrDefault(to)
+        ?? (RecordOf(to).Links.GetValueOrDefault(from) is { } back ? new(back.Remote.Address, new(back.Local, back.Remote.Port), back.IsPlain) : null);
+
+    /// <param name="peer">A host that the view has a node record of, like this one.</param>
+    /// <param name="isEncrypted">For an encrypted network, whose first VXLAN device knows only the advertised addresses.</param>
+    public HostPath To(NodeId peer, bool isEncrypted = false)
+    {
+        (NodeRecord self, NodeRecord host) = (view.Nodes[view.Self], view.Nodes[peer]);
+        PeerLink? link = LinkBetween(view.Self, peer);
+        bool isAdvertised = link is null || (link.Local.Equals(self.Vtep) && link.Remote.Address.Equals(host.Vtep));
+        return IsPlain(view.Self, peer) && (isAdvertised || !isEncrypted) ? new HostPath.Plain(link?.Remote.Address ?? host.Vtep)
+            : !Traverses(peer) ? new HostPath.None($"{host.Name} runs an earlier version of MeshNet, which cannot reach a host behind NAT: update it")
+            : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own ? new HostPath.None($"the path to {host.Name} needs WireGuard: {own.Error}")
+            : new HostPath.Tunnelled(AddressesOf(peer).Destination);
+    }
+
+    /// <param name="host">A host that the view has a node record of.</param>
+    public TunnelAddresses AddressesOf(NodeId host) => (_addresses ??= TunnelAddresses.Assign(view.Nodes.Keys))[host];
+}
+
+/// <summary>How containers' packets go to another host.</summary>
+public abstract record HostPath
+{
+    private HostPath()
+    {
+    }
+
+    /// <summary>By the overlay's first VXLAN device.</summary>
+    public sealed record Plain(IPAddress Vtep) : HostPath;
+
+    /// <summary>By its second, inside WireGuard, directly or through a relay.</summary>
+    public sealed record Tunnelled(IPAddress Vtep) : HostPath;
+
+    /// <param name="Reason">With the remedy.</param>
+    public sealed record None(string Reason) : HostPath;
+}
