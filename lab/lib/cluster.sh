@@ -37,9 +37,11 @@ join_with() {
 
 # True once host $1 knows every host of the lab.
 sees_all() {
-  local known number
+  local known number mark
   known=$(meshnet_on "$1" node ls 2>/dev/null) || return 1
   for ((number = 1; number <= hosts; number++)); do
-    grep -qwF "$(host_address "$number")" <<<"$known" || return 1
+    # Hosts of different sites have the same addresses.
+    if site_of "$number" >/dev/null; then mark=docker-node$number; else mark=$(host_address "$number"); fi
+    grep -qwF "$mark" <<<"$known" || return 1
   done
 }

@@ -84,9 +84,10 @@ wait_until() {
   done
 }
 
-# The options a running lab was made with: hosts, underlay, mtu, meshnet, engine.
+# The options a running lab was made with: hosts, underlay, mtu, meshnet, engine, and sites if it has any.
 load_lab() {
   [ -e "$lab/options" ] || die "no lab with the prefix '$prefix' is up: run lab/up"
+  sites=''
   # shellcheck source=/dev/null
   . "$lab/options"
 }

@@ -1,5 +1,6 @@
 # The wires of the lab: a switch with a router on it, and an `outside` host behind the router.
 # Every link is made inside the namespaces it belongs to, so the machine's own namespace never sees one.
+use sites
 
 switch_ipv4=192.168.205.1
 switch_ipv6=fd00:205::1
@@ -7,10 +8,18 @@ outside_ipv4=203.0.113.10
 outside_ipv6=2001:db8:113::10
 
 host_namespace() { echo "${prefix}h$1"; }
-host_ipv4() { echo "192.168.205.$((9 + $1))"; }
-host_ipv6() { echo "fd00:205::$((9 + $1))"; }
 
-# The address by which the other hosts reach host $1.
+host_ipv4() {
+  local site
+  if site=$(site_of "$1"); then echo "$(site_subnet_ipv4 "$site").$(place_in_site "$site" "$1")"; else echo "192.168.205.$((9 + $1))"; fi
+}
+
+host_ipv6() {
+  local site
+  if site=$(site_of "$1"); then echo "$(site_subnet_ipv6 "$site"):$(place_in_site "$site" "$1")"; else echo "fd00:205::$((9 + $1))"; fi
+}
+
+# The address by which the other hosts reach host $1; only those of its site, if it is in one.
 host_address() { if [ "$underlay" = ipv6 ]; then host_ipv6 "$1"; else host_ipv4 "$1"; fi; }
 
 has_ipv4() { [ "$underlay" != ipv6 ]; }
@@ -64,33 +73,44 @@ TXT
     --host-record="outside.example,$outside_ipv4,$outside_ipv6" --txt-record=outside.example,"from outside" 9>&-
 }
 
-# Host $1's own namespace and its cable to the switch.
+# The namespace in which host $1's cable ends: the switch, or the router of its site.
+cable_end() {
+  local site
+  if site=$(site_of "$1"); then router_namespace "$site"; else echo "$switch"; fi
+}
+
+# Host $1's own namespace and its cable.
 plug_host() {
-  local namespace port
+  local namespace end bridge=lan address
   namespace=$(host_namespace "$1")
-  port=$namespace
+  end=$(cable_end "$1")
+  if [ "$end" = "$switch" ]; then bridge=${prefix}br; fi
   ip netns add "$namespace"
   # A card keeps its address through a power cut; with a new one the neighbours would talk to the old for a while.
-  ip -n "$switch" link add "$port" mtu "$mtu" type veth \
+  ip -n "$end" link add "$namespace" mtu "$mtu" type veth \
     peer name eth0 address "$(printf '02:00:c0:a8:cd:%02x' $((9 + $1)))" mtu "$mtu" netns "$namespace"
-  ip -n "$switch" link set "$port" master "${prefix}br" up
+  ip -n "$end" link set "$namespace" master "$bridge" up
   ip -n "$namespace" link set lo up
   ip -n "$namespace" link set eth0 up
+  # The router of every LAN has its first address.
   if has_ipv4; then
-    ip -n "$namespace" address add "$(host_ipv4 "$1")/24" dev eth0
-    ip -n "$namespace" route add default via "$switch_ipv4"
+    address=$(host_ipv4 "$1")
+    ip -n "$namespace" address add "$address/24" dev eth0
+    ip -n "$namespace" route add default via "${address%.*}.1"
   fi
   if has_ipv6; then
-    ip -n "$namespace" address add "$(host_ipv6 "$1")/64" dev eth0 nodad
-    ip -n "$namespace" -6 route add default via "$switch_ipv6"
+    address=$(host_ipv6 "$1")
+    ip -n "$namespace" address add "$address/64" dev eth0 nodad
+    ip -n "$namespace" -6 route add default via "${address%:*}:1"
   fi
 }
 
 # Takes away host $1's namespace and cable. Its processes must have ended.
 unplug_host() {
-  local namespace
+  local namespace end
   namespace=$(host_namespace "$1")
+  end=$(cable_end "$1")
   # The cable goes first and by name: a namespace is torn down later, by the kernel's own worker.
-  if ip -n "$switch" link show "$namespace" >/dev/null 2>&1; then ip -n "$switch" link delete "$namespace"; fi
+  if ip -n "$end" link show "$namespace" >/dev/null 2>&1; then ip -n "$end" link delete "$namespace"; fi
   if [ -e "/run/netns/$namespace" ]; then ip netns delete "$namespace"; fi
 }

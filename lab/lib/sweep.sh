@@ -2,7 +2,7 @@
 # Only this lab's own names are touched: another's may begin with the same letters.
 
 lab_namespaces() {
-  find /run/netns -maxdepth 1 \( -name "${prefix}h[0-9]*" -o -name "$switch" -o -name "$outside" \) -printf '%f\n' 2>/dev/null || true
+  find /run/netns -maxdepth 1 \( -name "${prefix}[hr][0-9]*" -o -name "$switch" -o -name "$outside" \) -printf '%f\n' 2>/dev/null || true
 }
 
 sweep() {
