@@ -10,7 +10,7 @@ public static class ClockCheck
 
     /// <param name="isSynchronized">The kernel's clock synchronization status.</param>
     /// <param name="peers">The probed hosts.</param>
-    public static Diagnosis Evaluate(bool isSynchronized, ImmutableArray<PeerPath> peers)
+    public static Diagnosis Evaluate(bool isSynchronized, ImmutableArray<PeerProbe> peers)
     {
         int compared = peers.Count(peer => peer.Paths?.ClockAheadMilliseconds is not null);
         string own = isSynchronized ? "synchronized" : "not synchronized";
@@ -29,7 +29,7 @@ public static class ClockCheck
         }
     }
 
-    private static IEnumerable<Finding> Against(PeerPath peer)
+    private static IEnumerable<Finding> Against(PeerProbe peer)
     {
         if (peer.Paths is { ClockAheadMilliseconds: { } ahead, ClockUncertaintyMilliseconds: { } uncertainty }
             && Math.Abs(ahead) - uncertainty > AheadMillisecondsMax)

@@ -24,7 +24,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
         all.Add(HostChecks.Encryption(host.Tunnel.FindError()));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
-        PeerPath[] paths = await Task.WhenAll(mesh.Nodes.Where(node => !node.Self && node.Status != "left")
+        PeerProbe[] paths = await Task.WhenAll(mesh.Nodes.Where(node => !node.Self && node.Status != "left")
             .Select(node => PathProbe.RunAsync(
                 host, IPEndPoint.Parse(mesh.Address).Address, node, mesh.Paths.FirstOrDefault(path => path.Id == node.Id), Mtu(host, mesh), cancellation)))
             .ConfigureAwait(false);
@@ -48,7 +48,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         return all.ToImmutable();
     }
 
-    private async Task<Diagnosis> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerPath> paths)
+    private async Task<Diagnosis> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerProbe> paths)
     {
         using GatewayHost host = GatewayHost.OpenCurrent(settings.RunDirectory);
 

@@ -97,7 +97,7 @@ public sealed record SubnetFacts(ImmutableArray<(string Name, Block Subnet)> Ove
 /// <param name="PacketBytesWanted">The underlay's MTU as this host has it.</param>
 /// <param name="PacketBytesMax">The largest packet that came back unfragmented, in bytes; 0 when none did.</param>
 /// <param name="Paths">The two daemons' port probes; null if this host's daemon ran none.</param>
-public sealed record PeerPath(
+public sealed record PeerProbe(
     string Name,
     IPEndPoint Address,
     string Status,

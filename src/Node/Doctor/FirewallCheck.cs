@@ -7,7 +7,7 @@ namespace MeshNet.Node.Doctor;
 public static class FirewallCheck
 {
     /// <param name="peers">The probes of the paths to the other hosts.</param>
-    public static Diagnosis Evaluate(FirewallState state, InputFilter input, ImmutableArray<PeerPath> peers, Ports ports)
+    public static Diagnosis Evaluate(FirewallState state, InputFilter input, ImmutableArray<PeerProbe> peers, Ports ports)
     {
         PathRow[] tested = [.. peers.Select(peer => peer.Paths).OfType<PathRow>().Where(path => path.Stream)];
         string[] passed = [.. state.Probes.Where(probe => probe.Outcome == EgressOutcome.Passed).Select(probe => probe.Name)];

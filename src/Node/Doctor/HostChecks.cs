@@ -23,7 +23,7 @@ public static class HostChecks
     public static Diagnosis Encryption(string? error) => new(
         "encryption", "WireGuard", error is null ? [] : [new("containers of this host cannot be in encrypted networks", error, IsHarmless: true)]);
 
-    public static Diagnosis Paths(ImmutableArray<PeerPath> peers, Ports ports) => new(
+    public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports) => new(
         "paths",
         peers.IsEmpty ? "no other host is known" : string.Join(", ", peers.Select(peer => $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes")),
         [.. peers.SelectMany(peer => PathCheck.Evaluate(peer, ports))]);

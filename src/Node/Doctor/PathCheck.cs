@@ -7,7 +7,7 @@ namespace MeshNet.Node.Doctor;
 /// <summary>Checks each path between this host and another.</summary>
 public static class PathCheck
 {
-    public static IEnumerable<Finding> Evaluate(PeerPath peer, Ports ports)
+    public static IEnumerable<Finding> Evaluate(PeerProbe peer, Ports ports)
     {
         if (peer.Status is "suspect" or "dead")
         {
@@ -56,7 +56,7 @@ public static class PathCheck
     }
 
     /// <summary>One finding, because every other probe fails for the same cause. What still answers tells which cause it is.</summary>
-    private static Finding Unreachable(PeerPath peer, Ports ports)
+    private static Finding Unreachable(PeerProbe peer, Ports ports)
     {
         string host = $"{peer.Name} ({peer.Address}) does not answer gossip datagrams; its status here is {peer.Status}";
         return peer switch
@@ -74,7 +74,7 @@ public static class PathCheck
     private static string Open(Ports ports) => $"allow {ports} in and out on both hosts, and in any firewall between them";
 
     /// <summary>The daemons coordinated the probe over TCP, so a missing packet was dropped in transit.</summary>
-    private static IEnumerable<Finding> Paths(PeerPath peer, PathRow paths, Ports ports)
+    private static IEnumerable<Finding> Paths(PeerProbe peer, PathRow paths, Ports ports)
     {
         if (!paths.DatagramIn)
         {

@@ -16,7 +16,7 @@ internal static class PathProbe
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(6);
 
     /// <param name="own">The advertised address. Probes leave from it, as the containers' packets do, whichever address the routes would choose.</param>
-    public static async Task<PeerPath> RunAsync(OverlayHost host, IPAddress own, NodeRow node, PathRow? paths, int mtu, CancellationToken cancellation)
+    public static async Task<PeerProbe> RunAsync(OverlayHost host, IPAddress own, NodeRow node, PathRow? paths, int mtu, CancellationToken cancellation)
     {
         IPEndPoint address = IPEndPoint.Parse(node.Address);
         IPAddress? source = own.AddressFamily == address.AddressFamily && host.Netlink.Addresses.List().Any(one => one.Address.Equals(own)) ? own : null;

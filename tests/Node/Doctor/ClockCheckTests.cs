@@ -37,6 +37,6 @@ public sealed class ClockCheckTests
     public void A_difference_that_the_way_may_have_made_is_none() =>
         Assert.Empty(ClockCheck.Evaluate(isSynchronized: true, [Peer(ahead: 1700, uncertainty: 800)]).Findings);
 
-    private static PeerPath Peer(long? ahead, long? uncertainty) =>
+    private static PeerProbe Peer(long? ahead, long? uncertainty) =>
         new("node2", IPEndPoint.Parse("192.0.2.2:7947"), "alive", null, 1500, 1500, new("", true, true, true, true, true, ahead, uncertainty));
 }

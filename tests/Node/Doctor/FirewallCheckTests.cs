@@ -70,5 +70,5 @@ public sealed class FirewallCheckTests
     private static string? Repair(FirewallState state) => Evaluate(state, InputFilter.Open, Open).Findings.SingleOrDefault()?.Command;
 
     private static Diagnosis Evaluate(FirewallState state, InputFilter input, params PathRow[] paths) =>
-        FirewallCheck.Evaluate(state, input, [.. paths.Select(path => new PeerPath("peer", new(IPAddress.Loopback, 7947), "alive", null, 1500, 1500, path))], Ports);
+        FirewallCheck.Evaluate(state, input, [.. paths.Select(path => new PeerProbe("peer", new(IPAddress.Loopback, 7947), "alive", null, 1500, 1500, path))], Ports);
 }

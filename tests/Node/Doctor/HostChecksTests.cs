@@ -9,7 +9,7 @@ public sealed class HostChecksTests
 {
     private static readonly Ports Ports = new(7947, 7948, 7949);
     private static readonly PathRow AllOpen = new("", true, true, true, true, true, 0, 0);
-    private static readonly PeerPath Good = new("node2", IPEndPoint.Parse("192.0.2.2:7947"), "alive", null, 1500, 1500, AllOpen);
+    private static readonly PeerProbe Good = new("node2", IPEndPoint.Parse("192.0.2.2:7947"), "alive", null, 1500, 1500, AllOpen);
 
     [Fact]
     public void A_kernel_that_refuses_something_is_told_by_the_module()
