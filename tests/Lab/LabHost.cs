@@ -18,7 +18,7 @@ public sealed class LabHost(DockerLab lab, int number)
 
     public string Name => $"docker-node{number}";
 
-    /// <summary>Its address on the lab's switch.</summary>
+    /// <summary>Its address on the lab's switch. A host in a site has none there.</summary>
     public string Address => $"192.168.205.{9 + number}";
 
     /// <summary>What this host's PATH begins with: the programs of its engine, unless they are the machine's own.</summary>

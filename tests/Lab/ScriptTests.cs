@@ -8,7 +8,7 @@ public sealed class ScriptTests
     private static readonly string Scripts = Path.Combine(DockerLab.RepositoryRoot(), "lab");
 
     public static TheoryData<string> Names =>
-        new("up", "down", "docker", "exec", "meshnet", "cut", "heal", "stop", "start", "crash", "boot", "demo");
+        new("up", "down", "docker", "exec", "meshnet", "cut", "heal", "stop", "start", "crash", "boot", "site", "demo");
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -34,6 +34,12 @@ public sealed class ScriptTests
     [InlineData("--engine=19", "'19' is not an engine")]
     [InlineData("--engine=20.10+containerd", "'20.10+containerd' is not an engine")]
     [InlineData("--engine=28,", "'28,' names no engine")]
+    [InlineData("--site=home", "'home' is not a site")]
+    [InlineData("--site=home:full=2", "'full' is not a kind of site")]
+    [InlineData("--site=switch=2", "the name 'switch' is taken")]
+    [InlineData("--site=home=1", "docker-node1 cannot be in a site")]
+    [InlineData("--site=home=2,2", "docker-node2 is named twice")]
+    [InlineData("--site=home=4", "there is no docker-node4")]
     [InlineData("--fast", "unknown option --fast")]
     public async Task Up_names_what_is_wrong_and_makes_nothing(string argument, string expected)
     {

@@ -14,7 +14,7 @@ public sealed class StageTests : IDisposable
         CommandResult run = await _checkout.Run("pass", ["--all", "--share", "1"]);
         run.EndsWith(0, "0 retried", "11 passed, 0 failed, 0 skipped");
         Assert.Equal(["pass on 20.10", "pass on 28"], _checkout.Runs);
-        Assert.Matches("(?s)share 1 of 28: SlowTests.*ok +Lab: 1 passed.*ok +Lab-rest: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
+        Assert.Matches("(?s)share 1 of 31: SlowTests.*ok +Lab: 1 passed.*ok +Lab-rest: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class StageTests : IDisposable
     [InlineData("--quick --long", "--quick goes only with")]
     [InlineData("--all --no-lab", "--all runs everything")]
     [InlineData("--share 2", "--share works only with --all")]
-    [InlineData("--all --share 29", "give 1 to 28")]
+    [InlineData("--all --share 32", "give 1 to 31")]
     public async Task Options_that_contradict_each_other_are_refused(string options, string expected) =>
         (await _checkout.Run("pass", options.Split(' '))).Complains(expected);
 }

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154 # lab/lib/common.sh sets $repository
 
 # The long tests are dealt out to so many shares, by class. CI has time for about one class.
-long_shares=28
+long_shares=31
 
 selected_tests() { sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/MeshNet.Lab.Tests.\1/p' "$repository/tests/Lab/selection.txt"; }
 

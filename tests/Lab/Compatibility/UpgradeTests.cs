@@ -7,8 +7,6 @@ namespace MeshNet.Lab.Tests.Compatibility;
 [Trait("Category", "Lab")]
 public sealed class UpgradeTests : IAsyncLifetime
 {
-    private const string Release = "4fdc1cb4";
-
     private readonly DockerLab _lab = DockerLab.Another(hosts: 3);
     private int _rounds;
 
@@ -40,8 +38,8 @@ public sealed class UpgradeTests : IAsyncLifetime
         await WorkTogether(Hosts[1], Hosts[2]);
         await Switch(Hosts[1], toRelease: false);
 
-        await first.LostNothing($"an upgrade from {Release}");
-        await second.LostNothing($"an upgrade from {Release}");
+        await first.LostNothing($"an upgrade from {LastRelease.Commit}");
+        await second.LostNothing($"an upgrade from {LastRelease.Commit}");
         await ClusterOracle.Agrees(Hosts);
     }
 
@@ -56,13 +54,11 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     private async Task FoundMeshOfRelease()
     {
-        string built = (await Command.Run(Path.Combine(DockerLab.RepositoryRoot(), "tests", "Compatibility", "release"), [Release], TimeSpan.FromMinutes(15))).Output;
-        // All hosts share this directory.
-        _ = (await Command.Run("cp", ["-a", $"{built}/artifacts/meshnet", $"{Hosts[0].Root}/run/lab/product/release"])).Output;
+        await LastRelease.Install(_lab);
         foreach (LabHost host in Hosts)
         {
             _ = (await host.MeshNet("reset", "--force")).Output;
-            await Start(host, isRelease: true);
+            await LastRelease.Start(_lab, host, isRelease: true);
         }
 
         _ = (await Hosts[0].MeshNet("init")).Output;
@@ -73,17 +69,11 @@ public sealed class UpgradeTests : IAsyncLifetime
         }
     }
 
-    private async Task Start(LabHost host, bool isRelease)
-    {
-        _ = (await host.Exec("sed", "-i", $"s#/run/lab/product/[a-z/]*meshnet#/run/lab/product/{(isRelease ? "release/" : "")}meshnet#", "/run/lab/bin/meshnet")).Output;
-        _ = (await _lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
-    }
-
     private async Task Switch(LabHost host, bool toRelease)
     {
         string[] before = await Listings(host);
         _ = (await _lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
-        await Start(host, toRelease);
+        await LastRelease.Start(_lab, host, toRelease);
         await Eventually.Prints($"{host.Name} is ready", () => host.MeshNet("status"), status => status.Contains("ready", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
         foreach ((string then, string now) in before.Zip(await Listings(host)))
         {

@@ -1,0 +1,21 @@
+namespace MeshNet.Lab.Tests.Compatibility;
+
+/// <summary>The program of the last release, beside this version's on the hosts of a lab.</summary>
+internal static class LastRelease
+{
+    public const string Commit = "4fdc1cb4";
+
+    public static async Task Install(DockerLab lab)
+    {
+        string built = (await Command.Run(Path.Combine(DockerLab.RepositoryRoot(), "tests", "Compatibility", "release"), [Commit], TimeSpan.FromMinutes(15))).Output;
+        // All hosts share this directory.
+        _ = (await Command.Run("cp", ["-a", $"{built}/artifacts/meshnet", $"{lab.Hosts[0].Root}/run/lab/product/release"])).Output;
+    }
+
+    /// <summary>Starts a host's daemon, as the release or as this version. Its command line is the same program.</summary>
+    public static async Task Start(DockerLab lab, LabHost host, bool isRelease)
+    {
+        _ = (await host.Exec("sed", "-i", $"s#/run/lab/product/[a-z/]*meshnet#/run/lab/product/{(isRelease ? "release/" : "")}meshnet#", "/run/lab/bin/meshnet")).Output;
+        _ = (await lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
+    }
+}

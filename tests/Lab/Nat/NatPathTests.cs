@@ -1,0 +1,123 @@
+namespace MeshNet.Lab.Tests.Nat;
+
+/// <summary>Which path other kinds of routers, links and settings lead to. Each test has a lab of its own.</summary>
+[Trait("Category", "Lab")]
+public sealed class NatPathTests
+{
+    [LongFact]
+    public async Task One_forwarded_port_makes_a_relayed_path_direct_without_losing_a_packet()
+    {
+        await using NatLab nat = new(3, "--site", "home=2", "--site", "mobile:symmetric=3");
+        await nat.Start();
+        await nat.HasPath(2, 3, "relayed");
+        await using PingStream ping = await nat.Ping(2, 3);
+
+        await nat.Run("site", "home", "forward", 2, 7949);
+        await nat.Sees(3, 2, "direct", row => row.Path == "direct");
+        await nat.Sees(2, 3, "without the relay", row => row.Path is "direct" or "punched");
+        await nat.Run("crash", 1);
+        await nat.Talk(2, 3);
+
+        await ping.LostNothing("a port that is forwarded, and the former relay's power cut");
+    }
+
+    [LongFact]
+    public async Task A_host_that_declines_to_relay_passes_on_gossip_but_no_packets_of_containers()
+    {
+        await using NatLab nat = new(4, "--site", "home=3", "--site", "mobile:symmetric=4");
+        await nat.Start();
+        int first = await nat.RelayOf(3, 4), second = 3 - first;
+
+        await nat.Set(first, "nat.relay = off");
+        await nat.Sees(3, 4, "through the other relay", row => row.Relay == nat[second].Name);
+        await nat.Talk(3, 4);
+
+        await nat.Set(second, "nat.relay = off");
+        await nat.HasPath(3, 4, "none");
+        Assert.Equal(1, (await nat[3].In("c3", "ping", "-c", "2", "-W", "1", await nat.AddressOf(4))).ExitCode);
+        await nat.Talk(3, first);
+        await nat.CreateNetwork(4, "later");
+
+        await nat.Set(first, "nat.relay = on");
+        await nat.Talk(3, 4);
+    }
+
+    [LongFact]
+    public async Task Large_packets_and_transfers_pass_an_uplink_of_1400_bytes()
+    {
+        await using NatLab nat = new(4, "--site", "home=2", "--site", "office=3", "--site", "mobile:symmetric=4");
+        await nat.Lab.InitializeAsync();
+        await nat.Run("site", "home", "mtu", 1400);
+        await nat.StartServers();
+        await nat.HasPath(2, 3, "punched");
+
+        foreach (int peer in (int[])[1, 3, 4])
+        {
+            await nat.Talk(2, peer);
+            await nat.CarriesLargePackets(2, peer);
+            await nat.CarriesLargePackets(peer, 2);
+        }
+    }
+
+    [LongFact]
+    public async Task Hosts_behind_a_firewall_and_behind_routers_that_spoil_hole_punching_reach_all()
+    {
+        await using NatLab nat = new(4, "--site", "campus:firewall=2", "--site", "cafe:open=3", "--site", "hotel:open=4");
+        await nat.Start();
+
+        await nat.AllTalk();
+        await nat.HasPath(1, 2, "direct");
+    }
+
+    [LongFact]
+    public async Task Hosts_behind_symmetric_nats_need_no_relay_where_they_have_ipv6()
+    {
+        await using NatLab nat = new(3, "--underlay", "both", "--site", "home:symmetric=2", "--site", "mobile:symmetric=3");
+        await nat.Start();
+
+        await nat.Sees(2, 3, "without the relay", row => row.Path is "direct" or "punched");
+        await nat.Sees(3, 2, "without the relay", row => row.Path is "direct" or "punched");
+        await nat.Talk(2, 3);
+        await nat.CarriesLargePackets(2, 3);
+        await nat.Run("crash", 1);
+        await nat.Talk(2, 3);
+    }
+
+    [LongFact]
+    public async Task Hosts_with_a_private_link_use_it_and_fail_over_to_the_other()
+    {
+        await using NatLab nat = new(2);
+        await nat.Start();
+        _ = (await Command.Run("ip", ["link", "add", "eth1", "netns", nat.Lab.InitOf(1), "type", "veth", "peer", "name", "eth1", "netns", nat.Lab.InitOf(2)])).Output;
+        foreach (LabHost host in nat.Lab.Hosts)
+        {
+            _ = (await host.Exec("sh", "-ec", $"ip address add 172.30.99.{host.Number}/24 dev eth1; ip link set eth1 up")).Output;
+        }
+
+        await nat.Talk(1, 2);
+        await UsesPrivateLink(nat);
+        await using (PingStream ping = await nat.Ping(1, 2))
+        {
+            _ = (await nat[2].Exec("ip", "link", "set", "eth1", "down")).Output;
+            TimeSpan took = await ping.Reached(TimeSpan.FromSeconds(10)).WaitAsync(NatLab.Timeout);
+            Figures.Print($"two hosts fail over from their private link in {Figures.Milliseconds(took)}");
+        }
+
+        _ = (await nat[2].Exec("ip", "link", "set", "eth1", "up")).Output;
+        await UsesPrivateLink(nat);
+    }
+
+    private static async Task UsesPrivateLink(NatLab nat)
+    {
+        await Eventually.Becomes("a download comes over the private link", BytesOfDownload, bytes => bytes > NatLab.BigFileBytes, NatLab.Timeout);
+
+        async Task<long> BytesOfDownload()
+        {
+            long before = await Received();
+            await nat.Downloads(1, 2);
+            return await Received() - before;
+        }
+
+        async Task<long> Received() => long.Parse((await nat[1].Exec("cat", "/sys/class/net/eth1/statistics/rx_bytes")).Output, CultureInfo.InvariantCulture);
+    }
+}
