@@ -10,5 +10,6 @@ public interface IPortProbe
     IDisposable Listen(Action<IPAddress, ulong> heard);
 
     /// <summary>Sends a probe packet that no overlay accepts. Delivery is best effort.</summary>
-    void Send(IPAddress to, ulong trial);
+    /// <param name="from">An address of this host; null for its advertised one.</param>
+    void Send(IPAddress to, ulong trial, IPAddress? from);
 }

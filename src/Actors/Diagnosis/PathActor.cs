@@ -12,6 +12,9 @@ public sealed class PathActor : TransportReceiver, IWithTimers
     /// <summary>Larger than any datagram, which forces the message onto TCP.</summary>
     private const int StreamPaddingBytes = 70_000;
 
+    /// <summary>Gossip with a host behind NAT never uses TCP. This is enough for its acknowledged segments, and spares the relay.</summary>
+    private const int SegmentsPaddingBytes = 2_000;
+
     /// <summary>Several, because even a healthy path can lose one.</summary>
     private const int Packets = 3;
 
@@ -66,8 +69,17 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         _listening?.Dispose();
     }
 
-    /// <summary>VXLAN uses a host's advertised address. Its gossip comes from the one that its routes choose, which may be another.</summary>
-    private IPAddress VtepOf(Received received) => _view?.Nodes.GetValueOrDefault(received.From)?.Vtep ?? received.Source.Address;
+    /// <summary>
+    /// Where plain VXLAN to the sender goes, which need not be where its gossip comes from. Null for a pair that is not plain: the sender's address may then be that of
+    /// some other machine at this site.
+    /// </summary>
+    private IPAddress? VtepOf(Received received) => _view is { } view && view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(received.From)
+        ? (new HostPaths(view).To(received.From) as HostPath.Plain)?.Vtep
+        : AreOpen(received.From) ? received.Source.Address : null;
+
+    private bool AreOpen(NodeId peer) => _view is not { } view || (new HostPaths(view) is var paths && paths.IsOpen(view.Self) && paths.IsOpen(peer));
+
+    private int PaddingFor(NodeId peer) => AreOpen(peer) ? StreamPaddingBytes : SegmentsPaddingBytes;
 
     private void Begin(TryPaths wanted)
     {
@@ -81,7 +93,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         Listen();
         foreach (NodeId peer in wanted.Peers.Keys)
         {
-            _transport.Tell(new SendTo(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare, StreamPaddingBytes)));
+            _transport.Tell(new SendTo(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare, PaddingFor(peer))));
         }
 
         Timers.StartSingleTimer(nameof(RunEnds), new RunEnds(), Timeout);
@@ -100,7 +112,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
             case PathAnswer { Stage: PathStage.Ready } answer when _run?.ProbeId == answer.ProbeId:
                 _run.Ready(received.From, answer.Clock, _time.MonotonicClock);
                 _transport.Tell(new SendTo(received.From, new PathAsk(answer.ProbeId, PathStage.Datagram, PaddingBytes: 0)));
-                SendPackets(VtepOf(received), answer.ProbeId);
+                SendPackets(received.From, _run.AddressOf(received.From), answer.ProbeId);
                 break;
             case PathAnswer answer when _run?.ProbeId == answer.ProbeId:
                 _run.Heard(received.From, answer);
@@ -108,20 +120,20 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         }
     }
 
-    private void Accept(NodeId from, IPAddress address, ulong probeId)
+    private void Accept(NodeId from, IPAddress? address, ulong probeId)
     {
         _incoming[from] = new IncomingPathProbe(probeId, address);
         Listen();
-        _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Ready, false, false, StreamPaddingBytes, _time.Now)));
+        _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Ready, false, false, PaddingFor(from), _time.Now)));
         _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Datagram, false, false, PaddingBytes: 0, Clock: null)));
-        SendPackets(address, probeId);
+        SendPackets(from, address, probeId);
         Timers.StartSingleTimer((from, probeId), new ReportDue(from, probeId), ReportDelay);
     }
 
     private void OnHeard(PacketHeard heard)
     {
         _run?.Heard(heard.Source, heard.ProbeId);
-        foreach (IncomingPathProbe incoming in _incoming.Values.Where(incoming => incoming.ProbeId == heard.ProbeId && incoming.Address.Equals(heard.Source)))
+        foreach (IncomingPathProbe incoming in _incoming.Values.Where(incoming => incoming.ProbeId == heard.ProbeId && heard.Source.Equals(incoming.Address)))
         {
             incoming.VxlanHeard = true;
         }
@@ -133,7 +145,7 @@ public sealed class PathActor : TransportReceiver, IWithTimers
         {
             _incoming.Remove(due.Peer);
             _transport.Tell(new SendTo(
-                due.Peer, new PathAnswer(due.ProbeId, PathStage.Report, incoming.DatagramHeard, incoming.VxlanHeard, StreamPaddingBytes, Clock: null)));
+                due.Peer, new PathAnswer(due.ProbeId, PathStage.Report, incoming.DatagramHeard, incoming.VxlanHeard, PaddingFor(due.Peer), Clock: null)));
             StopListeningIfIdle();
         }
     }
@@ -148,11 +160,13 @@ public sealed class PathActor : TransportReceiver, IWithTimers
 
     private IncomingPathProbe? Incoming(NodeId peer, ulong probeId) => _incoming.GetValueOrDefault(peer) is { } incoming && incoming.ProbeId == probeId ? incoming : null;
 
-    private void SendPackets(IPAddress to, ulong probeId)
+    private void SendPackets(NodeId peer, IPAddress? to, ulong probeId)
     {
-        for (int sent = 0; sent < Packets; sent++)
+        IPAddress? from = _view is { } view && new HostPaths(view).LinkBetween(view.Self, peer)?.Local is { } local
+            && !local.Equals(view.Nodes.GetValueOrDefault(view.Self)?.Vtep) ? local : null;
+        for (int sent = 0; to is not null && sent < Packets; sent++)
         {
-            _probe.Send(to, probeId);
+            _probe.Send(to, probeId, from);
         }
     }
 

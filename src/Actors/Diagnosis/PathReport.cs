@@ -2,7 +2,8 @@ namespace MeshNet.Actors.Diagnosis;
 
 /// <summary>To <see cref="PathActor"/>: probe the paths to these hosts. Reply: <see cref="PathReports"/> or a refusal.</summary>
 /// <param name="ProbeId">Random, to distinguish concurrent probes from several hosts.</param>
-public sealed record TryPaths(ulong ProbeId, ImmutableSortedDictionary<NodeId, IPAddress> Peers);
+/// <param name="Peers">Each with the address of its plain VXLAN; null for a pair that is not plain, whose VXLAN port is not probed.</param>
+public sealed record TryPaths(ulong ProbeId, ImmutableSortedDictionary<NodeId, IPAddress?> Peers);
 
 /// <summary>The result for each probed host.</summary>
 public sealed record PathReports(ImmutableArray<PathReport> Reports);

@@ -24,6 +24,9 @@ internal sealed class PathRun
 
     public ulong ProbeId => _wanted.ProbeId;
 
+    /// <summary>Null for a host whose VXLAN port is not probed.</summary>
+    public IPAddress? AddressOf(NodeId peer) => _wanted.Peers.GetValueOrDefault(peer);
+
     /// <summary>Records that a peer is listening, with the time it read between request and reply.</summary>
     public void Ready(NodeId peer, DateTimeOffset? clock, TimeSpan monotonicNow) => Change(peer, report => report with
     {
@@ -43,7 +46,7 @@ internal sealed class PathRun
             return;
         }
 
-        foreach ((NodeId peer, _) in _wanted.Peers.Where(peer => peer.Value.Equals(source)))
+        foreach ((NodeId peer, _) in _wanted.Peers.Where(peer => source.Equals(peer.Value)))
         {
             Change(peer, report => report with { VxlanIn = true });
         }
@@ -61,11 +64,12 @@ internal sealed class PathRun
 }
 
 /// <summary>A probe started by another host, and what has arrived from it.</summary>
-internal sealed class IncomingPathProbe(ulong probeId, IPAddress address)
+internal sealed class IncomingPathProbe(ulong probeId, IPAddress? address)
 {
     public ulong ProbeId => probeId;
 
-    public IPAddress Address => address;
+    /// <summary>Null for a pair that is not plain.</summary>
+    public IPAddress? Address => address;
 
     public bool DatagramHeard { get; set; }
 

@@ -21,6 +21,9 @@ public static class OverlayNames
     /// <summary>The VXLAN of an overlay, in its namespace.</summary>
     public const string Vxlan = "mnvx0";
 
+    /// <summary>Its second VXLAN, to the tunnelled hosts, whose socket is in the tunnel's namespace.</summary>
+    public const string TunnelVxlan = "mnvx1";
+
     /// <summary>The bridge port for the direct path to the host's L2 segment, without VXLAN.</summary>
     public const string DirectPort = "mnd0";
 

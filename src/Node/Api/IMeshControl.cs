@@ -2,6 +2,7 @@ using MeshNet.Actors.Diagnosis;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
+using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
 
 namespace MeshNet.Node.Api;
@@ -51,6 +52,9 @@ public interface IMeshControl
     IDisposable WatchMembers(Action<MembershipView?> changed);
 
     Task<MeshView> ViewAsync(CancellationToken cancellation);
+
+    /// <summary>The paths that are in use, without a probe. Quick, and empty outside a mesh.</summary>
+    Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation);
 
     /// <summary>Probes the paths between this host and all others, which takes two seconds.</summary>
     Task<PathReports> PathsAsync(CancellationToken cancellation);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Health;
 using MeshNet.Node.Policy;
 using MeshNet.Node.Trace;
 using Microsoft.AspNetCore.Builder;
@@ -173,8 +174,10 @@ public static class ManagementRoutes
         Task<MembershipView> members = control.MembersAsync(cancellation);
         Task<MeshView> view = control.ViewAsync(cancellation);
         Task<EpochReport> epoch = control.AskAsync<EpochReport>(GetEpoch.Instance, cancellation);
-        await Task.WhenAll(members, view, epoch).ConfigureAwait(false);
-        return Rows.Nodes(await members.ConfigureAwait(false), await view.ConfigureAwait(false), await epoch.ConfigureAwait(false), control.LastSeen);
+        Task<PathAnswers> paths = control.KnownPathsAsync(cancellation);
+        await Task.WhenAll(members, view, epoch, paths).ConfigureAwait(false);
+        return Rows.Nodes(
+            await members.ConfigureAwait(false), await view.ConfigureAwait(false), await epoch.ConfigureAwait(false), control.LastSeen, await paths.ConfigureAwait(false));
     }
 
     private static async Task<Answer> RemoveAsync(IMeshControl control, HttpContext context)

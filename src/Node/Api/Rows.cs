@@ -1,5 +1,6 @@
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Health;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Api;
@@ -7,7 +8,7 @@ namespace MeshNet.Node.Api;
 /// <summary>Turns views into what the CLI prints.</summary>
 public static class Rows
 {
-    public static NodeRow[] Nodes(MembershipView members, MeshView view, EpochReport epoch, Func<NodeId, TimeSpan?> lastSeen) =>
+    public static NodeRow[] Nodes(MembershipView members, MeshView view, EpochReport epoch, Func<NodeId, TimeSpan?> lastSeen, PathAnswers paths) =>
     [
         .. members.Members.Values.Select(member => new NodeRow(
             member.Id.ToString(),
@@ -21,8 +22,28 @@ public static class Rows
             epoch.Voters.Contains(member.Id))
         {
             LastSeenSecondsAgo = (long?)lastSeen(member.Id)?.TotalSeconds,
-        }),
+            Inbound = member.Reach?.Inbound.ToString().ToLowerInvariant() ?? "",
+        }.WithPath(members, view, member, paths)),
     ];
+
+    private static NodeRow WithPath(this NodeRow row, MembershipView members, MeshView view, Member member, PathAnswers paths)
+    {
+        if (row.Self)
+        {
+            return row with { Nat = paths.Status?.Nat.ToString().ToLowerInvariant() ?? "", PublicAddress = $"{paths.Status?.PublicAddress}" };
+        }
+
+        PathSummary path = paths.To(view, members, member);
+        return row with
+        {
+            Path = path.Kind,
+            Relay = path.Relay,
+            Tunnelled = path.Tunnelled,
+            RoundTripMs = path.RoundTripMs,
+            PathError = path.Error,
+            PathAddress = $"{PathAnswers.PlainAddress(view, members, member)}",
+        };
+    }
 
     public static EpochRow Epoch(EpochReport epoch) => new(
         epoch.Number,

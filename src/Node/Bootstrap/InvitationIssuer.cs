@@ -70,6 +70,7 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 
         RunningMesh mesh = _presence.Mesh();
         ClusterSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
+        MembershipView members = await _presence.MembersAsync(cancellation).ConfigureAwait(false);
         IssuedInvitation issued = new(new(RandomNumberGenerator.GetBytes(ClusterSecret.Length)), key.Fingerprint, Now + request.TtlSeconds, request.Uses);
         lock (_gate)
         {
@@ -84,7 +85,8 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
         }
 
         Load();
-        return mesh.JoinLine(new Invitation(mesh.Identity.Node.Cluster, issued.Secret, mesh.Underlay.Address).Print(), _context.Settings.GossipPort);
+        IPEndPoint own = mesh.Underlay.Address;
+        return JoinAdvice.InvitationLine(new Invitation(mesh.Identity.Node.Cluster, issued.Secret, own).Print(), members, own, _context.Settings.GossipPort);
     }
 
     public async Task<InvitationRow[]> ListAsync(CancellationToken cancellation)

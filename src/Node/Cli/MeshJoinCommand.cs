@@ -36,7 +36,7 @@ internal static class MeshJoinCommand
             using DaemonClient daemon = context.Connect(parsed);
             JoinCommand request = new(secret, hosts, parsed.GetValue(advertise)!, parsed.GetValue(replace)!);
             Answer answer = await JoinAsync(daemon, request, limit, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false);
-            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            Array.ForEach(answer.Message.Split('\n'), parsed.InvocationConfiguration.Output.WriteLine);
         }));
         return command;
     }

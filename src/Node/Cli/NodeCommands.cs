@@ -61,7 +61,7 @@ public static class NodeListCommand
     {
         Table.Print(
             output,
-            ["ID", "NAME", "STATUS", "VOTES", "ADDRESS", "VTEP", "ENDPOINTS", "VERSION", "UPTIME", "MEMORY", "CLOCK"],
+            ["ID", "NAME", "STATUS", "VOTES", "ADDRESS", "VTEP", "ENDPOINTS", "VERSION", "UPTIME", "MEMORY", "CLOCK", "PATH", "RTT"],
             nodes.Select(node => new[]
             {
                 node.Id[..8] + (node.Self ? " *" : ""),
@@ -75,6 +75,8 @@ public static class NodeListCommand
                 node.Vitals is { } up ? Uptime(TimeSpan.FromSeconds(up.UptimeSeconds)) : "-",
                 node.Vitals is { } memory ? string.Create(CultureInfo.InvariantCulture, $"{memory.MemoryBytes / 1_000_000} MB") : "-",
                 node.Vitals is { } clock ? string.Create(CultureInfo.InvariantCulture, $"{clock.ClockAheadMilliseconds / 1000.0:+0.0;-0.0;0} s") : "-",
+                node.Path.Length > 0 ? node.ToPath().DescribeKind() : "-",
+                node.RoundTripMs is not null ? node.ToPath().DescribeRoundTrip() : "-",
             }));
         if (error.Length > 0)
         {

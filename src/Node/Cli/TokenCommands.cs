@@ -20,7 +20,8 @@ internal static class TokenCommands
     }
 
     private static JoinLine LineOf(Answer answer) =>
-        JoinLine.Parse(answer.Message) ?? throw new CliException("the daemon's join command has another form than this meshnet expects: if it is another version, restart it");
+        JoinLine.Parse(answer.Message.Split('\n')[0])
+        ?? throw new CliException("the daemon's join command has another form than this meshnet expects: if it is another version, restart it");
 
     private static Command Invite(CliContext context)
     {
@@ -31,9 +32,11 @@ internal static class TokenCommands
         {
             InvitationRequest request = new((int)CliDuration.Parse(ttl.Name, parsed.GetValue(ttl)!).TotalSeconds, parsed.GetValue(uses));
             using DaemonClient daemon = context.Connect(parsed);
-            JoinLine line = LineOf(await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation).ConfigureAwait(false));
+            Answer answer = await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation).ConfigureAwait(false);
+            JoinLine line = LineOf(answer);
             NewInvitation created = new(Invitation.Find(line.Token)!.Id, line.Token, line.Address, line.Command);
             context.Show(parsed, created, ModelJson.Default.NewInvitation, output => output.WriteLine(line.Command));
+            Array.ForEach(answer.Message.Split('\n')[1..], parsed.InvocationConfiguration.Error.WriteLine);
         }));
         return command;
     }

@@ -1,7 +1,7 @@
 namespace MeshNet.Node.Contracts;
 
 /// <summary>The command that adds a host, and its parts: what <c>meshnet token --json</c> prints.</summary>
-/// <param name="Address">A member's address, with its port unless that is the configured one.</param>
+/// <param name="Address">A member's address, with its port unless that is the configured one. A host behind NAT gives several, separated by commas.</param>
 public sealed record JoinLine(string Token, string Address)
 {
     /// <summary>echo is a shell builtin and the token goes over stdin, so it appears in no process list.</summary>

@@ -21,6 +21,55 @@ public sealed record NodeRow(
     /// <summary>How long ago it was last reachable. Absent while it is, and if it has not been since this daemon started.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? LastSeenSecondsAgo { get; init; }
+
+    /// <summary>How containers' packets go to it: "lan", "direct", "punched", "relayed" or "none". Empty for this host, and while it is not known.</summary>
+    public string Path { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The name of the host that relays them; otherwise empty.</summary>
+    public string Relay { get; init => field = value ?? ""; } = "";
+
+    /// <summary>They travel inside WireGuard on every network.</summary>
+    public bool Tunnelled { get; init; }
+
+    public double? RoundTripMs { get; init; }
+
+    /// <summary>Why there is no path, with the remedy; otherwise empty.</summary>
+    public string PathError { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The address to which plain VXLAN goes, which need not be <see cref="Vtep"/>. Empty for this host, and for a pair that is not plain.</summary>
+    public string PathAddress { get; init => field = value ?? ""; } = "";
+
+    /// <summary>"open", "translated" (behind NAT) or "filtered" (behind a firewall); empty for a host of an earlier version.</summary>
+    public string Inbound { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Only for this host: its NAT is "none", "cone", "symmetric" or "unknown".</summary>
+    public string Nat { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Only for this host, behind NAT: where the others see its packets come from.</summary>
+    public string PublicAddress { get; init => field = value ?? ""; } = "";
+
+    public bool IsOutboundOnly() => Inbound is not ("" or "open");
+
+    public PathSummary ToPath() => new(Path, Tunnelled, Relay, RoundTripMs, PathError);
+}
+
+/// <summary>The path of containers' packets to another host, with the values of <see cref="NodeRow"/>.</summary>
+public sealed record PathSummary(string Kind, bool Tunnelled, string Relay, double? RoundTripMs, string Error)
+{
+    public const string None = "none";
+    public const string Relayed = "relayed";
+
+    /// <summary>The packets go to the host as plain VXLAN.</summary>
+    public bool IsPlain() => !Tunnelled && Kind != None;
+
+    /// <summary>Such as "relayed by node1"; empty while it is not known.</summary>
+    public string DescribeKind() => Relay.Length > 0 ? $"{Kind} by {Relay}" : Kind;
+
+    /// <summary>Such as "12.3 ms"; empty while it is not known.</summary>
+    public string DescribeRoundTrip() => RoundTripMs is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time:0.0} ms") : "";
+
+    public override string ToString() => Kind == None ? "no path" : string.Join(
+        ", ", new[] { DescribeKind(), Tunnelled ? "inside WireGuard" : "", RoundTripMs is null ? "" : $"round trip {DescribeRoundTrip()}" }.Where(part => part.Length > 0));
 }
 
 /// <param name="MemoryBytes">The daemon's resident memory.</param>
@@ -47,7 +96,9 @@ public sealed record RemovalRow(
         + (WaitsFor.IsEmpty ? " soon" : $" after {string.Join(", ", WaitsFor)}");
 }
 
-/// <summary>Which paths between this host and another are open; null where the other did not report.</summary>
+/// <summary>
+/// Which paths between this host and another are open; null where the other did not report. For a pair that is not plain, the VXLAN fields say whether it has a path.
+/// </summary>
 /// <param name="ClockAheadMilliseconds">The peer's clock offset: positive if ahead, negative if behind, null if not reported.</param>
 /// <param name="ClockUncertaintyMilliseconds">The error bound of that offset.</param>
 public sealed record PathRow(

@@ -137,7 +137,7 @@ public sealed record TraceLink(string Name, bool IsUp, bool IsOnBridge, int Mtu)
 /// <param name="Rules">Null if not reported.</param>
 /// <param name="DownInterface">The interface with this host's underlay address, if it is down; otherwise empty.</param>
 /// <param name="Heard">Pings captured on this host while both hosts pinged each other; null if not captured.</param>
-/// <param name="Tunnel">Null on an unencrypted network.</param>
+/// <param name="Tunnel">Null where the packets do not travel inside WireGuard.</param>
 public sealed record TraceUnderlay(
     string Vtep,
     int VxlanPort,
@@ -154,7 +154,20 @@ public sealed record TraceUnderlay(
     TraceRules? Rules = null,
     string DownInterface = "",
     TraceHeard? Heard = null,
-    TraceTunnel? Tunnel = null);
+    TraceTunnel? Tunnel = null)
+{
+    /// <summary>Where VXLAN packets for the peer's host go, if that is not its advertised address; otherwise empty.</summary>
+    public string PeerVtep { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The pair of hosts is not plain, so the underlay between their own addresses is not examined.</summary>
+    public bool IsTunnelled { get; init; }
+
+    /// <summary>Null if not reported.</summary>
+    public PathSummary? Path { get; init; }
+
+    /// <summary>Where VXLAN packets for a container's host go.</summary>
+    public string VtepOf(TraceStation peer) => PeerVtep.Length > 0 ? PeerVtep : peer.Vtep;
+}
 
 /// <summary>The WireGuard tunnel between two hosts, seen from one of them.</summary>
 /// <param name="Agreed">The last handshake; null for never.</param>

@@ -25,8 +25,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         all.Add(HostChecks.Encryption(host.Tunnel.FindError()));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes.Where(node => !node.Self && node.Status != "left")
-            .Select(node => PathProbe.RunAsync(
-                host, IPEndPoint.Parse(mesh.Address).Address, node, mesh.Paths.FirstOrDefault(path => path.Id == node.Id), Mtu(host, mesh), cancellation)))
+            .Select(node => PathProbe.RunAsync(host, mesh, node, Mtu(host, mesh), cancellation)))
             .ConfigureAwait(false);
         all.Add(await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false));
         all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
@@ -40,6 +39,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
 
         if (mesh.IsInMesh)
         {
+            all.AddRange(NatCheck.Evaluate(mesh.Nodes, _ports));
             all.Add(HostChecks.Paths([.. paths], _ports));
             all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
         }
@@ -64,7 +64,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
                 new EgressProbe(host).Remove();
             }
 
-            return FirewallCheck.Evaluate(state, HostProbe.Input(host), paths, _ports);
+            return FirewallCheck.Evaluate(state, HostProbe.Input(host), paths, _ports, mesh.IsOutboundOnly);
         }
         catch (Exception refusal) when (refusal is IOException or TimeoutException)
         {

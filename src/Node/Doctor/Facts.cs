@@ -20,6 +20,9 @@ internal sealed record MeshFacts(
 {
     public bool IsInMesh => Name.Length > 0;
 
+    /// <summary>This host is behind NAT or a firewall.</summary>
+    public bool IsOutboundOnly => Nodes.Any(node => node.Self && node.IsOutboundOnly());
+
     public static async Task<MeshFacts> ReadAsync(DaemonClient daemon, CancellationToken cancellation)
     {
         StatusReport status;
@@ -108,6 +111,12 @@ public sealed record PeerProbe(
 {
     /// <summary>Whether it is reachable through WireGuard; null if there is no tunnel to it.</summary>
     public bool? IsReachableInTunnel { get; init; }
+
+    /// <summary>The path of a pair that is not plain, which is reported instead of probed; null for a plain pair.</summary>
+    public PathSummary? Indirect { get; init; }
+
+    /// <summary>False if either host is behind NAT or a firewall: their gossip then uses only UDP.</summary>
+    public bool UsesTcp { get; init; } = true;
 }
 
 /// <summary>One feature that the data path needs from the kernel.</summary>
@@ -120,7 +129,7 @@ public sealed record KernelFeature(string Name, string Module, string? Refusal)
 }
 
 /// <summary>The ports that hosts reach each other on.</summary>
-/// <param name="Tunnel">WireGuard's, for encrypted networks.</param>
+/// <param name="Tunnel">WireGuard's, for encrypted networks and hosts behind NAT.</param>
 public sealed record Ports(int Gossip, int Vxlan, int Tunnel)
 {
     public override string ToString() => $"UDP and TCP {Gossip} (gossip) and UDP {Vxlan} (VXLAN)";

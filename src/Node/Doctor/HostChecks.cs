@@ -25,8 +25,10 @@ public static class HostChecks
 
     public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports) => new(
         "paths",
-        peers.IsEmpty ? "no other host is known" : string.Join(", ", peers.Select(peer => $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes")),
+        peers.IsEmpty ? "no other host is known" : string.Join(", ", peers.Select(Describe)),
         [.. peers.SelectMany(peer => PathCheck.Evaluate(peer, ports))]);
+
+    private static string Describe(PeerProbe peer) => peer.Indirect is { } path ? $"{peer.Name} ({path})" : $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes";
 
     public static Diagnosis Subnets(SubnetFacts facts) => new(
         "subnets",

@@ -7,14 +7,16 @@ namespace MeshNet.Node.Doctor;
 /// <summary>Checks each path between this host and another.</summary>
 public static class PathCheck
 {
-    public static IEnumerable<Finding> Evaluate(PeerProbe peer, Ports ports)
+    public static IEnumerable<Finding> Evaluate(PeerProbe peer, Ports ports) => peer switch
     {
-        if (peer.Status is "suspect" or "dead")
-        {
-            yield return Unreachable(peer, ports) with { Code = MemberProblems.Unreachable.Code };
-            yield break;
-        }
+        { Status: "suspect" or "dead" } => [Unreachable(peer, ports) with { Code = MemberProblems.Unreachable.Code }],
+        { Indirect: { Kind: PathSummary.None } path } => [new($"containers' packets have no path to {peer.Name}", path.Error)],
+        { Indirect: not null } => [],
+        _ => Plain(peer, ports),
+    };
 
+    private static IEnumerable<Finding> Plain(PeerProbe peer, Ports ports)
+    {
         if (peer.StreamRefusal is { } refusal)
         {
             yield return new($"no TCP connection to {peer.Name} ({peer.Address}): {refusal}; large messages do not get through", Open(ports));
@@ -61,6 +63,11 @@ public static class PathCheck
         string host = $"{peer.Name} ({peer.Address}) does not answer gossip datagrams; its status here is {peer.Status}";
         return peer switch
         {
+            { Indirect: { Tunnelled: false, Error.Length: > 0 } } => new(host, peer.Indirect.Error),
+            { UsesTcp: false } or { Indirect: not null } => new(
+                host,
+                $"check there that the daemon runs (systemctl status meshnet), and that both hosts reach UDP {ports.Gossip} of an open host; if it is gone for good, "
+                + $"run '{ShellCommand.Of($"meshnet node rm {peer.Name}")}'"),
             { StreamRefusal: null } => new($"{host}. It accepts TCP connections, so a firewall drops UDP, or its daemon hangs", Open(ports)),
             { PacketBytesMax: > 0 } => new(
                 $"{host}. It answers pings, but not TCP ({peer.StreamRefusal}), so its daemon is down or a firewall is in between",
@@ -73,7 +80,7 @@ public static class PathCheck
 
     private static string Open(Ports ports) => $"allow {ports} in and out on both hosts, and in any firewall between them";
 
-    /// <summary>The daemons coordinated the probe over TCP, so a missing packet was dropped in transit.</summary>
+    /// <summary>The daemons coordinated the probe with acknowledged messages, so a missing packet was dropped in transit.</summary>
     private static IEnumerable<Finding> Paths(PeerProbe peer, PathRow paths, Ports ports)
     {
         if (!paths.DatagramIn)

@@ -15,22 +15,33 @@ internal static class PathProbe
     /// <summary>Allows for one WireGuard handshake retry.</summary>
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(6);
 
-    /// <param name="own">The advertised address. Probes leave from it, as the containers' packets do, whichever address the routes would choose.</param>
-    public static async Task<PeerProbe> RunAsync(OverlayHost host, IPAddress own, NodeRow node, PathRow? paths, int mtu, CancellationToken cancellation)
+    /// <summary>Sends nothing to a host of a pair that is not plain: its address may be that of some other machine at this site.</summary>
+    public static async Task<PeerProbe> RunAsync(OverlayHost host, MeshFacts mesh, NodeRow node, int mtu, CancellationToken cancellation)
     {
+        PathRow? paths = mesh.Paths.FirstOrDefault(path => path.Id == node.Id);
         IPEndPoint address = IPEndPoint.Parse(node.Address);
+        bool usesTcp = !mesh.IsOutboundOnly && !node.IsOutboundOnly();
+        if (!node.ToPath().IsPlain() || (!usesTcp && node.PathAddress.Length == 0))
+        {
+            return new(node.Name, address, node.Status, null, mtu, 0, paths) { Indirect = node.ToPath(), UsesTcp = usesTcp };
+        }
+
+        // Probes leave from the advertised address, as the containers' packets do, unless the pair has found a path between other addresses.
+        IPAddress own = IPEndPoint.Parse(mesh.Address).Address;
+        IPAddress plain = node.PathAddress.Length > 0 ? IPAddress.Parse(node.PathAddress) : address.Address;
         IPAddress? source = own.AddressFamily == address.AddressFamily && host.Netlink.Addresses.List().Any(one => one.Address.Equals(own)) ? own : null;
-        Echo echo = new(host.Namespace, source);
+        Echo echo = new(host.Namespace, plain.Equals(address.Address) ? source : null);
         return new(
             node.Name,
-            address,
+            new(plain, address.Port),
             node.Status,
-            await ConnectAsync(source, address, cancellation).ConfigureAwait(false),
+            usesTcp ? await ConnectAsync(source, address, cancellation).ConfigureAwait(false) : null,
             mtu,
-            await LargestAsync(async bytes => await echo.TryAsync(address.Address, bytes, cancellation).ConfigureAwait(false) is not null, mtu).ConfigureAwait(false),
+            await LargestAsync(async bytes => await echo.TryAsync(plain, bytes, cancellation).ConfigureAwait(false) is not null, mtu).ConfigureAwait(false),
             paths)
         {
             IsReachableInTunnel = await Task.Run(() => AnswersIn(host.Tunnel, address.Address), cancellation).ConfigureAwait(false),
+            UsesTcp = usesTcp,
         };
     }
 

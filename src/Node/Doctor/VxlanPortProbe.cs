@@ -24,7 +24,8 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
         try
         {
             Socket socket = new(here.AddressFamily, SocketType.Raw, ProtocolType.Udp);
-            socket.Bind(new IPEndPoint(here, 0));
+            // A plain path may end at any address of this host.
+            socket.Bind(new IPEndPoint(here.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
             ReceiveAsync(socket, heard).Observe("a probe of the VXLAN port");
             return socket;
         }
@@ -34,13 +35,13 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
         }
     }
 
-    public void Send(IPAddress to, ulong trial)
+    public void Send(IPAddress to, ulong trial, IPAddress? from)
     {
         using Socket socket = new(to.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         try
         {
-            // VXLAN sends from the advertised address, and the peer accepts no other. The routes may choose another.
-            socket.Bind(new IPEndPoint(own(), 0));
+            // The peer accepts VXLAN only from the address of the pair's path. The routes may choose another.
+            socket.Bind(new IPEndPoint(from ?? own(), 0));
         }
         catch (SocketException)
         {
@@ -89,7 +90,7 @@ public sealed class VxlanPortProbe(Func<IPAddress> own, int port) : IPortProbe
         }
     }
 
-    /// <summary>The id in a packet from <see cref="Send(IPAddress, ulong)"/>; null for any other. IPv4 raw sockets include the IP header.</summary>
+    /// <summary>The id in a packet from <see cref="Send(IPAddress, ulong, IPAddress)"/>; null for any other. IPv4 raw sockets include the IP header.</summary>
     private ulong? ProbeId(ReadOnlySpan<byte> packet, bool isIPv6)
     {
         if (!isIPv6)

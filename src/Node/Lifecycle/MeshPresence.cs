@@ -132,10 +132,10 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
 
     /// <summary>Passes every view to a callback until this host leaves its mesh, and then null.</summary>
     /// <exception cref="ControlException">This host is in no mesh.</exception>
-    public void WatchViews(Action<MeshView?> changed)
+    public IDisposable WatchViews(Action<MeshView?> changed)
     {
         IActorRef mesh = Mesh().Parts.Actors.Mesh;
-        context.System.ActorOf(PropsFactory.Create(() => new ViewWatch(mesh, changed)));
+        return new Watched(context.System.ActorOf(PropsFactory.Create(() => new ViewWatch(mesh, changed))));
     }
 
     public Task<GossipStatus> GossipAsync(CancellationToken cancellation) =>

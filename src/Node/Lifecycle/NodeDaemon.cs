@@ -116,7 +116,35 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
         string joined = await JoinedAsync().ConfigureAwait(false);
         ImmutableArray<string> replaced = [.. new[] { command.Replace, former }.Where(node => node.Length > 0)];
-        return replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
+        string result = replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
+        return string.Join('\n', (await JoinNotesAsync().ConfigureAwait(false)).Prepend(result));
+    }
+
+    private async Task<IEnumerable<string>> JoinNotesAsync()
+    {
+        try
+        {
+            MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
+            if (!JoinAdvice.HasOutboundOnly(members))
+            {
+                return [];
+            }
+
+            // The tunnel actor says whether this host has WireGuard only after the mesh's state has arrived.
+            TaskCompletionSource announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            using (_presence.WatchViews(view => _ = view?.Tunnels.ContainsKey(view.Self) != false && announced.TrySetResult()))
+            {
+                await announced.Task.WaitAsync(_context.Times.Status).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            PathAnswers paths = await KnownPathsAsync(CancellationToken.None).ConfigureAwait(false);
+            return JoinAdvice.Notes(members, await ViewAsync(CancellationToken.None).ConfigureAwait(false), paths.Status?.PublicAddress);
+        }
+        catch (ControlException late)
+        {
+            _context.System.Log.Warning("the join cannot say whether this host is behind NAT: {0}", late.Message);
+            return [];
+        }
     }
 
     /// <summary>The join is committed by now, so the result reports success even if the member query fails.</summary>
@@ -170,7 +198,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         RunningMesh mesh = _presence.Mesh();
         JoinSecret secret = await AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false);
-        return mesh.JoinLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), _context.Settings.GossipPort);
+        MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
+        return JoinAdvice.TokenLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), members, mesh.Underlay.Address, _context.Settings.GossipPort);
     }
 
     public Task<MembershipView> MembersAsync(CancellationToken cancellation) => _presence.MembersAsync(cancellation);
@@ -180,6 +209,9 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     /// <inheritdoc cref="MeshPresence.WatchViews"/>
     public void WatchViews(Action<MeshView?> changed) => _presence.WatchViews(changed);
 
+    public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) =>
+        _presence.Inside is { } mesh ? PathAnswers.GatherAsync(mesh.Parts, _context.Times.Paths, cancellation) : Task.FromResult(PathAnswers.None);
+
     public Task<PathReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
@@ -187,13 +219,23 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
         TraceHalf half = await _context.Adapters.TraceAsync(path, cancellation).ConfigureAwait(false);
-        if (half is not { Underlay: { } underlay, Probe.Small.Milliseconds: null })
+        if (half.Underlay is not { } underlay)
         {
             return half;
         }
 
-        PathReports paths = await TryPathsAsync(member => member.Id == path.PeerNode, cancellation).ConfigureAwait(false);
-        return half with { Underlay = underlay with { Paths = Rows.Paths(paths).SingleOrDefault() } };
+        MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
+        if (members.Members.TryGetValue(path.PeerNode, out Member? peer))
+        {
+            underlay = underlay with { Path = (await KnownPathsAsync(cancellation).ConfigureAwait(false)).To(view, members, peer) };
+        }
+
+        if (half.Probe is { Small.Milliseconds: null } && !underlay.IsTunnelled)
+        {
+            underlay = underlay with { Paths = Rows.Paths(await TryPathsAsync(member => member.Id == path.PeerNode, cancellation).ConfigureAwait(false)).SingleOrDefault() };
+        }
+
+        return half with { Underlay = underlay };
     }
 
     public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
@@ -229,11 +271,21 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         RunningMesh mesh = _presence.Mesh();
         MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
-        ImmutableSortedDictionary<NodeId, IPAddress> peers = members.Members.Values
+        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        ImmutableSortedDictionary<NodeId, IPAddress?> peers = members.Members.Values
             .Where(member => member.Id != members.Self && member.Status != MemberStatus.Left && isWanted(member))
-            .ToImmutableSortedDictionary(member => member.Id, member => member.Address.Address);
+            .ToImmutableSortedDictionary(member => member.Id, member => PathAnswers.PlainAddress(view, members, member));
         TryPaths probe = new(new CryptoRandom().NextUInt64(), peers);
-        return await mesh.Paths.AskAsync<PathReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
+        PathReports reports = await mesh.Paths.AskAsync<PathReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
+        PathAnswers known = peers.Values.Contains(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
+        return new([.. reports.Reports.Select(report => peers[report.Peer] is null ? ByTunnel(report) : report)]);
+
+        // No probe goes to the VXLAN port of such a host. The pings inside the tunnel test its containers' path, in both directions at once.
+        PathReport ByTunnel(PathReport report)
+        {
+            bool hasPath = known.To(view, members, members.Members[report.Peer]).Kind != PathSummary.None;
+            return report with { VxlanIn = hasPath, VxlanOut = hasPath };
+        }
     }
 
     public async Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>

@@ -38,7 +38,7 @@ internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence presence)
         try
         {
             await RefuseAliveAsync(
-                former, alive => $"{alive} is reachable, so it is not off: take it out with 'meshnet leave' there", cancellation).ConfigureAwait(false);
+                former, alive => $"{alive} is reachable, so it is not off: take it out with 'meshnet leave' there", cancellation, isReplacing: true).ConfigureAwait(false);
             return (await presence.AskAsync<NodesRemoved>(new RemoveNodes(former, AssertOff: true), cancellation).ConfigureAwait(false)).Text;
         }
         catch (ControlException error)
@@ -54,18 +54,22 @@ internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence presence)
 
     /// <summary>
     /// Membership takes seconds to detect a failure, so each member believed alive is probed, except one at this host's own address, which is its former identity. This
-    /// host is skipped too: its former identity may share its name, and the name lookup reports an attempt to remove it.
+    /// host is skipped too: its former identity may share its name, and the name lookup reports an attempt to remove it. If either host is behind NAT, an address does not
+    /// identify a machine, so membership alone decides.
     /// </summary>
     /// <param name="nodes">Names or ids of those to be removed.</param>
     /// <param name="refusal">Builds the error for a reachable host from its name and address.</param>
-    private async Task RefuseAliveAsync(ImmutableArray<string> nodes, Func<string, string> refusal, CancellationToken cancellation)
+    /// <param name="isReplacing">A whole id among <paramref name="nodes"/> is one that this machine had.</param>
+    private async Task RefuseAliveAsync(ImmutableArray<string> nodes, Func<string, string> refusal, CancellationToken cancellation, bool isReplacing = false)
     {
         MembershipView members = await presence.MembersAsync(cancellation).ConfigureAwait(false);
         IPEndPoint own = presence.Mesh().Underlay.Address;
         foreach (Member member in members.Members.Values.Where(member => member.Id != members.Self && nodes.Any(node => IsMeant(member, node))))
         {
-            bool isLively = member.Status is MemberStatus.Alive or MemberStatus.Suspect && !member.Address.Equals(own);
-            if (isLively && await adapters.AnswersAsync(member.Address, cancellation).ConfigureAwait(false))
+            bool canDial = !member.IsOutboundOnly && !members.Members[members.Self].IsOutboundOnly;
+            bool isFormer = member.Address.Equals(own) && (canDial || (isReplacing && nodes.Contains(member.Id.ToString())));
+            bool isLively = member.Status is MemberStatus.Alive or MemberStatus.Suspect && !isFormer;
+            if (isLively && (!canDial || await adapters.AnswersAsync(member.Address, cancellation).ConfigureAwait(false)))
             {
                 throw ControlException.Conflict(Ambiguity(members, member, nodes) ?? refusal($"{member.Name} ({member.Address})"));
             }

@@ -14,7 +14,6 @@ using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Configuration;
-using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
@@ -79,6 +78,9 @@ public sealed record DaemonTimes
 
     /// <summary>For one actor's status: well below the timeout of the client that requests it.</summary>
     public TimeSpan Status { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>For the paths in use, which lists and metrics do without if they are late.</summary>
+    public TimeSpan Paths { get; init; } = TimeSpan.FromMilliseconds(500);
 }
 
 /// <summary>This host's running mesh actors, with the sockets and kernel handles that they use.</summary>
@@ -129,10 +131,6 @@ public sealed class RunningMesh : IAsyncDisposable
             throw;
         }
     }
-
-    /// <summary>The command with which another host joins through this one.</summary>
-    public string JoinLine(string credential, int gossipPort) =>
-        new JoinLine(credential, Underlay.Address.Port == gossipPort ? Underlay.Address.Address.ToString() : Underlay.Address.ToString()).Command;
 
     /// <summary>Stops the actors and closes the sockets. The data path stays (I3).</summary>
     public ValueTask DisposeAsync() => _opened.DisposeAsync();

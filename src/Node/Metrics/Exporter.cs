@@ -21,6 +21,9 @@ internal sealed class Exporter : IDisposable
     /// <summary>Cardinality limit for instruments labelled by network, which have three series per network.</summary>
     private const int NetworkSeriesMax = 15_000;
 
+    /// <summary>Cardinality limit for instruments labelled by peer. Every path that a peer has had since the start counts.</summary>
+    private const int PeerSeriesMax = 2_000;
+
     private readonly Meter _meter = new(Instruments.MeterName);
     private readonly MeterProvider _provider;
     private readonly RequestDelegate _serve;
@@ -55,5 +58,5 @@ internal sealed class Exporter : IDisposable
 
     private static MetricStreamConfiguration View(Instrument instrument) => instrument.Meter.Name == RuntimeMeter && !s_ofRuntime.Contains(instrument.Name)
         ? MetricStreamConfiguration.Drop
-        : new() { CardinalityLimit = Instruments.IsPerNetwork(instrument) ? NetworkSeriesMax : SeriesMax };
+        : new() { CardinalityLimit = Instruments.IsPerNetwork(instrument) ? NetworkSeriesMax : Instruments.IsPerPeer(instrument) ? PeerSeriesMax : SeriesMax };
 }

@@ -9,6 +9,10 @@ internal sealed class FigureReader(Meter meter, Func<Figures> latest)
     public void Gauge(string name, string help, Func<Figures, Values> read) =>
         meter.CreateObservableGauge(name, () => read(latest()), unit: null, help);
 
+    /// <param name="read">Gives microseconds, which are exported as seconds.</param>
+    public void Duration(string name, string help, Func<Figures, Values> read) =>
+        meter.CreateObservableGauge(name, () => read(latest()).Select(time => new Measurement<double>(time.Value / 1e6, time.Tags)), "s", help);
+
     public void Counter(string name, string help, Func<Figures, Values> read, string? unit = null) =>
         meter.CreateObservableCounter(name, () => read(latest()), unit, help);
 }

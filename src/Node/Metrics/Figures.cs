@@ -13,6 +13,18 @@ public sealed record Figures(ActorAnswers? Told, AdminStatus? Admin, StatusRepor
     /// <summary>The problems that <see cref="Status"/> lists.</summary>
     public ImmutableArray<Problem> Problems { get; init; } = [];
 
+    /// <summary>The path to each other host whose path is known. Only a scrape collects them.</summary>
+    public ImmutableArray<(Member Peer, PathSummary Path)> Paths { get; init; } = [];
+
+    public Figures With(PathAnswers paths) => Told is not { View: { } view, Members: { } members } ? this : this with
+    {
+        Paths =
+        [
+            .. members.Members.Values.Where(peer => peer.Id != members.Self && peer.Status != MemberStatus.Left)
+                .Select(peer => (Peer: peer, Path: paths.To(view, members, peer))).Where(known => known.Path.Kind.Length > 0),
+        ],
+    };
+
     /// <summary>The number of members with a status; null if unknown.</summary>
     public long? Count(MemberStatus status) => Told?.Members?.Members.Values.Count(member => member.Status == status);
 }

@@ -16,8 +16,13 @@ public static class Instruments
 
     private const string Addresses = "meshnet.addresses";
     private const string Endpoints = "meshnet.endpoints";
+    private const string PeerPaths = "meshnet.peer.path";
+    private const string PeerRoundTrips = "meshnet.peer.round_trip";
     private const string Seconds = "s";
     private const string Bytes = "By";
+
+    /// <summary>Series by peer grow with the square of the hosts, so larger meshes have them only for the pairs that are not plain.</summary>
+    private const int PlainPeersMax = 50;
 
     private static readonly Meter s_meter = new(MeterName);
 
@@ -48,6 +53,7 @@ public static class Instruments
     {
         FigureReader read = new(meter, latest);
         ObserveMesh(read);
+        ObservePaths(read);
         ObserveAdmin(read);
         ObserveGossip(read);
         ObserveHost(read);
@@ -55,6 +61,8 @@ public static class Instruments
 
     /// <summary>Whether the instrument has series per network, and so a high cardinality.</summary>
     internal static bool IsPerNetwork(Instrument instrument) => instrument.Name is Addresses or Endpoints;
+
+    internal static bool IsPerPeer(Instrument instrument) => instrument.Name is PeerPaths or PeerRoundTrips;
 
     private static void ObserveMesh(FigureReader read)
     {
@@ -77,6 +85,21 @@ public static class Instruments
             }));
         read.Gauge(Endpoints, "Containers of this host on a network.", now =>
             Values.Of(now.Told?.Gossip?.Addresses ?? [], use => new() { { use.Here, "network", use.Network } }));
+    }
+
+    private static void ObservePaths(FigureReader read)
+    {
+        read.Gauge("meshnet.paths", "Other hosts by the path to them: lan, direct, punched, relayed or none.", now => Values.Of(
+            now.Paths.IsEmpty ? [] : Enum.GetValues<PathKind>().Select(Label.Of), kind => new() { { now.Paths.Count(known => known.Path.Kind == kind), "path", kind } }));
+        read.Gauge(PeerPaths, $"Always 1; the path to a host is in the labels. With over {PlainPeersMax} other hosts, plain VXLAN paths are left out.", now =>
+            Values.Of(Listed(now), known => new()
+            {
+                { 1, "peer", known.Peer.Name, "id", known.Peer.Id.ToShortString(), "path", known.Path.Kind, "relay", known.Path.Relay },
+            }));
+        read.Duration(PeerRoundTrips, "Round-trip time of those paths.", now =>
+            Values.Of(Listed(now), known => new() { { (long?)(known.Path.RoundTripMs * 1000), "peer", known.Peer.Name, "id", known.Peer.Id.ToShortString() } }));
+
+        static IEnumerable<(Member Peer, PathSummary Path)> Listed(Figures now) => now.Paths.Where(known => now.Paths.Length <= PlainPeersMax || !known.Path.IsPlain());
     }
 
     private static void ObserveAdmin(FigureReader read)

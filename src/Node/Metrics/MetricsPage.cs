@@ -1,4 +1,5 @@
 using MeshNet.Node.Api;
+using MeshNet.Node.Health;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -27,7 +28,8 @@ internal sealed class MetricsPage(IMeshControl control) : IDisposable
             throw ControlException.BadRequest($"{context.Request.Path} takes no parameter '{unknown}'");
         }
 
-        _latest = await control.FiguresAsync(context.RequestAborted).ConfigureAwait(false);
+        Task<PathAnswers> paths = control.KnownPathsAsync(context.RequestAborted);
+        _latest = (await control.FiguresAsync(context.RequestAborted).ConfigureAwait(false)).With(await paths.ConfigureAwait(false));
         await Load(routes).ServeAsync(context).ConfigureAwait(false);
     }
 

@@ -81,7 +81,7 @@ internal static class EndpointCheck
         return half.Underlay is null ? null
             : Link(overlay.Vxlan, $"the VXLAN device of network {half.Network.Name}")
                 ?? Entry("neighbour", peer.Address, overlay.Neighbour, peer.Mac)
-                ?? Entry("FDB", peer.Mac, overlay.Vtep, peer.Vtep);
+                ?? Entry("FDB", peer.Mac, overlay.Vtep, half.Underlay.VtepOf(peer));
 
         Finding? Entry(string kind, string key, string actual, string wanted) =>
             actual == wanted ? null

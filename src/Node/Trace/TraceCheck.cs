@@ -52,7 +52,7 @@ public static class TraceCheck
         string bridge = !half.Overlay.IsFast ? "over the bridge" : half.Overlay.IsTcpOnly ? "eBPF fast path for established TCP" : "eBPF fast path";
         string flowCache = half.Overlay is { IsFast: true, HasFlowCache: true } ? ", with the flow cache" : "";
         return half.Underlay is null
-            ? $"{half.Peer.Address} is on this host, {bridge}"
+            ? half.Peer.Error.Length > 0 ? $"nothing is sent to {half.Peer.Address}" : $"{half.Peer.Address} is on this host, {bridge}"
             : $"{path}, {bridge}{flowCache}; {half.Peer.Address} has {half.Overlay.Neighbour}, which is behind {half.Overlay.Vtep}";
     }
 

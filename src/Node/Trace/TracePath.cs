@@ -19,8 +19,14 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
 
     public required TraceStation PeerTraceEndpoint { get; init; }
 
-    /// <summary>The VTEP of the peer's host; null if the peer is local or its host is not known yet.</summary>
+    /// <summary>Where VXLAN packets for the peer's host go; null if the peer is local, or there is no path to its host.</summary>
     public IPAddress? PeerVtep { get; init; }
+
+    /// <summary>This host's end of a plain path; null for the one in the plan.</summary>
+    public IPAddress? OwnVtep { get; init; }
+
+    /// <summary>The MTU of the tunnel to the peer's host; null unless that pair is tunnelled.</summary>
+    public int? TunnelMtu { get; init; }
 
     /// <param name="isPolicyDryRun">This host does not enforce policies.</param>
     /// <exception cref="ControlException">The first container is not on this host, or not enough is known of it yet.</exception>
@@ -47,11 +53,16 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
             ?? throw ControlException.Conflict("this host has not announced its underlay address yet: try again in a moment");
         NetworkNames names = new(network);
         NetworkPolicy policy = new(network);
+        HostPaths paths = new(view);
+        HostPath? path = to.Owner != view.Self && view.Nodes.ContainsKey(to.Owner) ? paths.To(to.Owner, network.IsEncrypted) : null;
+        TraceStation peer = Endpoint(view, plan, names, to);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
         {
             OwnTraceEndpoint = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.AllowsAll(to, from) },
-            PeerTraceEndpoint = Endpoint(view, plan, names, to) with { RefusesPings = !policy.AllowsAll(from, to) },
-            PeerVtep = to.Owner == view.Self ? null : view.Nodes.GetValueOrDefault(to.Owner)?.Vtep,
+            PeerTraceEndpoint = peer with { RefusesPings = !policy.AllowsAll(from, to), Error = (path as HostPath.None)?.Reason ?? peer.Error },
+            PeerVtep = (path as HostPath.Plain)?.Vtep ?? (path as HostPath.Tunnelled)?.Vtep,
+            OwnVtep = path is HostPath.Plain ? paths.LinkBetween(view.Self, to.Owner)?.Local : null,
+            TunnelMtu = path is HostPath.Tunnelled ? Math.Min(paths.UnderlayMtu, view.Nodes[to.Owner].UnderlayMtu) - OverlayPlan.TunnelOverhead : null,
         };
     }
 

@@ -57,9 +57,9 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             await probe.ConfigureAwait(false));
     }
 
-    /// <summary>In direct mode the containers' MTU exceeds what fits through VXLAN to other hosts; such packets get a "too big" error.</summary>
+    /// <summary>The containers' MTU exceeds what fits through a tunnel, and in direct mode through VXLAN; such packets get a "too big" error.</summary>
     private static int PacketBytesMax(TracePath path, bool isDirect) =>
-        path.PeerVtep is not { } vtep || isDirect ? path.Plan.Mtu : path.Plan.UnderlayBytesMax - OverlayPlan.Overhead(vtep);
+        path.PeerVtep is not { } vtep || isDirect ? path.Plan.Mtu : (path.TunnelMtu ?? path.Plan.UnderlayBytesMax) - OverlayPlan.Overhead(vtep);
 
     private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath path)
     {
@@ -75,7 +75,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         IReadOnlyList<Link> links = netlink.Links.List();
         Link? bridge = links.FirstOrDefault(link => link.Name == OverlayNames.Bridge);
         Link? port = links.FirstOrDefault(link => link.Name == path.Own.Name);
-        Link? vxlan = links.FirstOrDefault(link => link.Name == OverlayNames.Vxlan);
+        Link? vxlan = links.FirstOrDefault(link => link.Name == (path.TunnelMtu is null ? OverlayNames.Vxlan : OverlayNames.TunnelVxlan));
         OverlayTables? tables = network.ReadTables();
         IPAddress peer = path.Plan.AddressOf(path.Peer.Address);
         FastPackets fast = network.TakesFastPath(path.Plan, path.Own, path.Peer.Mac);
@@ -86,7 +86,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             Show(vxlan, bridge),
             network.PassesSpoofingFilter(path.Plan, path.Own),
             tables?.Neighbours.FirstOrDefault(entry => entry.Address.Equals(peer))?.Mac?.ToString() ?? "",
-            tables?.Fdb.FirstOrDefault(entry => entry.Mac == path.Peer.Mac)?.Vtep?.ToString() ?? "",
+            vxlan is null ? "" : $"{netlink.Fdb.List(vxlan.Index).FirstOrDefault(entry => entry.Mac == path.Peer.Mac)?.Vtep}",
             BaseChain.List(hidden).FirstOrDefault(chain => !chain.IsOwn)?.Table ?? "",
             links.FirstOrDefault(link => link.Name == OverlayNames.DirectPort) is { } direct
                 && netlink.Fdb.ListPinned(direct.Index).Any(entry => entry.Mac == path.Peer.Mac),
@@ -142,18 +142,32 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             return null;
         }
 
-        WireGuardPeer? tunnel = path.Plan.IsEncrypted ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
+        bool isInWireGuard = path.Plan.IsEncrypted || path.TunnelMtu is not null;
+        WireGuardPeer? tunnel = isInWireGuard ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
         Task<bool?> answers = Task.Run(() => tunnel is null ? null : host.Tunnel.Reaches(vtep, TunnelTimeout), cancellation);
         int port = tunnel?.Endpoint?.Port ?? vxlanPort;
+        IPAddress own = path.OwnVtep ?? path.Plan.Vtep;
+        string other = vtep.ToString() == path.PeerTraceEndpoint.Vtep ? "" : vtep.ToString();
+        if (path.TunnelMtu is { } mtu)
+        {
+            // Nothing is sent to the other host's own address, which may be that of some other machine at this site.
+            TraceTunnel state = new(tunnel?.LastHandshake, await answers.ConfigureAwait(false));
+            return new(own.ToString(), port, TunnelEnd.Device, "", "", LetsPeerIn: true, mtu + OverlayPlan.TunnelOverhead, null, Paths: null, Tunnel: state)
+            {
+                PeerVtep = other,
+                IsTunnelled = true,
+            };
+        }
+
         RouteView routeView = RouteView.Take(host.Netlink, vtep);
         int wanted = path.Plan.UnderlayBytesMax;
         UnderlayTable guard = new(host, vxlanPort, noteFile: "");
-        using PingWatch watch = new(host.Namespace, path.Plan.Vtep, vtep);
+        using PingWatch watch = new(host.Namespace, own, vtep);
         int? passing = routeView.Path is null
             ? null
             : await new PathMtus(passes, before: null).MeasureAsync(vtep, wanted, wanted, cancellation).ConfigureAwait(false);
         return new(
-            path.Plan.Vtep.ToString(),
+            own.ToString(),
             port,
             routeView.Interface,
             routeView.Path?.Source.ToString() ?? "",
@@ -166,9 +180,12 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             Detour: routeView.Detour,
             FixedNeighbour: routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
             Rules: FirewallRemedy.Read(host.Namespace),
-            DownInterface: DownInterface(path.Plan.Vtep),
+            DownInterface: DownInterface(own),
             Heard: watch.Heard,
-            Tunnel: path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null);
+            Tunnel: path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null)
+        {
+            PeerVtep = other,
+        };
     }
 
     private string DownInterface(IPAddress own)

@@ -111,8 +111,10 @@ public static class TraceSearch
                 if (use.Containers.FirstOrDefault(name => IsName(text, name, network)) is { } stopped)
                 {
                     string node = TracePair.NameOf(view, owner);
+                    // The replica does not say whether that host's Docker runs.
                     return ControlException.Conflict(
-                        $"{stopped} on {node} belongs to network {network.Record.Name}, but is not running. To fix it, on {node}: docker start {ShellCommand.Word(stopped)}");
+                        $"{stopped} on {node} belongs to network {network.Record.Name}, but is not running. If Docker is down there, start that first. "
+                        + $"To fix it, on {node}: docker start {ShellCommand.Word(stopped)}");
                 }
             }
         }

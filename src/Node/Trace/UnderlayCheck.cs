@@ -16,7 +16,9 @@ internal static class UnderlayCheck
             { Agreed: { } time } => string.Create(CultureInfo.InvariantCulture, $"; encrypted, last handshake at {time:T}"),
             _ => "; encrypted, no handshake yet",
         };
-        return $"{underlay.Source} to {peer.Vtep} over {underlay.Interface}{gateway}; {size}{tunnel}";
+        string path = $"{underlay.Path}";
+        return underlay.IsTunnelled ? $"{(path.Length > 0 ? path : "inside WireGuard")}{tunnel}"
+            : $"{underlay.Source} to {underlay.VtepOf(peer)} over {underlay.Interface}{gateway}; {size}{tunnel}{(path.Length > 0 ? $"; {path}" : "")}";
     }
 
     /// <summary>Finds a fault on the sending host.</summary>
@@ -25,9 +27,10 @@ internal static class UnderlayCheck
     public static Finding? Leave(TraceHalf half, TraceHalf? other)
     {
         TraceUnderlay underlay = half.Underlay!;
-        string host = $"{half.Peer.Node} ({half.Peer.Vtep})";
+        string host = underlay.IsTunnelled ? half.Peer.Node : $"{half.Peer.Node} ({underlay.VtepOf(half.Peer)})";
         return underlay switch
         {
+            { Path: { Kind: PathSummary.None } path } when half.Probe?.Small.Milliseconds is null => new($"{half.Node} has no path to {host}", path.Error),
             { DownInterface.Length: > 0 } => Finding.Fix(
                 $"{underlay.DownInterface} of {half.Node}, which has its address {underlay.Vtep}, is down", $"ip link set {underlay.DownInterface} up"),
             { Interface: "", Detour.Length: > 0 } => Finding.Fix($"{half.Node} has a route that rejects packets for {host}", $"ip route del {underlay.Detour}"),
@@ -37,7 +40,7 @@ internal static class UnderlayCheck
                 $"see 'meshnet status', and the same on {half.Peer.Node}"),
             { LetsOut: false } => Finding.Fix(
                 $"firewall rules on {half.Node} drop UDP {underlay.VxlanPort} to {host}, which carries the containers' packets: 'nft list ruleset' shows them",
-                FirewallRemedy.ForLeaving(underlay.Rules, "", half.Peer.Vtep, underlay.VxlanPort)),
+                FirewallRemedy.ForLeaving(underlay.Rules, "", underlay.VtepOf(half.Peer), underlay.VxlanPort)),
             // Arrive reports this, at the receiving host.
             _ when DropsAll(half) || DropsAll(other) => null,
             { PacketBytesMax: null, Paths.Stream: false, Detour.Length: > 0 } => Finding.Fix(
@@ -59,7 +62,7 @@ internal static class UnderlayCheck
     /// <param name="to">The receiver's report, or null.</param>
     public static Finding? Arrive(TraceHalf? from, TraceHalf? to)
     {
-        (string sender, string address) = from is null ? (to!.Peer.Node, to.Peer.Vtep) : (from.Node, from.Underlay!.Vtep);
+        (string sender, string address) = from is null ? (to!.Peer.Node, to.Underlay!.VtepOf(to.Peer)) : (from.Node, from.Underlay!.Vtep);
         if (to?.Underlay is { LetsPeerIn: false, Tunnel: null })
         {
             return Finding.Fix(
@@ -75,6 +78,13 @@ internal static class UnderlayCheck
 
         TraceHalf report = from ?? to!;
         int port = report.Underlay!.VxlanPort;
+        if (report.Underlay.IsTunnelled)
+        {
+            return report is { Underlay.Tunnel.Answers: false, Probe: { Small.Milliseconds: null } }
+                ? new($"{report.Peer.Node} does not answer {report.Node} inside WireGuard", "run 'meshnet doctor' on both hosts, and on their relay if they have one")
+                : null;
+        }
+
         if (report.Underlay.Tunnel is { } tunnel)
         {
             // A ping needs both directions, so which of them is closed is not known.

@@ -32,7 +32,8 @@ export class Hosts {
   }
 
   draw() {
-    if (!differs(byId('ring'), [this.#hosts, this.#chosen, this.ways.version])) {
+    const shown = this.#hosts.map(host => ({ ...host, RoundTripMs: path(host) }));
+    if (!differs(byId('ring'), [shown, this.#chosen, this.ways.version])) {
       return;
     }
 
@@ -57,7 +58,7 @@ export class Hosts {
     const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : 'unreachable';
     return {
       key: host.Id,
-      cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), host.Version || 'unknown', lastSeen(host), number(host.Endpoints)],
+      cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), path(host), host.Version || 'unknown', lastSeen(host), number(host.Endpoints)],
       broken: isUp(host) && lost === 0 ? -1 : 1,
       pressed: host.Id === this.#chosen,
     };
@@ -78,6 +79,13 @@ export class Hosts {
       element('button', { type: 'button', click: () => this.showContainers(host.Name) }, 'Show its containers'),
     ];
   }
+}
+
+/** From the host that serves this page. */
+function path(host) {
+  const kind = host.Self ? 'this host' : host.Relay ? `relayed by ${host.Relay}` : { lan: 'LAN' }[host.Path] ?? (host.Path || 'unknown');
+  // Whole milliseconds, so that jitter does not redraw the list at every refresh.
+  return typeof host.RoundTripMs !== 'number' ? kind : `${kind}, ${host.RoundTripMs < 1 ? '<1' : number(Math.round(host.RoundTripMs))} ms`;
 }
 
 function lastSeen(host) {

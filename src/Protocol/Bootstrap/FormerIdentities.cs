@@ -12,7 +12,8 @@ public static class FormerIdentities
         (NodeId Former, NodeId Live)[] pairs =
         [
             .. from former in view.Members.Values
-               where former.Status == MemberStatus.Dead && !removed.Contains(former.Id)
+               // Behind NAT, a host at another site may have the same name and address.
+               where former.Status == MemberStatus.Dead && !removed.Contains(former.Id) && !former.IsOutboundOnly
                join live in view.Members.Values on (former.Name, former.Address) equals (live.Name, live.Address)
                where live.Status == MemberStatus.Alive
                select (former.Id, live.Id),

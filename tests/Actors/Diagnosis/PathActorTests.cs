@@ -61,6 +61,23 @@ public sealed class PathActorTests : ActorTestKit
     }
 
     [Fact]
+    public void Neither_host_of_a_tunnelled_pair_sends_a_packet_to_the_others_address()
+    {
+        Publish(new(Inbound.Translated));
+        Assert.Equal(NoOffset, Try(address: null).Clock);
+        Assert.Empty(_wire.Packets);
+    }
+
+    [Fact]
+    public void A_plain_pair_is_probed_between_the_addresses_of_its_link()
+    {
+        (IPAddress first, IPAddress second) = (IPAddress.Parse("10.0.0.1"), IPAddress.Parse("10.0.0.2"));
+        Publish(PathsRecord.Default with { Links = PathsRecord.Default.Links.Add(Second.Id, new(first, new(second, 7947), IsPlain: true)) });
+        Try(second);
+        Assert.Equal([(first, second), (second, first)], _wire.Packets);
+    }
+
+    [Fact]
     public void Nobody_listens_when_nothing_is_tried()
     {
         Try();
@@ -122,16 +139,33 @@ public sealed class PathActorTests : ActorTestKit
         base.Dispose(disposing);
     }
 
-    private PathReport Try()
+    private PathReport Try() => Try(Second.Address);
+
+    private PathReport Try(IPAddress? address)
     {
-        Begin();
+        Begin(address);
         Advance(TimeSpan.FromSeconds(3));
         return Assert.Single(_asker.ExpectMsg<PathReports>().Reports);
     }
 
-    private void Begin()
+    private void Publish(PathsRecord ofFirst)
     {
-        TryPaths wanted = new(77, ImmutableSortedDictionary<NodeId, IPAddress>.Empty.Add(Second.Id, Second.Address));
+        ImmutableSortedDictionary<NodeId, NodeRecord> nodes =
+            new[] { First, Second }.ToImmutableSortedDictionary(host => host.Id, host => new NodeRecord("host", host.Address, 1500, "0.1"));
+        foreach ((NodeId self, IActorRef actor) in _wire.Nodes)
+        {
+            actor.Tell(new MeshView(1, self, nodes, ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty, [])
+            {
+                Paths = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty.Add(First.Id, ofFirst),
+            });
+        }
+    }
+
+    private void Begin() => Begin(Second.Address);
+
+    private void Begin(IPAddress? address)
+    {
+        TryPaths wanted = new(77, ImmutableSortedDictionary<NodeId, IPAddress?>.Empty.Add(Second.Id, address));
         _wire.Nodes[First.Id].Tell(wanted, _asker.Ref);
         RunUntilIdle();
     }
@@ -145,6 +179,8 @@ public sealed class PathActorTests : ActorTestKit
         public Func<NodeId, IWireMessage, bool> Loses { get; set; } = (_, _) => false;
 
         public Func<IWireMessage, IWireMessage> Changes { get; set; } = message => message;
+
+        public HashSet<(IPAddress From, IPAddress To)> Packets { get; } = [];
 
         public TimeSpan Delay { get; set; }
 
@@ -176,8 +212,9 @@ public sealed class PathActorTests : ActorTestKit
             return new Ear(wire, own);
         }
 
-        public void Send(IPAddress to, ulong trial)
+        public void Send(IPAddress to, ulong trial, IPAddress? from)
         {
+            wire.Packets.Add((from ?? own, to));
             if (!own.Equals(wire.LosesPacketsOf) && wire.Listeners.TryGetValue(to, out Action<IPAddress, ulong>? heard))
             {
                 heard(own, trial);

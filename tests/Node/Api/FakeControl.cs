@@ -3,6 +3,7 @@ using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
+using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
 
 namespace MeshNet.Node.Tests.Api;
@@ -111,6 +112,8 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
     public Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation) => Record($"remove {string.Join(' ', command.Nodes)}");
 
     public Task<string> JoinLineAsync(CancellationToken cancellation) => Task.FromResult("echo MNET1-… | meshnet join --token - 192.0.2.10");
+
+    public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) => Task.FromResult(PathAnswers.None);
 
     public Task<PathReports> PathsAsync(CancellationToken cancellation) =>
         Task.FromResult(new PathReports([new(new NodeId(2), true, true, null, true, null, null)]));

@@ -47,7 +47,7 @@ internal sealed class DaemonWorld : IDisposable
 
     private NodeScript Plugin { get; } = new();
 
-    public DaemonTimes Times { get; set; } = new();
+    public DaemonTimes Times { get; set; } = new() { Paths = TimeSpan.FromSeconds(30) };
 
     public RetriedListener Port { get; }
 
@@ -243,7 +243,7 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
 
     public Task<string> DescribeEngineAsync(CancellationToken cancellation) => Task.FromResult("version 29.1");
 
-    public void Send(IPAddress to, ulong trial)
+    public void Send(IPAddress to, ulong trial, IPAddress? from)
     {
     }
 
@@ -299,6 +299,8 @@ internal sealed class NodeScript
         GetDriverStatus => new DriverStatus([], new()),
         GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
+        GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerPath>.Empty),
+        GetRoundTrips => new RoundTrips(ImmutableSortedDictionary<NodeId, TimeSpan>.Empty),
         GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),
         _ => null,

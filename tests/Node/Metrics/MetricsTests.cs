@@ -64,6 +64,39 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_peer_has_one_series_for_its_present_path()
+    {
+        await _daemon!.InitAsync("", default);
+        Sites.AnswerIn(_world.Node);
+        string page = await Scrape();
+        Assert.Contains("\nmeshnet_peer_path{id=\"55555555\",path=\"relayed\",peer=\"office\",relay=\"cloud\"} 1\n", page, StringComparison.Ordinal);
+        Assert.Matches("\nmeshnet_peer_round_trip_seconds{id=\"55555555\",peer=\"office\"} 0.025", page);
+
+        _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths with { Peers = Sites.Paths.Peers.SetItem(Sites.Office.Id, new(PathKind.Punched, IsTunnelled: true)) };
+
+        page = await Scrape();
+        Assert.Contains("\nmeshnet_paths{path=\"punched\"} 1\n", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("relay=\"cloud\"", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_large_mesh_has_series_only_for_the_pairs_that_are_not_plain()
+    {
+        await _daemon!.InitAsync("", default);
+        Member[] plain = [.. Enumerable.Range(100, 200).Select(number => Sites.Host((uint)number, $"host{number}", "192.0.2.99:7947"))];
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members([.. plain, Sites.Office]);
+        _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths with
+        {
+            Peers = Sites.Paths.Peers.AddRange(plain.Select(host => KeyValuePair.Create(host.Id, new PeerPath(PathKind.Lan, IsTunnelled: false)))),
+        };
+
+        string[] lines = (await Scrape()).Split('\n');
+
+        Assert.Contains("meshnet_paths{path=\"lan\"} 200", lines);
+        Assert.Contains("office", Assert.Single(lines, line => line.StartsWith("meshnet_peer_path{", StringComparison.Ordinal)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Category", ReferencePage.Category)]
     public async Task The_reference_lists_every_metric_and_no_other()
     {
@@ -102,6 +135,8 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         // The runtime has no heap sizes to tell before its first collection.
         GC.Collect();
         await _daemon!.InitAsync("", default);
+        _world.Node.Answers[typeof(GetMembershipView)] = () => Sites.Members;
+        _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths;
         _world.Node.Answers[typeof(GetTransportStatus)] = () => new TransportStatus(
             0, 0, 0, 0, 0, 0, ImmutableSortedDictionary<DropReason, long>.Empty.Add(DropReason.ForeignCluster, 1), 0, 0, PacketNetworkStatus.Empty)
         {

@@ -156,6 +156,40 @@ public sealed class TraceCheckTests
         Assert.Contains("redis ignores all pings", First(web, dry)!.Fault!.What, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_tunnelled_pair_shows_its_path_and_works_with_the_tunnels_fdb_entry()
+    {
+        ImmutableArray<TraceStep> steps = TraceCheck.Evaluate(new("host1", Tunnelled(Web)), new("host2", Tunnelled(Redis)));
+
+        Assert.All(steps, step => Assert.Null(step.Fault));
+        Assert.StartsWith("relayed by cloud, inside WireGuard, round trip 25.0 ms", steps.Single(step => step.Matter == "path to host2").Seen, StringComparison.Ordinal);
+        Assert.EndsWith("redis is at 248.0.0.9", First(Tunnelled(Web) with { Overlay = Web.Overlay }, Tunnelled(Redis))!.Fault!.What, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("none", "host1 has no path to host2")]
+    [InlineData("relayed", "host2 does not answer host1 inside WireGuard")]
+    public void A_silent_tunnel_is_not_blamed_on_the_other_hosts_own_address(string kind, string fault)
+    {
+        TraceHalf web = Tunnelled(Web);
+        TraceUnderlay underlay = web.Underlay! with { Tunnel = new(null, Answers: false), Path = new(kind, Tunnelled: true, "", null, "") };
+
+        Assert.Equal(fault, First(web with { Probe = Silent, Underlay = underlay }, Tunnelled(Redis))!.Fault!.What);
+    }
+
+    private static TraceHalf Tunnelled(TraceHalf half) => half with
+    {
+        Overlay = half.Overlay with { Vtep = "248.0.0.9" },
+        Underlay = half.Underlay! with
+        {
+            IsTunnelled = true,
+            PeerVtep = "248.0.0.9",
+            PacketBytesMax = null,
+            Tunnel = new(null, Answers: true),
+            Path = new("relayed", Tunnelled: true, "cloud", 25, ""),
+        },
+    };
+
     private static TraceStep? First(TraceHalf from, TraceHalf? to) =>
         TraceCheck.Evaluate(new("host1", from), new("host2", to, "no answer")).FirstOrDefault(step => step.Fault is not null);
 

@@ -42,7 +42,7 @@ public sealed class TraceSearchTests
     [InlineData("web", "redis", 409, "web.demo (10.0.0.11), redis.demo (10.0.0.12), web.other (10.0.0.21), redis.other (10.0.0.22)")]
     [InlineData("web", "nobody", 404, "no running container on the mesh's networks is 'nobody'; there are lonely.other (10.0.0.23)")]
     [InlineData("red", "web", 404, "is 'red'; there are redis.demo (10.0.0.12), redis.other (10.0.0.22)")]
-    [InlineData("web.demo", "idle", 409, "idle on host2 belongs to network demo, but is not running. To fix it, on host2: docker start idle")]
+    [InlineData("web.demo", "idle", 409, "idle on host2 belongs to network demo, but is not running. If Docker is down there, start that first. To fix it, on host2: docker start idle")]
     [InlineData("web.demo", "lonely", 409, "docker network connect other web")]
     [InlineData("web.demo", "cache", 400, "are the same container")]
     [InlineData("11111", "redis", 404, "is '11111'")]

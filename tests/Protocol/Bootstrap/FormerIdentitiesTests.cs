@@ -8,6 +8,7 @@ public sealed class FormerIdentitiesTests
     [
         Host(1, "a", 1, MemberStatus.Dead), Host(2, "b", 2, MemberStatus.Dead), Host(3, "c", 3, MemberStatus.Alive), Host(4, "a", 1, MemberStatus.Alive),
         Host(5, "b", 2, MemberStatus.Alive), Host(6, "a", 6, MemberStatus.Dead), Host(7, "other", 2, MemberStatus.Dead),
+        Host(8, "a", 1, MemberStatus.Dead) with { Reach = new(Inbound.Translated, []) },
     ];
 
     [Theory]

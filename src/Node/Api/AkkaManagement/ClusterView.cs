@@ -29,7 +29,7 @@ public static class ClusterView
     public static SeedNodes Seeds(MembershipView view) => new(
         Self(view),
         [
-            .. Present(view).Where(member => !IsUnreachable(member)).Take(SeedNodesMax)
+            .. Present(view).Where(member => !IsUnreachable(member) && !member.IsOutboundOnly).Take(SeedNodesMax)
                 .Select(member => new SeedNode(Address(member), Uid(member), Status(member), [])),
         ]);
 
@@ -40,9 +40,9 @@ public static class ClusterView
     public static ClusterMember Show(Member member) =>
         new(Address(member), Uid(member).ToString(CultureInfo.InvariantCulture), Status(member), []);
 
-    /// <summary>A member's address as Akka writes one.</summary>
-    public static string Address(Member member) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Protocol}{System}@{Host(member.Address)}:{member.Address.Port}");
+    /// <summary>A member's address as Akka writes one. Hosts behind NAT may share an IP address, so their system's name has their id.</summary>
+    public static string Address(Member member) => string.Create(
+        CultureInfo.InvariantCulture, $"{Protocol}{System}{(member.IsOutboundOnly ? $"-{member.Id.ToShortString()}" : "")}@{Host(member.Address)}:{member.Address.Port}");
 
     /// <summary>The first alive member in address order; null if there is none.</summary>
     internal static string? Leader(MembershipView view) =>

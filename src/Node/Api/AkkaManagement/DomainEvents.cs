@@ -91,9 +91,9 @@ public static class DomainEvents
         view is null ? [] : ClusterView.Present(view).ToImmutableDictionary(MemberKey.Of);
 
     /// <summary>Akka's unique address, which changes on every restart.</summary>
-    private readonly record struct MemberKey(IPEndPoint Address, ulong StartNonce)
+    private readonly record struct MemberKey(string Address, ulong StartNonce)
     {
-        public static MemberKey Of(Member member) => new(member.Address, member.StartNonce);
+        public static MemberKey Of(Member member) => new(ClusterView.Address(member), member.StartNonce);
     }
 }
 

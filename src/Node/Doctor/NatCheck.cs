@@ -1,0 +1,41 @@
+using MeshNet.Node.Contracts;
+
+namespace MeshNet.Node.Doctor;
+
+/// <summary>Says how this host can be reached, and what would turn its relayed paths into direct ones.</summary>
+public static class NatCheck
+{
+    /// <returns>Nothing in a mesh whose hosts are all open.</returns>
+    public static IEnumerable<Diagnosis> Evaluate(ImmutableArray<NodeRow> nodes, Ports ports)
+    {
+        if (nodes.FirstOrDefault(node => node.Self) is not { } self || !nodes.Any(node => node.IsOutboundOnly()))
+        {
+            return [];
+        }
+
+        string seen = Describe(self);
+        string[] relayed = [.. nodes.Where(node => node.Path == PathSummary.Relayed).Select(node => node.Name).Order(StringComparer.Ordinal)];
+        return [new("NAT", seen, relayed.Length == 0 ? [] : [new($"{seen}; traffic to {string.Join(", ", relayed)} takes a relay", Repair(self, ports), IsHarmless: true)])];
+    }
+
+    private static string Describe(NodeRow self)
+    {
+        string seenAs = self.PublicAddress.Length > 0 ? $", seen as {self.PublicAddress}" : "";
+        return self switch
+        {
+            _ when !self.IsOutboundOnly() => "this host is open: the others reach it at its address",
+            { Inbound: "filtered" } => "this host has no NAT, but is behind a firewall that lets only its own connections through",
+            { Nat: "cone" } => $"this host is behind a cone NAT{seenAs}, which keeps its public port for all destinations, so hole punching can work",
+            { Nat: "symmetric" } => $"this host is behind a symmetric NAT{seenAs}, which takes another public port for each destination, so hole punching fails",
+            _ => $"this host is behind NAT{seenAs}, of a kind that only two open hosts can tell",
+        };
+    }
+
+    private static string Repair(NodeRow self, Ports ports)
+    {
+        IPAddress own = IPEndPoint.Parse(self.Address).Address;
+        return self.Inbound == "translated"
+            ? $"for a direct path, forward UDP port {ports.Tunnel} on this site's router to {new IPEndPoint(own, ports.Tunnel)}"
+            : $"for a direct path, allow inbound UDP {ports.Tunnel} to {own} in every firewall before this host";
+    }
+}
