@@ -66,6 +66,8 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         Receive<ForgetMember>(forget => Execute(_swim.Forget(Now, forget.Id)));
         Receive<DismissJoiner>(dismiss => Execute(_swim.Dismiss(Now, dismiss.Id)));
         Receive<ChangeAddress>(change => Execute(_swim.Readdress(Now, change.Address)));
+        Receive<ChangeReach>(change => Execute(_swim.ChangeReach(Now, change.Reach)));
+        Receive<GetRoundTrips>(_ => Sender.Tell(_swim.RoundTrips));
         Receive<MoveAdmin>(move => Execute(_swim.MoveAdmin(Now, move.Place)));
         Receive<GetMembershipView>(_ => Sender.Tell(_swim.View));
         Receive<GetMembershipStatus>(_ => Sender.Tell(_swim.Status));
@@ -98,7 +100,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
             switch (effect)
             {
                 case SwimEffect.Send send:
-                    _transport.Tell(new SendToAddress(send.To, send.Message));
+                    _transport.Tell(new SendToAddress(send.To, send.Message) { Peer = send.Peer });
                     break;
                 case SwimEffect.Remember remember:
                     _peers.Add(remember.Row);

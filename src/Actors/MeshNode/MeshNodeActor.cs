@@ -26,6 +26,10 @@ public sealed class MeshNodeActor : ReceiveActor
         MeshNodeAdapters adapters = setup.Adapters;
         IActorRef transport = Context.ActorOf(
             PropsFactory.Create(() => new TransportActor(setup.Transport, adapters.Network)), "transport");
+
+        // The transport chooses paths by the first views, which may be published before it has started.
+        Context.System.EventStream.Subscribe<MembershipView>(transport);
+        Context.System.EventStream.Subscribe<MeshView>(transport);
         IActorRef membership = Context.ActorOf(
             PropsFactory.Create(() => new MembershipActor(setup.Membership, setup.Identity, adapters.Store, transport, setup.Random("membership"))),
             "membership");
@@ -49,7 +53,7 @@ public sealed class MeshNodeActor : ReceiveActor
         IActorRef ingress = Context.ActorOf(
             PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
         Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
-        IActorRef tunnel = Context.ActorOf(PropsFactory.Create(() => new TunnelActor(adapters.Tunnel, gossip)), "tunnel");
+        IActorRef tunnel = Context.ActorOf(PropsFactory.Create(() => new TunnelActor(adapters.Tunnel, adapters.TunnelProbe, gossip, transport)), "tunnel");
         _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, tunnel, RepairCounters.Of(Context.System))
         {
             Expose = adapters.Expose is { } expose ? Context.ActorOf(PropsFactory.Create(() => new ExposeActor(expose, gossip)), "expose") : ActorRefs.Nobody,

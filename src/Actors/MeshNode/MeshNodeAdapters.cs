@@ -29,5 +29,6 @@ public sealed record MeshNodeAdapters(
     IIngressKernel Ingress,
     IBridgeKernel Bridges,
     ITunnelKernel Tunnel,
+    ITunnelProbe TunnelProbe,
     IHostFirewall? Firewall = null,
     IExposeKernel? Expose = null);

@@ -7,13 +7,17 @@ internal sealed class PeerAddresses(int defaultPort)
     private const int HeardMax = 4096;
 
     private readonly Dictionary<NodeId, IPEndPoint> _heard = [];
-    private MembershipView? _view;
 
-    public void Update(MembershipView view) => _view = view;
+    /// <summary>The latest; null before the first.</summary>
+    public MembershipView? View { get; private set; }
+
+    public void Update(MembershipView view) => View = view;
+
+    public bool IsOutboundOnly(NodeId id) => TryGetMember(id, out Member member) && member.IsOutboundOnly;
 
     public bool TryFind(NodeId id, out IPEndPoint address)
     {
-        if (TryGetMember(id, out Member member) && !_view!.Displaced.Contains(id))
+        if (TryGetMember(id, out Member member) && !View!.Displaced.Contains(id))
         {
             address = member.Address;
             return true;
@@ -54,6 +58,6 @@ internal sealed class PeerAddresses(int defaultPort)
     private bool TryGetMember(NodeId id, out Member member)
     {
         member = null!;
-        return _view is not null && _view.Members.TryGetValue(id, out member!);
+        return View is not null && View.Members.TryGetValue(id, out member!);
     }
 }

@@ -1,73 +1,145 @@
 using MeshNet.Actors.Transport.Sealing;
-using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Transport;
 
 /// <summary>
-/// Encrypts outgoing messages and decrypts incoming ones. Small messages go by UDP, the rest by TCP. Packets that fail authentication are counted by reason and dropped
-/// before decoding (I6). State that must survive an actor restart is in <see cref="TransportSession"/>.
+/// Carries messages between hosts, encrypted: small ones by UDP, the rest by TCP, and both in envelopes where a host is behind NAT. It runs <see cref="GossipPaths"/>, and
+/// tells membership and the tunnel what that finds. State that must survive an actor restart is in <see cref="TransportSession"/>.
 /// </summary>
-public sealed class TransportActor : ReceiveActor
+public sealed class TransportActor : ReceiveActor, IWithTimers
 {
+    /// <summary>How often the streams that have ended are looked for.</summary>
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromSeconds(5);
+
     private readonly TransportSession _session;
     private readonly IPacketNetwork _network;
-    private readonly TransportCounters _counters;
-    private readonly RejectLimiter _rejects = new();
-    private readonly RejectLimiter _keyNews = new();
-    private readonly RejectLimiter _replayNotices = new();
-    private readonly WireWriter _writer = new(2048);
-    private IWireMessage? _encoded;
+    private readonly PacketSender _sender;
+    private readonly PacketReceiver _receiver;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+
+    /// <summary>The join request that waits until it is known whether this host is open.</summary>
+    private SendToAddress? _heldJoin;
+    private Reach? _told;
+    private LinkView? _published;
+    private TimeSpan? _armedFor;
 
     public TransportActor(TransportSession session, IPacketNetwork network)
     {
-        _session = session;
-        _network = network;
-        _counters = session.Counters;
+        (_session, _network) = (session, network);
+        _sender = new(session, network, Context.System.Scheduler, _log);
+        _receiver = new(session, network, _sender, Context.System.Scheduler, _log);
 
-        Receive<InboundPacket>(Open);
+        Receive<InboundPacket>(_receiver.Open);
         Receive<SendTo>(Send);
-        Receive<SendToAddress>(send => Send(send.To, send.Message, _session.Keys.Sealer));
-        Receive<SendPadded>(Send);
+        Receive<SendToAddress>(Send);
+        Receive<SendPadded>(_sender.Send);
+        Receive<WakeUp>(_ => OnWakeUp());
         Receive<UseKeys>(Use);
-        Receive<Register>(session.Register);
-        Receive<MembershipView>(session.Addresses.Update);
-        Receive<MeshView>(session.Nonces.Follow);
-        Receive<GetTransportStatus>(_ => Sender.Tell(_counters.Snapshot(session.Intake.Dropped, _network.Status)));
+        Receive<Register>(OnRegister);
+        Receive<MembershipView>(Follow);
+        Receive<MeshView>(Follow);
+        Receive<LocalUnderlay>(underlay => _receiver.HasPathNews |= Paths.Follow(Now, session.Underlay = underlay));
+        Receive<RepeatLinkView>(_ => (_published, _receiver.HasPathNews) = (null, true));
+        Receive<GetTransportStatus>(_ => Sender.Tell(Status()));
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private GossipPaths Paths => _sender.Paths;
 
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<MeshView>(Self);
         _session.Start(_network, Self, Context.System.Scheduler);
+        if (_session.Addresses.View is { } members)
+        {
+            Follow(members);
+        }
+
+        if (_session.Mesh is { } mesh)
+        {
+            Follow(mesh);
+        }
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
+
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        bool isHandled = base.AroundReceive(receive, message);
+        if (_receiver.HasPathNews)
+        {
+            _receiver.HasPathNews = false;
+            Announce();
+            Arm(Paths.NextWakeUp);
+        }
+
+        if (!_sender.Streams.IsEmpty)
+        {
+            Arm(Now + (_sender.Streams.IsBusy ? SegmentStreams.Interval : ExpiryInterval));
+        }
+
+        return isHandled;
+    }
+
+    private void Follow(MembershipView view)
+    {
+        _session.Addresses.Update(view);
+        Paths.Follow(Now, view);
+        _receiver.HasPathNews = true;
+    }
+
+    private void Follow(MeshView view)
+    {
+        _session.Nonces.Follow(_session.Mesh = view);
+        _receiver.HasPathNews |= Paths.Follow(Now, view);
+    }
+
+    /// <summary>A membership actor that has restarted does not know this host's relays.</summary>
+    private void OnRegister(Register register)
+    {
+        _session.Register(register);
+        if (register.First == WireType.Probe)
+        {
+            (_told, _receiver.HasPathNews) = (null, true);
+        }
+    }
 
     private void Send(SendTo send)
     {
         PacketSealer? sealer = send.Under is { } key ? _session.Keys.SealerOf(key) : _session.Keys.Sealer;
         if (_session.Addresses.TryFind(send.To, out IPEndPoint address) && sealer is not null)
         {
-            Send(address, send.Message, sealer);
+            _sender.Send(new GossipPeer(send.To, address), send.Message, sealer);
         }
         else
         {
-            _counters.WithoutAddress++;
+            _session.Counters.WithoutAddress++;
         }
     }
 
-    private void Send(SendPadded send)
+    private void Send(SendToAddress send)
     {
-        const int Ipv4AndUdp = 28;
-        const int Ipv6AndUdp = 48;
-        bool isSynthetic = _session.Nonces.IsSynthetic(Context.System.Scheduler.MonotonicClock);
-        int headers = send.To.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? Ipv6AndUdp : Ipv4AndUdp;
-        byte[] plain = new byte[send.PacketBytes - headers - PacketSealer.SealedLength(0, isSynthetic)];
-        MessageCodec.Encode(send.Message).CopyTo(plain, 0);
-        byte[] packet = _session.Keys.Sealer.Seal(PacketKind.Datagram, plain, isSynthetic);
-        _counters.Sent(send.Message.Type, PacketKind.Datagram, packet.Length);
-        _network.SendUnfragmented(send.To, packet);
+        if (send.Message is JoinRequest && !Paths.MayJoin(Now, send.To))
+        {
+            (_heldJoin, _receiver.HasPathNews) = (send, true);
+        }
+        else if (send.Peer is { } peer)
+        {
+            _sender.Send(new GossipPeer(peer, send.To), send.Message, _session.Keys.Sealer);
+        }
+        else if (Paths.ContactAt(send.To) is { } contact)
+        {
+            _sender.Send(contact, send.To, send.Message, _session.Keys.Sealer);
+        }
+        else
+        {
+            _sender.Send(send.To, send.Message, _session.Keys.Sealer);
+        }
     }
 
     private void Use(UseKeys keys)
@@ -76,189 +148,87 @@ public sealed class TransportActor : ReceiveActor
         _session.KeyNews = keys.News;
     }
 
-    private void Send(IPEndPoint to, IWireMessage message, PacketSealer sealer)
+    private void OnWakeUp()
     {
-        Encode(message);
-        bool isSynthetic = _session.Nonces.IsSynthetic(Context.System.Scheduler.MonotonicClock);
-        int length = PacketSealer.SealedLength(_writer.Length, isSynthetic);
-        bool isSmall = !message.NeedsStream && length <= _session.DatagramBytesMax;
-        PacketKind kind = isSmall ? PacketKind.Datagram : PacketKind.Stream;
-        if (length > IPacketNetwork.StreamBytesMax)
+        (_armedFor, _receiver.HasPathNews) = (null, true);
+        Paths.Advance(Now);
+        _sender.Streams.Advance(Now);
+    }
+
+    private void Announce()
+    {
+        Reach reach = Paths.Reach;
+        if (_heldJoin is { Message: JoinRequest request } held && Paths.IsJoinDecided)
         {
-            _counters.Drop(DropReason.TooLong);
-            Context.GetLogger().Error("a {0} of {1} bytes is too large for a stream and was not sent", message.Type, _writer.Length);
+            // With another reach, membership sends a new request at once.
+            _heldJoin = null;
+            if (reach.Equals(request.Joiner.Member.Reach))
+            {
+                Send(held);
+            }
+        }
+
+        if (_session.Addresses.View is { } members && _session.Inbox(WireType.Probe) is { } membership && !reach.Equals(_told))
+        {
+            Reach? claimed = _told ?? members.Members.GetValueOrDefault(members.Self)?.Reach;
+            _told = reach;
+            if (claimed is not null && !reach.Equals(claimed))
+            {
+                Log(claimed, reach, members);
+                membership.Receiver.Tell(new ChangeReach(reach));
+            }
+        }
+
+        if (Paths.View is { } view && !view.Equals(_published))
+        {
+            Context.System.EventStream.Publish(_published = view);
+        }
+    }
+
+    private void Log(Reach former, Reach reach, MembershipView members)
+    {
+        if (former.Inbound != reach.Inbound)
+        {
+            _log.Info("this host {0}", reach.Inbound switch
+            {
+                Inbound.Open => "can be reached at its own address",
+                Inbound.Translated => "is behind NAT",
+                _ => "accepts no inbound connections",
+            });
+        }
+
+        if (!reach.Relays.IsEmpty)
+        {
+            _log.Info("gossip reaches this host through {0}", string.Join(" and ", reach.Relays.Select(id => members.Members.GetValueOrDefault(id)?.Name)));
+        }
+    }
+
+    /// <summary>Only moves the timer earlier: an early wake-up is harmless.</summary>
+    private void Arm(TimeSpan? due)
+    {
+        if (due is not { } at || _armedFor <= at)
+        {
             return;
         }
 
-        byte[] packet = sealer.Seal(kind, _writer.Written, isSynthetic);
-        _counters.Sent(message.Type, kind, packet.Length);
-        if (isSmall)
+        _armedFor = at;
+        if (at > Now)
         {
-            _network.SendDatagram(to, packet);
+            Timers.StartSingleTimer(nameof(WakeUp), new WakeUp(), at - Now);
         }
         else
         {
-            _network.SendStream(to, packet);
+            Self.Tell(new WakeUp());
         }
     }
 
-    /// <summary>Caches the last encoding, because a change is pushed to every peer in turn.</summary>
-    private void Encode(IWireMessage message)
+    private TransportStatus Status()
     {
-        if (!ReferenceEquals(message, _encoded))
-        {
-            _writer.Clear();
-            MessageCodec.Encode(message, _writer);
-            _encoded = message;
-        }
+        PacketNetworkStatus sockets = _network.Status;
+        return _session.Counters.Snapshot(
+            _session.Intake.Dropped,
+            sockets with { StreamsFailed = sockets.StreamsFailed + _sender.Streams.Failed, StreamsOverflowed = sockets.StreamsOverflowed + _sender.Streams.Overflowed });
     }
 
-    private void Open(InboundPacket packet)
-    {
-        try
-        {
-            _counters.Received(packet.Kind, packet.Length);
-            OpenedPacket opened = _session.Keys.Open(packet.Kind, packet.Bytes, out HeldKey key);
-            if (opened.Dropped is { } reason)
-            {
-                Refuse(packet, reason);
-                SendReplayNotice(packet, opened, key);
-                return;
-            }
-
-            _session.Nonces.Heard(opened, Context.System.Scheduler.MonotonicClock);
-            if (opened.Plain is { IsEmpty: false, Span: var plain } && !_session.Keys.Accepts(key, (WireType)plain[0]))
-            {
-                SendNewKey(packet, opened, key);
-            }
-            else
-            {
-                NoteNewer(key.Id);
-                Deliver(packet, opened, key);
-            }
-        }
-        finally
-        {
-            _session.Intake.Done(packet);
-        }
-    }
-
-    /// <summary>The sender missed a key rotation. A member is sent its wrapped key at its current address; any other sender gets a reject.</summary>
-    private void SendNewKey(InboundPacket packet, OpenedPacket opened, HeldKey key)
-    {
-        _counters.Drop(DropReason.RetiredKey);
-        TimeSpan now = Context.System.Scheduler.MonotonicClock;
-        if (_session.KeyNews is { } news && news.For(opened.Sender) is not null && _keyNews.TryTake(now))
-        {
-            Send(_session.Addresses.Source(opened.Sender, packet.Kind, packet.Source), news, _session.Keys.SealerOf(key.Id)!);
-        }
-        else if (packet.Kind == PacketKind.Datagram && _rejects.TryTake(now))
-        {
-            Reject(packet.Source);
-        }
-    }
-
-    /// <summary>Sends the notice to the member's known address, not the packet's source, because anyone can replay a packet.</summary>
-    private void SendReplayNotice(InboundPacket packet, OpenedPacket opened, HeldKey key)
-    {
-        if (opened is { Dropped: DropReason.Replayed, Highest: >= PacketHeader.FirstCounter } && !key.IsRetired
-            && _session.Addresses.TryFind(opened.Sender, out IPEndPoint address) && _replayNotices.TryTake(Context.System.Scheduler.MonotonicClock))
-        {
-            Send(address, new ReplayNotice(opened.StartNonce, packet.Kind == PacketKind.Stream, opened.Highest), _session.Keys.SealerOf(key.Id)!);
-        }
-    }
-
-    private void CatchUp(ReplayNotice notice, HeldKey key)
-    {
-        if (_session.Keys.SealerOf(key.Id)!.CatchUp(notice))
-        {
-            Context.GetLogger().Warning(
-                "other hosts have seen packets that this daemon has not sent yet: this machine was reverted to a memory snapshot. Its packets are accepted "
-                + "again from now on, and it goes into quarantine if it has lost records that they hold");
-        }
-    }
-
-    private void NoteNewer(KeyId key)
-    {
-        if (key > _session.Keys.Primary && key != _session.NewerKey && _session.Inbox(WireType.KeyNews) is { } inbox)
-        {
-            _session.NewerKey = key;
-            Deliver(inbox, 0, new NewerKeyHeard(key));
-        }
-    }
-
-    private void Deliver(InboundPacket packet, OpenedPacket opened, HeldKey key)
-    {
-        IWireMessage message;
-        try
-        {
-            message = MessageCodec.Decode(opened.Plain.Span);
-        }
-        catch (WireFormatException)
-        {
-            // A later version may send messages that this one cannot decode; the status shows the count.
-            _counters.Drop(DropReason.Undecodable);
-            return;
-        }
-
-        _counters.Decoded(message.Type, packet.Length);
-        if (message is ReplayNotice notice)
-        {
-            CatchUp(notice, key);
-            return;
-        }
-
-        if (_session.Inbox(message.Type) is not { } inbox)
-        {
-            _counters.Drop(DropReason.NobodyListens);
-            return;
-        }
-
-        IPEndPoint source = _session.Addresses.Source(opened.Sender, packet.Kind, packet.Source);
-        if (!key.IsRetired)
-        {
-            _session.Addresses.Heard(opened.Sender, source);
-        }
-
-        Deliver(inbox, packet.Length, new Received(opened.Sender, source, message) { StartNonce = opened.StartNonce, IsRetired = key.IsRetired, ArrivedAt = packet.ArrivedAt });
-    }
-
-    private void Deliver(Inbox inbox, int bytes, Delivery delivery)
-    {
-        if (inbox.TryTake(bytes) is { } place)
-        {
-            inbox.Receiver.Tell(delivery with { Place = place });
-        }
-        else
-        {
-            _counters.Drop(DropReason.Overflow);
-        }
-    }
-
-    private void Refuse(InboundPacket packet, DropReason reason)
-    {
-        if (packet.Kind == PacketKind.Datagram && _session.Keys.IsReject(packet.Bytes, out bool sameCluster))
-        {
-            RejectReceived reject = new(packet.Source, sameCluster);
-            foreach (Inbox inbox in new[] { _session.Inbox(WireType.JoinRequest), _session.Inbox(WireType.KeyNews) }.OfType<Inbox>().Distinct())
-            {
-                Deliver(inbox, packet.Length, reject);
-            }
-
-            return;
-        }
-
-        _counters.Drop(reason);
-        bool mayBeJoiner = reason is DropReason.ForeignCluster or DropReason.NotAuthentic;
-        if (packet.Kind == PacketKind.Datagram && mayBeJoiner && _rejects.TryTake(Context.System.Scheduler.MonotonicClock))
-        {
-            Reject(packet.Source);
-        }
-    }
-
-    private void Reject(IPEndPoint source)
-    {
-        _counters.RejectsSent++;
-        _network.SendDatagram(source, _session.Keys.Sealer.Reject());
-    }
+    private sealed record WakeUp;
 }

@@ -16,10 +16,16 @@ internal sealed class TransportCounters
 
     public long RejectsSent { get; set; }
 
-    public void Sent(WireType type, PacketKind kind, int bytes)
+    /// <summary>Counts a message by type alone: the envelopes that carry it count as packets.</summary>
+    public void Enclosed(WireType type, int bytes)
     {
         Traffic before = _traffic.GetValueOrDefault(type);
         _traffic[type] = before with { MessagesSent = before.MessagesSent + 1, BytesSent = before.BytesSent + bytes };
+    }
+
+    public void Sent(WireType type, PacketKind kind, int bytes)
+    {
+        Enclosed(type, bytes);
         _bytesSent += bytes;
         _datagramsSent += kind == PacketKind.Datagram ? 1 : 0;
         _streamsSent += kind == PacketKind.Stream ? 1 : 0;

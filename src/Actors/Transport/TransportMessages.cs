@@ -14,7 +14,11 @@ public sealed record SendTo(NodeId To, IWireMessage Message)
 public sealed record UseKeys(Keyring Keys, KeyNews? News);
 
 /// <summary>To the transport: encrypt this and send it to an address, member or not.</summary>
-public sealed record SendToAddress(IPEndPoint To, IWireMessage Message);
+public sealed record SendToAddress(IPEndPoint To, IWireMessage Message)
+{
+    /// <summary>Who is expected there, by which the transport finds a path to a host behind NAT; null for the contact of a join.</summary>
+    public NodeId? Peer { get; init; }
+}
 
 /// <summary>To the transport: pad this with zeros, encrypt it and send it as one datagram that may not be fragmented.</summary>
 /// <param name="PacketBytes">The packet size, including the IP header.</param>
@@ -32,7 +36,7 @@ public abstract record Delivery
 
 /// <summary>From the transport: a message from <paramref name="From"/>, authenticated with the mesh's key and checked for replay.</summary>
 /// <param name="From">The authenticated sender.</param>
-/// <param name="Source">The source address; for a stream, with the member's listening port.</param>
+/// <param name="Source">The source address; for a stream, with the member's listening port; from an envelope, the sender's advertised address.</param>
 /// <param name="Message">Decoded.</param>
 public sealed record Received(NodeId From, IPEndPoint Source, IWireMessage Message) : Delivery
 {

@@ -11,7 +11,13 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
     private readonly Inbox?[] _inboxes = new Inbox?[byte.MaxValue + 1];
     private PacketIntake? _intake;
 
-    internal int DatagramBytesMax { get; } = settings.DatagramBytesMax;
+    internal TransportSettings Settings { get; } = settings;
+
+    /// <summary>The latest.</summary>
+    internal LocalUnderlay Underlay { get; set; } = settings.Underlay;
+
+    /// <summary>The latest; null before the first.</summary>
+    internal MeshView? Mesh { get; set; }
 
     internal PacketKeys Keys { get; } = new(settings.Cluster, settings.Keys, settings.Self, settings.StartNonce, PacketOpener.SendersFor(settings.MembersMax));
 

@@ -9,6 +9,12 @@ namespace MeshNet.Actors.Transport;
 /// <param name="Port">The port that members listen on unless they say otherwise.</param>
 public sealed record TransportSettings(ClusterId Cluster, Keyring Keys, NodeId Self, ulong StartNonce, int Port)
 {
+    /// <summary>This host's advertised address, until membership names another.</summary>
+    public IPEndPoint Address { get; init; } = new(IPAddress.Loopback, Port);
+
+    /// <summary>This host's addresses at the start.</summary>
+    public LocalUnderlay Underlay { get; init; } = new();
+
     /// <summary>The largest encrypted datagram; longer messages go by TCP. The default leaves room for IPv6, UDP and tunnels.</summary>
     public int DatagramBytesMax { get; init; } = 1400;
 

@@ -1,25 +1,37 @@
+using MeshNet.Protocol.Paths;
+
 namespace MeshNet.Actors.Tunnel;
 
 /// <summary>
-/// Reconciles the WireGuard tunnels to other hosts while the mesh has encrypted networks, and publishes this host's public key. The private key never leaves the device,
-/// which outlives the daemon: a restart keeps the key, and a reboot generates a new one.
+/// Reconciles the WireGuard tunnels to other hosts while the mesh has encrypted networks or hosts behind NAT, and publishes this host's public key and paths. The
+/// private key never leaves the device, which outlives the daemon: a restart keeps the key, and a reboot generates a new one.
 /// </summary>
 public sealed class TunnelActor : Reconciler<TunnelPlan>
 {
     private readonly ITunnelKernel _kernel;
     private readonly IActorRef _mesh;
+    private readonly IActorRef _transport;
+    private readonly PathRunner _paths;
     private TunnelRecord? _announced;
+    private PathsRecord? _announcedPaths;
 
     /// <summary>Why WireGuard is unavailable; empty if it is available, null before the first check.</summary>
     private string? _error;
 
-    /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeTunnel"/>.</param>
-    public TunnelActor(ITunnelKernel kernel, IActorRef mesh)
+    /// <param name="mesh">Answers <see cref="GetMeshView"/>, <see cref="DescribeTunnel"/> and <see cref="DescribePaths"/>.</param>
+    /// <param name="transport">Publishes the <see cref="LinkView"/>.</param>
+    public TunnelActor(ITunnelKernel kernel, ITunnelProbe probe, IActorRef mesh, IActorRef transport)
         : base(new("tunnel", TimeSpan.FromSeconds(10)), mesh)
     {
-        (_kernel, _mesh) = (kernel, mesh);
+        (_kernel, _mesh, _transport) = (kernel, mesh, transport);
+        IActorRef self = Self;
+        _paths = new(probe, Context.System.Scheduler, Log, answer => self.Tell(answer, ActorRefs.NoSender));
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => _announced = null);
+        Receive<Refused>(_ => (_announced, _announcedPaths) = (null, null));
+        Receive<LinkView>(OnLinks);
+        Receive<PathTick>(_ => _paths.Tick(() => OnDue(Pass.Change)));
+        Receive<PingAnswered>(_paths.Answered);
+        Receive<GetPaths>(_ => Sender.Tell(_paths.Status));
         Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
     }
 
@@ -28,7 +40,22 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
     /// <summary>Until the replica is synced, encrypted networks may be unknown here.</summary>
     protected override bool IsReady => View is { } view && (view.IsSynced || Desire() is not null);
 
-    protected override TunnelPlan? Desire() => TunnelPlan.Of(View!, ImmutableDictionary<NodeId, NodeId>.Empty);
+    protected override TunnelPlan? Desire() => TunnelPlan.Of(View!, _paths.Machine.Relays, _paths.Machine.IsRelay);
+
+    protected override IEnumerable<Problem> Problems() => _paths.Problems;
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<LinkView>(Self);
+        _transport.Tell(new RepeatLinkView());
+        base.PreStart();
+    }
+
+    protected override void PostStop()
+    {
+        _paths.Dispose();
+        base.PostStop();
+    }
 
     protected override KernelResult Apply(TunnelPlan desired) => (_error = _kernel.FindError() ?? "").Length > 0
         ? new KernelResult().Failed(KernelObject.Setting, TunnelProblems.Unavailable.Raise("", _error))
@@ -41,18 +68,34 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
     {
         if (_error is null || pass == Pass.Periodic)
         {
-            (_error, _announced) = (_kernel.FindError() ?? "", null);
+            (_error, _announced, _announcedPaths) = (_kernel.FindError() ?? "", null, null);
+        }
+
+        if (View is { } view)
+        {
+            _paths.Follow(view);
         }
 
         Reconcile(pass);
         Announce();
+        AnnouncePaths();
+        if (_paths.Machine.IsNeeded)
+        {
+            StartOnce(nameof(PathTick), new PathTick(), TunnelPaths.Interval);
+        }
+    }
+
+    private void OnLinks(LinkView links)
+    {
+        _paths.Links = links;
+        AnnouncePaths();
     }
 
     private object Rotate()
     {
         if (Applied is not { } plan || _kernel.Key is not { } former || _error is not "")
         {
-            return new Refused($"this host has no tunnel: {(_error is { Length: > 0 } ? _error : "it gets one with the mesh's first encrypted network")}");
+            return new Refused($"this host has no tunnel: {(_error is { Length: > 0 } ? _error : "it gets one with the mesh's first encrypted network or host behind NAT")}");
         }
 
         Record(_kernel.Reconcile(plan, rotatesKey: true));
@@ -76,6 +119,20 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
             _mesh.Tell(new DescribeTunnel(record));
         }
     }
+
+    private void AnnouncePaths()
+    {
+        if (View is not { } view || _paths.Record is not { } paths || paths.Equals(view.Paths.GetValueOrDefault(view.Self, PathsRecord.Default)))
+        {
+            _announcedPaths = null;
+        }
+        else if (!paths.Equals(_announcedPaths))
+        {
+            _mesh.Tell(new DescribePaths(_announcedPaths = paths));
+        }
+    }
+
+    private sealed record PathTick;
 }
 
 /// <summary>To the tunnel actor: generate a new key pair. Reply: the new <see cref="WireGuardKey"/>, or <see cref="Refused"/>.</summary>
@@ -103,8 +160,11 @@ public interface ITunnelKernel : IBlockingAdapter
 public static class TunnelProblems
 {
     public static readonly ProblemType Unavailable = new(
-        "wireguard-unavailable", Severity.Notice, "containers of this host cannot be in encrypted networks: {reason}", "meshnet doctor")
+        "wireguard-unavailable",
+        Severity.Notice,
+        "containers of this host cannot be in encrypted networks, or reach hosts across a NAT: {reason}",
+        "meshnet doctor")
     {
-        Help = "The mesh has an encrypted network, and this host has no WireGuard. The daemon uses it within 10 s of its installation.",
+        Help = "The mesh has an encrypted network or a host behind NAT, and this host has no WireGuard. The daemon uses it within 10 s of its installation.",
     };
 }

@@ -24,8 +24,9 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
     public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
 
     /// <param name="relays">The relay of each peer whose packets take one.</param>
+    /// <param name="isRelay">This host forwards for others.</param>
     /// <returns>Null while the mesh has no encrypted network and no tunnelled pair, or this host has no record in it.</returns>
-    public static TunnelPlan? Of(MeshView view, IReadOnlyDictionary<NodeId, NodeId> relays)
+    public static TunnelPlan? Of(MeshView view, IReadOnlyDictionary<NodeId, NodeId> relays, bool isRelay)
     {
         HostPaths paths = new(view);
         bool isTunnelled = paths.NeedsTunnel;
@@ -44,7 +45,7 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
         {
             KeepsUnknown = !view.IsSynced,
             Own = isTunnelled ? paths.AddressesOf(view.Self) : null,
-            Relays = isTunnelled && paths.IsOpen(view.Self),
+            Relays = isTunnelled && isRelay,
             Narrow =
             [
                 .. addressed.Select(peer => (paths.AddressesOf(peer).Destination, Mtu: view.Nodes[peer].UnderlayMtu - OverlayPlan.TunnelOverhead)).Where(path => path.Mtu < mtu),

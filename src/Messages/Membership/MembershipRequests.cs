@@ -12,6 +12,9 @@ public sealed record LeaveCluster
 /// <summary>To membership: this node's underlay address has changed. Idempotent.</summary>
 public sealed record ChangeAddress(IPEndPoint Address);
 
+/// <summary>To membership: announce how gossip reaches this node. Idempotent.</summary>
+public sealed record ChangeReach(Reach Reach);
+
 /// <summary>To membership: announce which admin cluster this node is in. Idempotent.</summary>
 public sealed record MoveAdmin(AdminPosition Place);
 

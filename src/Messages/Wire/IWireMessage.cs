@@ -59,4 +59,7 @@ public enum WireType : byte
 
     // The transport itself: 224 … 255.
     ReplayNotice = 224,
+    LinkProbe = 225,
+    LinkAck = 226,
+    Envelope = 227,
 }

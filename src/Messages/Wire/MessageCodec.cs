@@ -54,6 +54,9 @@ public static class MessageCodec
             WireType.ClusterFrame => ClusterFrame.Read(ref reader),
             WireType.KeyNews => KeyNews.Read(ref reader),
             WireType.ReplayNotice => ReplayNotice.Read(ref reader),
+            WireType.LinkProbe => LinkProbe.Read(ref reader),
+            WireType.LinkAck => LinkAck.Read(ref reader),
+            WireType.Envelope => GossipEnvelope.Read(ref reader),
             _ => throw new WireFormatException($"message type {(byte)type} is not known to this version"),
         };
     }

@@ -50,6 +50,8 @@ internal static class AdapterSections
             : new(port, section.Choice("wireguard", ("kernel", false), ("go", true)));
     }
 
+    public static NatSettings ReadNat(SettingsReader section) => new(section.Flag("relay"), section.Flag("hole-punching"));
+
     public static DnsSettings ReadDns(SettingsReader section)
     {
         DnsSettings settings = new(

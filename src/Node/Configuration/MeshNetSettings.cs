@@ -57,6 +57,8 @@ public sealed record MeshNetSettings
 
     public required TunnelSettings Tunnel { get; init; }
 
+    public required NatSettings Nat { get; init; }
+
     public required DnsSettings Dns { get; init; }
 
     public required GatewayBridgeSettings GatewayBridge { get; init; }
@@ -77,6 +79,11 @@ public sealed record DockerApiSettings(string Socket, ImmutableArray<string> Lab
 /// <param name="Port">Their UDP port on this host.</param>
 /// <param name="UsesProgram">Use wireguard-go instead of in-kernel WireGuard.</param>
 public sealed record TunnelSettings(int Port, bool UsesProgram);
+
+/// <summary>NAT traversal: <c>meshnet.nat</c>.</summary>
+/// <param name="Relays">This host forwards the containers' packets of others.</param>
+/// <param name="Punches">It takes part in hole punching.</param>
+public sealed record NatSettings(bool Relays, bool Punches);
 
 /// <summary>DNS for containers: <c>meshnet.dns</c>.</summary>
 /// <param name="Upstreams">The DNS servers for external names; empty: the servers in the host's resolver file.</param>

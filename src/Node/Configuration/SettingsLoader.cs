@@ -99,6 +99,7 @@ public static class SettingsLoader
             Mesh = mesh,
             Driver = AdapterSections.ReadDriver(driver),
             Tunnel = AdapterSections.ReadTunnel(overlay, gossipPort, vxlanPort),
+            Nat = AdapterSections.ReadNat(root.Section("nat")),
             Dns = AdapterSections.ReadDns(root.Section("dns")),
             GatewayBridge = AdapterSections.ReadGatewayBridge(root.Section("egress"), mesh.AutomaticPool),
             Management = AdapterSections.ReadManagement(root.Section("management"), gossipPort),

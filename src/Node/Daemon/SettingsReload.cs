@@ -22,7 +22,7 @@ public sealed class SettingsReload(
     private const string LogLevelKey = Prefix + "log-level";
 
     private static readonly ImmutableSortedSet<string> s_live =
-        [LogLevelKey, Advertise, Prefix + "driver.underlay-mtu", Prefix + "dns.upstreams"];
+        [LogLevelKey, Advertise, Prefix + "driver.underlay-mtu", Prefix + "dns.upstreams", Prefix + "nat.relay", Prefix + "nat.hole-punching"];
 
     private readonly Lock _gate = new();
     private MeshNetSettings _settings = started.Settings;
@@ -93,6 +93,7 @@ public sealed class SettingsReload(
             Advertise = waiting.Contains(Advertise) ? started.Settings.Advertise : loaded.Settings.Advertise,
             AdvertisePattern = waiting.Contains(Advertise) ? started.Settings.AdvertisePattern : loaded.Settings.AdvertisePattern,
             UnderlayMtu = loaded.Settings.UnderlayMtu,
+            Nat = loaded.Settings.Nat,
             Dns = started.Settings.Dns with { Upstreams = loaded.Settings.Dns.Upstreams },
         };
         apply(_settings);

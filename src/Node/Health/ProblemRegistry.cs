@@ -18,6 +18,7 @@ using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Health;
 
@@ -59,6 +60,7 @@ public static class ProblemRegistry
         ]),
         new("Network options", [OptionProblems.Unchecked]),
         new("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.WireGuardBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
+        new("Hosts behind NAT", [PathProblems.NoPath, PathProblems.EarlierVersion]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
         new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
         new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),

@@ -92,6 +92,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         };
         NameServers nameServers = opened.Add(new NameServers(dns, handover));
         _nameServers = nameServers;
+        TunnelKernel tunnel = new(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null);
         return new(
             store,
             network,
@@ -106,7 +107,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             new HostRoutes(),
             opened.Add(new IngressKernel(gatewayHost)),
             new BridgeKernel(gatewayHost),
-            new TunnelKernel(overlayHost.Tunnel, (ushort)_current.Tunnel.Port, isTranslated: _current.AdvertiseExternal is not null),
+            tunnel,
+            (MeshNet.Actors.Tunnel.ITunnelProbe)(object)tunnel,
             new HostFirewall(gatewayHost, engine),
             opened.Add(new ExposeKernel(overlayHost, nameServers, (ushort)_current.VxlanPort, _current.Dns.HostPort)));
     }

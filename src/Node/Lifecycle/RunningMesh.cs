@@ -226,6 +226,8 @@ public sealed class RunningMesh : IAsyncDisposable
             node.Secret,
             new TransportSession(new TransportSettings(node.Cluster, keys, node.Id, startNonce, settings.GossipPort)
             {
+                Address = underlay.Address,
+                Underlay = underlay.Local,
                 DatagramBytesMax = settings.DatagramBytesMax,
                 MembersMax = settings.Membership.MembersMax,
             }),

@@ -36,6 +36,9 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <inheritdoc cref="LastUnderlay.Secondaries"/>
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
+    /// <summary>All addresses of this host, for the choice of paths.</summary>
+    public LocalUnderlay Local { get; init; } = new();
+
     /// <summary>The state to persist for the next start.</summary>
     public LastUnderlay Last => new(Own, LinkName, Mtu < LinkMtu ? Mtu : null) { Joined = Joined, Secondaries = Secondaries };
 
@@ -97,14 +100,16 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     public static UnderlayLink? Resume(string advertise, LastUnderlay? last, MeshNetSettings settings, AddressFamily? listening)
     {
         using HostView host = new();
-        IEnumerable<HostAddress> addresses = host.Network.ListAddresses();
+        IReadOnlyList<HostAddress> all = host.Network.ListAddresses();
+        IEnumerable<HostAddress> addresses = all;
         if (listening is { } family)
         {
             addresses = addresses.Where(address => address.Address.AddressFamily == family);
             settings = settings with { Advertise = settings.Advertise?.AddressFamily == family ? settings.Advertise : null };
         }
 
-        return Resume(advertise, last, settings, new UnderlayChoice([.. addresses], host.Network.SuggestAdvertised));
+        UnderlayLink? link = Resume(advertise, last, settings, new UnderlayChoice([.. addresses], host.Network.SuggestAdvertised));
+        return link is null ? null : link with { Local = OtherAddresses.Describe(all, link, settings) };
     }
 
     internal static UnderlayLink? Resume(string advertise, LastUnderlay? last, MeshNetSettings settings, UnderlayChoice choice)

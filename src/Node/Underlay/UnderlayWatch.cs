@@ -184,10 +184,13 @@ public sealed class UnderlayWatch : IAsyncDisposable
         {
             MembershipView members = await _parts.Membership
                 .AskAsync<MembershipView>("the membership actor", new GetMembershipView(), MeasureInterval, _stop.Token).ConfigureAwait(false);
+
+            // A host behind NAT measures the paths to its relays, so that its uplink limits no other pair.
+            Reach? reach = members.Members.GetValueOrDefault(members.Self) is { IsOutboundOnly: true } self ? self.Reach : null;
             _peers =
             [
                 .. members.Members.Values.Where(member =>
-                    member.Id != members.Self && member.Status == MemberStatus.Alive
+                    member.Id != members.Self && member is { Status: MemberStatus.Alive, IsOutboundOnly: false } && reach?.Relays.Contains(member.Id) != false
                     && member.Address.AddressFamily == _current.Address.AddressFamily),
             ];
             OverlayCount overlays = await _parts.Actors.Driver
@@ -254,6 +257,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
 
         _current = now;
+        _parts.Transport.Tell(now.Local);
         _parts.Membership.Tell(new ChangeAddress(now.Address));
         _parts.Actors.Mesh.Tell(new DescribeHost(_record with { Vtep = now.Address.Address, UnderlayMtu = now.Mtu, Mac = now.Mac }));
     }

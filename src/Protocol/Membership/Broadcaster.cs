@@ -43,7 +43,7 @@ internal sealed class Broadcaster(SwimContext context)
         {
             if (id != context.Identity.Id && context.Table.TryGet(id, out MemberEntry entry))
             {
-                context.Send(entry.Member.Address, news);
+                context.Send(entry.Member, news);
             }
         }
     }
@@ -86,7 +86,7 @@ internal sealed class Broadcaster(SwimContext context)
     public void Introduce(Member to)
     {
         List<MemberClaim> claims = Piggyback([new MemberClaim(context.Table.Self), .. BuddyClaim(to.Id)]);
-        context.Send(to.Address, new Probe(context.NextSequence(), to.Id, context.Table.Hash, Introduces: true, claims));
+        context.Send(to, new Probe(context.NextSequence(), to.Id, context.Table.Hash, Introduces: true, claims));
     }
 
     /// <summary>Runs after every input and sends the updates that it produced.</summary>
@@ -169,7 +169,7 @@ internal sealed class Broadcaster(SwimContext context)
         MemberNews news = new(claims);
         foreach (Member member in receivers)
         {
-            context.Send(member.Address, news);
+            context.Send(member, news);
         }
     }
 

@@ -70,7 +70,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         {
             // Ignore a probe without claims under our id: it is another start's clone check, which must not mistake us for the original.
             case Probe probe when probe.Target == id && (from != id || probe.Claims.Count > 0):
-                context.Send(source, new ProbeAck(probe.Sequence, []));
+                context.Send(from, source, new ProbeAck(probe.Sequence, []));
                 break;
             case ProbeAck ack when from == id && ack.Sequence == _sequence:
                 Found(source);
@@ -112,7 +112,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         }
     }
 
-    private void Ask(NodeId id, IPEndPoint address) => context.Send(address, new Probe(_sequence, id, context.Table.Hash, Introduces: false, []));
+    private void Ask(NodeId id, IPEndPoint address) => context.Send(id, address, new Probe(_sequence, id, context.Table.Hash, Introduces: false, []));
 
     private void Consider(IPEndPoint address)
     {

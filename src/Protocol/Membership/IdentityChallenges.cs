@@ -136,7 +136,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules ru
         {
             uint sequence = context.NextSequence();
             _pending[sequence] = new Challenge(id, address, conflict, context.Now + context.Options.ChallengeTimeout);
-            context.Send(address, new Probe(sequence, id, context.Table.Hash, Introduces: true, [new MemberClaim(context.Table.Self)]));
+            context.Send(id, address, new Probe(sequence, id, context.Table.Hash, Introduces: true, [new MemberClaim(context.Table.Self)]));
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules ru
 
     private void SettleAddress(NodeId id)
     {
-        if (!context.Table.TryGet(id, out MemberEntry holder) || !holder.IsReachable)
+        if (!context.Table.TryGet(id, out MemberEntry holder) || !holder.IsReachable || holder.Member.IsOutboundOnly)
         {
             return;
         }
@@ -177,7 +177,7 @@ internal sealed class IdentityChallenges(SwimContext context, MembershipRules ru
         {
             if (!address.Equals(context.Table.Self.Address))
             {
-                context.Send(address, proof);
+                context.Send(id, address, proof);
             }
         }
 

@@ -26,6 +26,9 @@ internal sealed class JoinAttempt(SwimContext context)
         _deadline = context.Now + context.Options.JoinTimeout;
     }
 
+    /// <summary>This node's claim has changed, so the request is sent again at once.</summary>
+    public void Repeat() => _nextAt = context.Now;
+
     /// <summary>The contact cannot decrypt our request. The reject is unauthenticated, so it only affects the error message.</summary>
     public void Rejected(IPEndPoint source) => _rejected |= _contact is not null && _contact.Equals(source);
 
@@ -72,7 +75,7 @@ internal sealed class JoinAttempt(SwimContext context)
         else if (context.Now >= _nextAt)
         {
             _nextAt = context.Now + context.Options.JoinRetry + context.Lag.Grace;
-            context.Send(_contact, new JoinRequest(new MemberClaim(context.Table.Self)));
+            context.Send(peer: null, _contact, new JoinRequest(new MemberClaim(context.Table.Self)));
         }
     }
 
@@ -87,5 +90,5 @@ internal sealed class JoinAttempt(SwimContext context)
 
     private string SilentReason(IPEndPoint contact) =>
         $"no answer from {contact} within {context.Options.JoinTimeout.TotalSeconds:0} s: check the address, that 'meshnet node' runs there, that UDP and TCP port "
-        + $"{contact.Port} are open in both directions, and that the token belongs to its mesh";
+        + $"{contact.Port} are open there, and that the token belongs to its mesh";
 }

@@ -55,7 +55,7 @@ internal sealed class MemberTable
         if (_entries.TryGetValue(member.Id, out MemberEntry? former))
         {
             Hash -= TableHash.Of(former.Member);
-            if (!former.Member.Address.Equals(member.Address))
+            if (!former.Member.Address.Equals(member.Address) || member.IsOutboundOnly)
             {
                 ReleaseAddress(former.Member);
                 View = View with { Displaced = View.Displaced.Remove(member.Id) };
@@ -104,20 +104,21 @@ internal sealed class MemberTable
     }
 
     /// <summary>True when the table has another member at the same address that is not known to have lost it.</summary>
-    public bool IsContested(Member holder) =>
-        View.Displaced.Contains(holder.Id) || _atAddress[holder.Address].Any(id => id != holder.Id && !View.Displaced.Contains(id));
+    public bool IsContested(Member holder) => !holder.IsOutboundOnly && (View.Displaced.Contains(holder.Id) || RivalsOf(holder).Any());
 
     /// <summary>The holder has proved that it answers at its address: every other member listed there is displaced.</summary>
     /// <returns>The newly displaced.</returns>
     public List<Member> Displace(Member holder, TimeSpan now)
     {
-        List<Member> displaced = [.. _atAddress[holder.Address]
-            .Where(id => id != holder.Id && !View.Displaced.Contains(id))
-            .Select(id => _entries[id].Member)];
+        List<Member> displaced = [.. RivalsOf(holder)];
         View = View with { Displaced = View.Displaced.Remove(holder.Id).Union(displaced.ConvertAll(member => member.Id)) };
         ChangedAt = now;
         return displaced;
     }
+
+    /// <summary>A member behind NAT is none: different sites use the same private addresses.</summary>
+    private IEnumerable<Member> RivalsOf(Member holder) =>
+        _atAddress[holder.Address].Where(id => id != holder.Id && !View.Displaced.Contains(id)).Select(id => _entries[id].Member).Where(member => !member.IsOutboundOnly);
 
     private void ReleaseAddress(Member member)
     {

@@ -25,7 +25,7 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster broadcaster)
         }
     }
 
-    public void Ask(IPEndPoint asker, ProbeRequest request)
+    public void Ask(NodeId from, IPEndPoint source, ProbeRequest request)
     {
         if (_relays.Count >= RelaysMax)
         {
@@ -35,9 +35,9 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster broadcaster)
         TimeSpan timeout = context.Options.ProbeTimeout;
         uint sequence = context.NextSequence();
         _relays[sequence] = new Relay(
-            asker, request.Sequence, request.Target, context.Now + (timeout * NackAfter), context.Now + (timeout * 4), Nacked: false);
+            new(from, source), request.Sequence, request.Target, context.Now + (timeout * NackAfter), context.Now + (timeout * 4), Nacked: false);
         List<MemberClaim> claims = broadcaster.Piggyback(broadcaster.BuddyClaim(request.Target));
-        context.Send(request.Address, new Probe(sequence, request.Target, context.Table.Hash, Introduces: false, claims));
+        context.Send(request.Target, request.Address, new Probe(sequence, request.Target, context.Table.Hash, Introduces: false, claims));
     }
 
     public void Answered(NodeId from, uint sequence)
@@ -45,7 +45,7 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster broadcaster)
         if (_relays.TryGetValue(sequence, out Relay? relay) && relay.Target == from)
         {
             _relays.Remove(sequence);
-            context.Send(relay.Asker, new ProbeAck(relay.AskerSequence, broadcaster.Piggyback([])));
+            context.Send(relay.Asker.Id, relay.Asker.Address, new ProbeAck(relay.AskerSequence, broadcaster.Piggyback([])));
         }
     }
 
@@ -68,11 +68,11 @@ internal sealed class ProbeRelay(SwimContext context, Broadcaster broadcaster)
             {
                 // A late ack is still relayed.
                 _relays[sequence] = relay with { Nacked = true };
-                context.Send(relay.Asker, new ProbeNack(relay.AskerSequence));
+                context.Send(relay.Asker.Id, relay.Asker.Address, new ProbeNack(relay.AskerSequence));
             }
         }
     }
 
     private sealed record Relay(
-        IPEndPoint Asker, uint AskerSequence, NodeId Target, TimeSpan NackAt, TimeSpan ExpiresAt, bool Nacked);
+        GossipPeer Asker, uint AskerSequence, NodeId Target, TimeSpan NackAt, TimeSpan ExpiresAt, bool Nacked);
 }

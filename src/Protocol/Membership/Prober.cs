@@ -10,6 +10,8 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
     private readonly SortedDictionary<uint, ProbeInFlight> _inFlight = [];
     private TimeSpan _nextProbeAt;
 
+    public ProbeRoundTrips RoundTrips { get; } = new(context);
+
     public long Sent { get; private set; }
 
     public long Failed { get; private set; }
@@ -78,6 +80,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
     public void Answered(NodeId from, uint sequence)
     {
+        RoundTrips.Answered(from, sequence);
         if (_inFlight.TryGetValue(sequence, out ProbeInFlight? probe) && probe.MayAnswer(from))
         {
             _inFlight.Remove(sequence);
@@ -100,8 +103,9 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
     private void Probe(Member target)
     {
-        TimeSpan timeout = context.Health.Stretch(context.Options.ProbeTimeout);
+        TimeSpan timeout = context.Health.Stretch(RoundTrips.TimeoutFor(target));
         uint sequence = context.NextSequence();
+        RoundTrips.Sent(sequence, target.Id);
         _inFlight[sequence] = new ProbeInFlight(target.Id, context.Now, timeout, context.Options.DirectRepeats);
         Send(sequence, target);
         Sent++;
@@ -110,7 +114,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
     private void Send(uint sequence, Member target)
     {
         List<MemberClaim> claims = broadcaster.Piggyback(broadcaster.BuddyClaim(target.Id));
-        context.Send(target.Address, new Probe(sequence, target.Id, context.Table.Hash, Introduces: false, claims));
+        context.Send(target, new Probe(sequence, target.Id, context.Table.Hash, Introduces: false, claims));
     }
 
     /// <summary>No direct ack: repeats the probe, probes indirectly, and finally suspects the target.</summary>
@@ -147,7 +151,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
         foreach (Member helper in probe.Helpers)
         {
             List<MemberClaim> claims = broadcaster.Piggyback(broadcaster.BuddyClaim(helper.Id));
-            context.Send(helper.Address, new ProbeRequest(sequence, target.Id, target.Address, claims));
+            context.Send(helper, new ProbeRequest(sequence, target.Id, target.Address, claims));
         }
     }
 

@@ -16,16 +16,25 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
         Removed = 2,
     }
 
+    /// <summary>Null for a member of a version without NAT traversal, and in a row that such a version wrote.</summary>
+    public Inbound? Inbound { get; init; }
+
     public static RememberedPeer Of(Member member) => new(
         member.Id,
         member.Name,
         member.Address,
         member.Incarnation.Epoch,
         member.StartNonce,
-        member.Status == MemberStatus.Left ? Standing.Left : Standing.Member);
+        member.Status == MemberStatus.Left ? Standing.Left : Standing.Member)
+    {
+        Inbound = member.Reach?.Inbound,
+    };
 
     public Member ToMember() =>
-        new(Id, Name, Address, new Incarnation(Epoch, 0), StartNonce, State == Standing.Left ? MemberStatus.Left : MemberStatus.Dead);
+        new(Id, Name, Address, new Incarnation(Epoch, 0), StartNonce, State == Standing.Left ? MemberStatus.Left : MemberStatus.Dead)
+        {
+            Reach = Inbound is { } inbound ? new(inbound, []) : null,
+        };
 
     public StoreWrite ToRow()
     {
@@ -38,6 +47,7 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
         writer.SocketAddress(Address);
         writer.Varint(Epoch);
         writer.UInt64(StartNonce);
+        writer.Raw(Inbound is { } inbound ? [(byte)inbound] : []);
         return new StoreWrite(Bucket, key, writer.ToArray());
     }
 
@@ -59,6 +69,9 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
             reader.SocketAddress(),
             reader.UInt32Varint(),
             reader.UInt64(),
-            state <= Standing.Removed ? state : throw new WireFormatException($"a remembered peer has the unknown state {(byte)state}"));
+            state <= Standing.Removed ? state : throw new WireFormatException($"a remembered peer has the unknown state {(byte)state}"))
+        {
+            Inbound = reader.AtEnd ? null : (Inbound)reader.Byte(),
+        };
     }
 }

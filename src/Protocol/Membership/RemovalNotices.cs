@@ -15,6 +15,6 @@ internal sealed class RemovalNotices(SwimContext context)
         }
 
         _lastAt = context.Now;
-        context.Send(source, new RemovalNotice(removed));
+        context.Send(removed, source, new RemovalNotice(removed));
     }
 }

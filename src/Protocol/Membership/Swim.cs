@@ -23,7 +23,7 @@ public sealed class Swim
     private readonly IdentityChallenges _challenges;
     private readonly RemovalNotices _removals;
     private readonly CloneCheck _cloneCheck;
-    private IPEndPoint? _formerAddress;
+    private RememberedPeer? _former;
     private bool _isAnnounced;
     private MembershipView _published;
     private TimeSpan _publishedAt;
@@ -66,10 +66,12 @@ public sealed class Swim
         _rules.Suspicions,
         _rules.Refutations);
 
+    public RoundTrips RoundTrips => new(_prober.RoundTrips.All);
+
     /// <summary>The first input: starts probing and contacts remembered members; at a new address, only after a <see cref="CloneCheck"/>.</summary>
     public IReadOnlyList<SwimEffect> Start(TimeSpan now) => Run(now, () =>
     {
-        _cloneCheck.Start(_formerAddress);
+        _cloneCheck.Start(_former?.Address);
         _published = View;
         _context.ViewChanged();
     });
@@ -106,6 +108,7 @@ public sealed class Swim
         Member? member = _context.Table.TryGet(id, out MemberEntry entry) ? entry.Member : null;
         _context.Table.Remove(id, now);
         _rules.Forget(id);
+        _prober.RoundTrips.Forget(id);
         _context.Remember(new RememberedPeer(
             id,
             member?.Name ?? "",
@@ -130,6 +133,18 @@ public sealed class Swim
         {
             _self.Announce(self with { Incarnation = self.Incarnation.Refute(), Address = address });
             RememberSelf();
+        }
+    });
+
+    /// <summary>Announces that this node is behind NAT, or no longer, or has other relays.</summary>
+    public IReadOnlyList<SwimEffect> ChangeReach(TimeSpan now, Reach reach) => Run(now, () =>
+    {
+        Member self = _context.Table.Self;
+        if (!reach.Equals(self.Reach))
+        {
+            _self.Announce(self with { Incarnation = self.Incarnation.Refute(), Reach = reach });
+            RememberSelf();
+            _join.Repeat();
         }
     });
 
@@ -206,7 +221,7 @@ public sealed class Swim
                 break;
             case ProbeRequest request:
                 ApplyClaims(request.Claims, from);
-                _relay.Ask(source, request);
+                _relay.Ask(from, source, request);
                 break;
             case MemberNews news:
                 ApplyClaims(news.Claims, from);
@@ -215,7 +230,7 @@ public sealed class Swim
                 _sync.Receive(from, source, sync);
                 break;
             case JoinRequest request when request.Joiner.Member.Id == from:
-                _context.Send(source, Admit(request.Joiner));
+                _context.Send(from, source, Admit(request.Joiner));
                 break;
             case JoinRefusal refusal:
                 _join.Refused(refusal);
@@ -242,14 +257,14 @@ public sealed class Swim
         if (probe.Target != _context.Identity.Id)
         {
             // The probe is for this address's former holder: announce who is here now, but do not ack.
-            _context.Send(source, new MemberNews(own));
+            _context.Send(from, source, new MemberNews(own));
             return;
         }
 
         IEnumerable<MemberClaim> first = _broadcaster.BuddyClaim(from, startNonce);
         List<MemberClaim> claims = _broadcaster.Piggyback(probe.Introduces ? own.Concat(first) : first);
-        _context.Send(source, new ProbeAck(probe.Sequence, claims));
-        _sync.Compare(source, probe.TableHash);
+        _context.Send(from, source, new ProbeAck(probe.Sequence, claims));
+        _sync.Compare(from, source, probe.TableHash);
     }
 
     private IWireMessage Admit(MemberClaim joiner)
@@ -270,17 +285,17 @@ public sealed class Swim
         _self.Announce(self);
         if (_join.Asked is { } contact && !_context.Table.KnowsOthers)
         {
-            _context.Send(contact, new MemberNews([new MemberClaim(self)]));
+            _context.Send(peer: null, contact, new MemberNews([new MemberClaim(self)]));
         }
     }
 
-    /// <summary>Stores our address, so that the next start can detect a move. Earlier versions skip this row.</summary>
+    /// <summary>Stores our address, so that the next start can detect a move, and whether it is behind NAT. Earlier versions skip this row.</summary>
     private void RememberSelf()
     {
-        if (_isAnnounced && !_context.Table.Self.Address.Equals(_formerAddress))
+        RememberedPeer self = RememberedPeer.Of(_context.Table.Self);
+        if (_isAnnounced && !(self.Address.Equals(_former?.Address) && self.Inbound == _former.Inbound))
         {
-            _formerAddress = _context.Table.Self.Address;
-            _context.Remember(RememberedPeer.Of(_context.Table.Self));
+            _context.Remember(_former = self);
         }
     }
 
@@ -406,7 +421,8 @@ public sealed class Swim
             }
             else if (peer.Id == _context.Identity.Id)
             {
-                _formerAddress = peer.Address;
+                _former = peer;
+                _context.Table.Put(_context.Table.Self with { Reach = new(peer.Inbound ?? Inbound.Open, []) }, remembered: false, TimeSpan.Zero);
             }
             else
             {

@@ -12,7 +12,10 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     public IRandomSource Random => random;
 
     public MemberTable Table { get; } = new(new Member(
-        identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive));
+        identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive)
+    {
+        Reach = Reach.Open,
+    });
 
     public Lag Lag { get; } = new();
 
@@ -37,7 +40,10 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     /// <summary>True once the leave is announced: the node still acks, but no longer probes or suspects.</summary>
     public bool IsLeaving => Table.Self.Status == MemberStatus.Left;
 
-    public void Send(IPEndPoint to, IWireMessage message) => _effects.Add(new SwimEffect.Send(to, message));
+    /// <param name="peer">Who is expected at the address; null for the contact of a join.</param>
+    public void Send(NodeId? peer, IPEndPoint to, IWireMessage message) => _effects.Add(new SwimEffect.Send(to, message) { Peer = peer });
+
+    public void Send(Member to, IWireMessage message) => Send(to.Id, to.Address, message);
 
     public void Raise(MembershipEvent happened) => _effects.Add(new SwimEffect.Raise(happened));
 
@@ -90,7 +96,11 @@ public abstract record SwimEffect
     {
     }
 
-    public sealed record Send(IPEndPoint To, IWireMessage Message) : SwimEffect;
+    public sealed record Send(IPEndPoint To, IWireMessage Message) : SwimEffect
+    {
+        /// <summary>Who is expected at the address; null for the contact of a join.</summary>
+        public NodeId? Peer { get; init; }
+    }
 
     /// <summary>A row of bucket <see cref="RememberedPeer.Bucket"/>.</summary>
     public sealed record Remember(StoreWrite Row) : SwimEffect;

@@ -8,7 +8,7 @@ public sealed record SwimOptions
     /// <summary>Between two probes of a node. Shorter finds deaths sooner and costs traffic in proportion.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a direct answer may take, and then again how long an indirect one may. Above the 99th percentile of a round trip.</summary>
+    /// <summary>How long a direct answer may take, and then again how long an indirect one may, unless twice the measured round trip is longer.</summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Direct retries alongside the indirect probes, so that one lost datagram does not cause a mesh-wide suspicion.</summary>

@@ -9,7 +9,7 @@ internal sealed class TableSync(SwimContext context, MembershipRules rules)
     private TimeSpan _interval = context.Options.SyncInterval;
     private TimeSpan? _lastAt;
 
-    public void Compare(IPEndPoint source, ulong hash)
+    public void Compare(NodeId from, IPEndPoint source, ulong hash)
     {
         if (hash == context.Table.Hash)
         {
@@ -24,7 +24,7 @@ internal sealed class TableSync(SwimContext context, MembershipRules rules)
 
         _lastAt = context.Now;
         _interval = _interval * 2 < context.Options.SyncIntervalMax ? _interval * 2 : context.Options.SyncIntervalMax;
-        context.Send(source, new MemberSync(WantsReply: true, AllClaims()));
+        context.Send(from, source, new MemberSync(WantsReply: true, AllClaims()));
     }
 
     public void Receive(NodeId from, IPEndPoint source, MemberSync sync)
@@ -32,7 +32,7 @@ internal sealed class TableSync(SwimContext context, MembershipRules rules)
         if (sync.WantsReply)
         {
             // Reply before merging: the sender does not need its own claims back.
-            context.Send(source, new MemberSync(WantsReply: false, AllClaims()));
+            context.Send(from, source, new MemberSync(WantsReply: false, AllClaims()));
         }
 
         rules.Apply(sync.Members, ClaimChannel.Table, from);

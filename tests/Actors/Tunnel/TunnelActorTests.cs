@@ -1,10 +1,11 @@
 using MeshNet.Actors.Tests.Driver;
 using MeshNet.Actors.Tunnel;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Tests.Tunnel;
 
 /// <summary>This host is node 1, and node 2 has told its key.</summary>
-public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
+public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel, ITunnelProbe
 {
     private static readonly WireGuardKey s_own = Key(1);
     private static readonly WireGuardKey s_other = Key(2);
@@ -21,7 +22,7 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
     public TunnelActorTests()
     {
         _mesh = CreateTestProbe();
-        _actor = Sys.ActorOf(Props.Create(() => new TunnelActor(this, _mesh.Ref)));
+        _actor = Sys.ActorOf(Props.Create(() => new TunnelActor(this, this, _mesh.Ref, ActorRefs.Nobody)));
         RunUntilIdle();
         _mesh.ExpectMsg<GetMeshView>();
     }
@@ -132,6 +133,18 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel
         _removals++;
         return new();
     }
+
+    ImmutableArray<DevicePeer> ITunnelProbe.Read() => throw NotTunnelled();
+
+    void ITunnelProbe.Dial(WireGuardKey peer, IPEndPoint endpoint) => throw NotTunnelled();
+
+    void ITunnelProbe.Open(IPEndPoint endpoint) => throw NotTunnelled();
+
+    void ITunnelProbe.Ping(IPAddress source, IPAddress to, uint number) => throw NotTunnelled();
+
+    IDisposable ITunnelProbe.Watch(Action<uint> answered) => throw NotTunnelled();
+
+    private static InvalidOperationException NotTunnelled() => new("a mesh of open hosts needs no probes");
 
     private static WireGuardKey Key(byte number) => new([.. Enumerable.Repeat(number, WireGuardKey.Length)]);
 

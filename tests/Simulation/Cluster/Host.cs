@@ -301,7 +301,7 @@ internal sealed class Host
             Record,
             started.Node.Secret,
             new TransportSession(
-                new TransportSettings(_world.ClusterId, Keyring.Load(Disk.Read, started.Node.Secret), Id, nonce, Addresses.Port)),
+                new TransportSettings(_world.ClusterId, Keyring.Load(Disk.Read, started.Node.Secret), Id, nonce, Addresses.Port) { Address = Address }),
             _world.Options.Membership,
             _world.Options.Mesh,
             new DriverSettings(),
@@ -309,7 +309,7 @@ internal sealed class Host
             _world.Options.Docker,
             seeds.Child,
             new MeshNodeAdapters(Disk, Network, Kernel, engine, gateway, gateway, Names, _sandboxes, engine, engine, Routes, new QuietIngress(), new QuietBridges(),
-                new QuietTunnel()));
+                new QuietTunnel(), new QuietTunnel()));
         System = _world.Loop.CreateSystem(Name, Processor);
         IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");
         IActorRef plugin = System.ActorOf(PluginActor.Props(engine, engine, new PluginOptions()), "plugin");

@@ -1,0 +1,56 @@
+namespace MeshNet.Messages;
+
+/// <summary>Tests one address of a peer, and asks from where this host's packets arrive there. An earlier version drops it.</summary>
+/// <param name="Target">Another host does not answer; default: whoever has the address.</param>
+/// <param name="Own">The sender's advertised address.</param>
+public sealed record LinkProbe(uint Sequence, NodeId Target, IPEndPoint Own) : IWireMessage
+{
+    /// <summary>The sender repeats it, so its source stays a way to reach the sender.</summary>
+    public bool KeepsOpen { get; init; }
+
+    /// <summary>Also answer by a new TCP connection to <see cref="Own"/>.</summary>
+    public bool WantsDialBack { get; init; }
+
+    public WireType Type => WireType.LinkProbe;
+
+    public void Write(WireWriter writer)
+    {
+        writer.UInt32(Sequence);
+        writer.Node(Target);
+        writer.SocketAddress(Own);
+        writer.Boolean(KeepsOpen);
+        writer.Boolean(WantsDialBack);
+    }
+
+    public static LinkProbe Read(ref WireReader reader) =>
+        new(reader.UInt32(), reader.Node(), reader.SocketAddress()) { KeepsOpen = reader.Boolean(), WantsDialBack = reader.Boolean() };
+}
+
+/// <summary>The answer to a <see cref="LinkProbe"/>.</summary>
+/// <param name="Sequence">The probe's, or <see cref="Hint"/>.</param>
+/// <param name="Own">The advertised address of the host that answers.</param>
+/// <param name="Seen">The probe's source.</param>
+/// <param name="Inbound">Of the host that answers.</param>
+public sealed record LinkAck(uint Sequence, IPEndPoint Own, IPEndPoint Seen, Inbound Inbound) : IWireMessage
+{
+    /// <summary>Nobody asked: a packet came from an address that its sender does not advertise. It may be old, so the sender checks with a probe.</summary>
+    public const uint Hint = 0;
+
+    public bool IsDialBack { get; init; }
+
+    public WireType Type => WireType.LinkAck;
+
+    public bool NeedsStream => IsDialBack;
+
+    public void Write(WireWriter writer)
+    {
+        writer.UInt32(Sequence);
+        writer.SocketAddress(Own);
+        writer.SocketAddress(Seen);
+        writer.Byte((byte)Inbound);
+        writer.Boolean(IsDialBack);
+    }
+
+    public static LinkAck Read(ref WireReader reader) =>
+        new(reader.UInt32(), reader.SocketAddress(), reader.SocketAddress(), (Inbound)reader.Byte()) { IsDialBack = reader.Boolean() };
+}

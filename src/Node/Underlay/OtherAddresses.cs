@@ -1,0 +1,30 @@
+using MeshNet.Linux.Host;
+using MeshNet.Node.Configuration;
+
+namespace MeshNet.Node.Underlay;
+
+/// <summary>Chooses the addresses that other hosts may try beside the advertised one.</summary>
+internal static class OtherAddresses
+{
+    /// <summary>
+    /// One address of each family on each interface: a further one may be a floating IP. Bridges mostly lead to local containers or virtual machines, and a host that listens
+    /// on one address offers no other.
+    /// </summary>
+    public static LocalUnderlay Describe(IReadOnlyList<HostAddress> all, UnderlayLink link, MeshNetSettings settings)
+    {
+        IPAddress listen = settings.Packets.Listen.Address;
+        IEnumerable<HostAddress> offered = all
+            .Where(address => UnderlayChoice.Reachable(address) is not null && (!address.IsBridge || address.LinkName == link.LinkName))
+            .Where(address => address.Address.AddressFamily == link.Own.AddressFamily || !LocalUnderlay.IsPrivate(address.Address))
+            .OrderBy(address => !address.Address.Equals(link.Own))
+            .DistinctBy(address => (address.LinkName, address.Address.AddressFamily))
+            .Where(address => !address.Address.Equals(link.Address.Address));
+        return new()
+        {
+            Addresses = [.. all.Select(address => new SubnetAddress(address.Address, address.PrefixLength))],
+            Published = listen.Equals(IPAddress.Any) || listen.Equals(IPAddress.IPv6Any) ? [.. offered.Select(address => address.Address).Take(PathsRecord.AddressesMax)] : [],
+            Relays = settings.Nat.Relays,
+            Punches = settings.Nat.Punches,
+        };
+    }
+}

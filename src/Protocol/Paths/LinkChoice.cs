@@ -1,0 +1,126 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>
+/// Chooses among one peer's addresses. It leaves a link only when the peer answers on another path, never because it is silent: its daemon alone may be down, and the
+/// containers' packets follow this choice (I2).
+/// </summary>
+internal sealed class LinkChoice(Member member)
+{
+    /// <summary>Unanswered probes in a row after which gossip avoids a link.</summary>
+    private const int MissesMax = 3;
+
+    /// <summary>Answers in a row that another path needs to replace the current one.</summary>
+    private const int AnswersMin = 3;
+
+    private static readonly TimeSpan ScanIntervalMax = TimeSpan.FromSeconds(16);
+
+    private readonly Dictionary<IPEndPoint, int> _answers = [];
+    private readonly HashSet<IPEndPoint> _awaited = [];
+    private TimeSpan _scanInterval = LinkProber.Interval;
+    private int _relayedAnswers;
+
+    public Member Member { get; set; } = member;
+
+    /// <summary>Its addresses, the best first.</summary>
+    public ImmutableArray<IPEndPoint> Candidates { get; private set; } = [];
+
+    /// <summary>Null until one has answered.</summary>
+    public PeerLink? Current { get; private set; }
+
+    public RoundTrip RoundTrip { get; } = new();
+
+    /// <summary>Probes of the current link since its last answer, the one in flight included.</summary>
+    public int Unanswered { get; private set; }
+
+    public TimeSpan AnsweredAt { get; private set; } = TimeSpan.MinValue / 2;
+
+    public TimeSpan ProbedAt { get; private set; } = TimeSpan.MinValue / 2;
+
+    public TimeSpan NextScan { get; private set; }
+
+    public bool IsUsable => Current is not null && Unanswered <= MissesMax;
+
+    /// <summary>Takes a link that was verified before this start, or by the peer's own packets.</summary>
+    public void Adopt(PeerLink link) => Current = link;
+
+    public void SetCandidates(ImmutableArray<IPEndPoint> candidates)
+    {
+        if (!candidates.SequenceEqual(Candidates))
+        {
+            Candidates = candidates;
+            Current = Current is not null && candidates.Contains(Current.Remote) ? Current : null;
+            _answers.Clear();
+            _awaited.Clear();
+            Rescan();
+        }
+    }
+
+    public void Rescan() => (NextScan, _scanInterval) = (TimeSpan.Zero, LinkProber.Interval);
+
+    /// <summary>The addresses to probe now: the current one, and at a scan those that could replace it.</summary>
+    public List<IPEndPoint> TakeProbes(TimeSpan now)
+    {
+        ProbedAt = now;
+        if (Current is not null && ++Unanswered == MissesMax)
+        {
+            Rescan();
+        }
+
+        List<IPEndPoint> due = Current is null ? [] : [Current.Remote];
+        if (now >= NextScan)
+        {
+            NextScan = now + _scanInterval;
+            _scanInterval = 2 * _scanInterval < ScanIntervalMax ? 2 * _scanInterval : ScanIntervalMax;
+            foreach (IPEndPoint other in Candidates.Where(IsWorthTrying))
+            {
+                _answers[other] = _awaited.Add(other) ? _answers.GetValueOrDefault(other) : 0;
+                due.Add(other);
+            }
+        }
+
+        return due;
+    }
+
+    public void Answered(TimeSpan now, PeerLink link, TimeSpan roundTrip)
+    {
+        if (!Candidates.Contains(link.Remote))
+        {
+            return;
+        }
+
+        _awaited.Remove(link.Remote);
+        if (Current is not null && !Current.Remote.Equals(link.Remote))
+        {
+            if (!IsWorthTrying(link.Remote))
+            {
+                return;
+            }
+
+            if ((_answers[link.Remote] = _answers.GetValueOrDefault(link.Remote) + 1) < AnswersMin)
+            {
+                Rescan();
+                return;
+            }
+
+            _answers.Clear();
+        }
+        else if (Unanswered >= MissesMax)
+        {
+            _answers.Clear();
+        }
+
+        (Current, Unanswered, AnsweredAt, _relayedAnswers) = (link, 0, now, 0);
+        RoundTrip.Add(roundTrip);
+    }
+
+    public void AnsweredThroughRelay()
+    {
+        if (Unanswered >= MissesMax && ++_relayedAnswers >= AnswersMin)
+        {
+            (Current, Unanswered, _relayedAnswers) = (null, 0, 0);
+        }
+    }
+
+    private bool IsWorthTrying(IPEndPoint other) =>
+        Current is null || (!other.Equals(Current.Remote) && (Unanswered >= MissesMax || Candidates.IndexOf(other) < Candidates.IndexOf(Current.Remote)));
+}

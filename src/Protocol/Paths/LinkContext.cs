@@ -1,0 +1,63 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>What the parts of one <see cref="GossipPaths"/> share: what this host knows of itself and of the members, and the probes in flight.</summary>
+internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint firstSequence, Action<IPEndPoint, IWireMessage> send)
+{
+    /// <summary>An answer counts however late it is, until this many later probes have displaced its own.</summary>
+    private const int PendingMax = 512;
+
+    private readonly Dictionary<uint, SentProbe> _pending = [];
+    private readonly Queue<uint> _order = new();
+    private uint _sequence = firstSequence;
+
+    public GossipPeer Self { get; set; } = self;
+
+    public LocalUnderlay Underlay { get; set; } = underlay;
+
+    public Inbound Inbound { get; set; }
+
+    public bool IsOpen => Inbound == Inbound.Open;
+
+    public ImmutableSortedDictionary<NodeId, Member> Members { get; set; } = ImmutableSortedDictionary<NodeId, Member>.Empty;
+
+    public ImmutableSortedDictionary<NodeId, PathsRecord> Records { get; set; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
+
+    /// <summary>Monotonic, of the current input.</summary>
+    public TimeSpan Now { get; set; }
+
+    /// <summary>The other members that answer link probes.</summary>
+    public IEnumerable<Member> Peers => Members.Values.Where(member => member is { Reach: not null, Status: not MemberStatus.Left } && member.Id != Self.Id);
+
+    public bool IsOwn(IPAddress address) => address.Equals(Self.Address.Address) || Underlay.Has(address);
+
+    public ImmutableArray<IPAddress> OtherAddressesOf(NodeId peer) => Records.GetValueOrDefault(peer)?.Addresses ?? [];
+
+    public void Send(IPEndPoint to, IWireMessage message) => send(to, message);
+
+    /// <param name="to">Null for a probe that a relay carries.</param>
+    public LinkProbe NewProbe(NodeId target, IPEndPoint? to)
+    {
+        _sequence += _sequence + 1 == LinkAck.Hint ? 2U : 1;
+        _pending[_sequence] = new(target, to, Now);
+        _order.Enqueue(_sequence);
+        if (_order.Count > PendingMax)
+        {
+            _pending.Remove(_order.Dequeue());
+        }
+
+        return new(_sequence, target, Self.Address);
+    }
+
+    /// <returns>Null if no such probe was sent to that host.</returns>
+    public SentProbe? Find(NodeId from, uint sequence) =>
+        _pending.GetValueOrDefault(sequence) is { } probe && (probe.Target == from || probe.Target == default) && from != Self.Id ? probe : null;
+
+    /// <summary>After a change of address, what answers say of the former one is of no use.</summary>
+    public void ForgetProbes()
+    {
+        _pending.Clear();
+        _order.Clear();
+    }
+}
+
+internal sealed record SentProbe(NodeId Target, IPEndPoint? To, TimeSpan SentAt);

@@ -1,0 +1,248 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>
+/// Probes the addresses of the peers that have a choice of paths. For a host that is not open these are all: it looks for its LAN, and keeps a NAT mapping to two relays.
+/// An open host probes only other open hosts, and only if both have several addresses.
+/// </summary>
+/// <param name="relay">Sends a probe through a relay.</param>
+internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Action<Member, LinkProbe> relay)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Peers per interval whose link is in order. With more of them, each is probed less often.</summary>
+    private const int RoutineMax = 8;
+
+    /// <summary>Peers per interval that are new, due for a scan, or have missed a probe.</summary>
+    private const int UrgentMax = 32;
+
+    /// <summary>A link that has missed more is left to the scans.</summary>
+    private const int RetriesMax = 8;
+
+    private readonly SortedDictionary<NodeId, LinkChoice> _peers = [];
+
+    /// <summary>The addresses from which members have sent to this host's own, unasked: they need no tunnel if this host turns out to be behind NAT.</summary>
+    private readonly SortedDictionary<NodeId, PeerLink> _known = [];
+    private TimeSpan _nextAt;
+
+    /// <summary>The members that forward this host's gossip.</summary>
+    public ImmutableArray<NodeId> Relays { get; private set; } = [];
+
+    public TimeSpan? NextDue => _peers.Count == 0 ? null : _nextAt;
+
+    /// <inheritdoc cref="PathsRecord.Links"/>
+    public ImmutableSortedDictionary<NodeId, PeerLink> Links =>
+        _peers.Where(peer => peer.Value.Current is { } link && (!link.Remote.Equals(peer.Value.Member.Address) || (link.IsPlain && !context.IsOpen)))
+            .Select(peer => KeyValuePair.Create(peer.Key, peer.Value.Current!))
+            .Concat(context.IsOpen ? [] : _known.Where(known => IsEarlierNeighbour(known.Key, known.Value)))
+            .ToImmutableSortedDictionary();
+
+    /// <summary>The address at which a peer can be sent to without a relay; null if it has none that is being kept open.</summary>
+    public IPEndPoint? HopTo(NodeId peer) => _peers.GetValueOrDefault(peer) is { IsUsable: true } choice && IsKept(choice) ? choice.Current!.Remote : null;
+
+    /// <summary>Takes up the links of the former start, so that a restart moves no traffic (I3).</summary>
+    public void Adopt(ImmutableSortedDictionary<NodeId, PeerLink> links)
+    {
+        foreach ((NodeId peer, PeerLink link) in links.Where(link => !link.Value.IsPlain || context.IsOwn(link.Value.Local)))
+        {
+            _known.TryAdd(peer, link);
+            if (_peers.GetValueOrDefault(peer) is { } choice && (choice.Current is null || !choice.Current.Remote.Equals(link.Remote)))
+            {
+                choice.Adopt(link);
+            }
+        }
+    }
+
+    public void DialledBy(Member member)
+    {
+        if (_known.GetValueOrDefault(member.Id)?.Remote.Equals(member.Address) != true && (context.IsOpen || member.Reach is null))
+        {
+            _known[member.Id] = new(context.Self.Address.Address, member.Address, IsPlain: true);
+        }
+    }
+
+    /// <summary>This host has another address, perhaps in another site.</summary>
+    public void Moved()
+    {
+        _known.Clear();
+        _peers.Clear();
+    }
+
+    /// <summary>Call it after every change of the members, the records, this host's addresses or its <see cref="Inbound"/>.</summary>
+    public void Follow()
+    {
+        SortedSet<NodeId> ended = [.. _peers.Keys];
+        foreach (Member member in context.IsOpen && context.Underlay.Published.IsEmpty ? [] : context.Peers.Where(peer => !context.IsOpen || !peer.IsOutboundOnly))
+        {
+            ImmutableArray<IPEndPoint> candidates = CandidatesOf(member);
+            if (candidates.Length < (context.IsOpen ? 2 : 1))
+            {
+                continue;
+            }
+
+            if (!ended.Remove(member.Id))
+            {
+                Add(member);
+            }
+
+            LinkChoice choice = _peers[member.Id];
+            if (member.StartNonce != choice.Member.StartNonce || (member.Status, choice.Member.Status) is (MemberStatus.Alive, MemberStatus.Dead))
+            {
+                choice.Rescan();
+            }
+
+            choice.Member = member;
+            choice.SetCandidates(candidates);
+        }
+
+        foreach (NodeId id in ended)
+        {
+            _peers.Remove(id);
+        }
+
+        ChooseRelays();
+    }
+
+    public void Forget(NodeId peer) => _known.Remove(peer);
+
+    public void Answered(NodeId from, SentProbe probe, LinkAck ack)
+    {
+        if (_peers.GetValueOrDefault(from) is not { } choice || !ack.Own.Equals(choice.Member.Address))
+        {
+            return;
+        }
+
+        if (probe.To is null)
+        {
+            choice.AnsweredThroughRelay();
+            if (choice.Current is null)
+            {
+                _known.Remove(from);
+            }
+
+            return;
+        }
+
+        choice.Answered(context.Now, new(ack.Seen.Address, probe.To, IsPlain(choice.Member, probe.To.Address, ack)), context.Now - probe.SentAt);
+        ChooseRelays();
+    }
+
+    public void Advance()
+    {
+        if (context.Now >= _nextAt)
+        {
+            _nextAt = context.Now + Interval;
+            LinkChoice[] waiting = [.. _peers.Values.OrderBy(choice => choice.ProbedAt)];
+            LinkChoice[] due =
+            [
+                .. Relays.Select(id => _peers[id])
+                    .Union(waiting.Where(IsUrgent).OrderBy(choice => choice.Member.IsOutboundOnly).Take(UrgentMax))
+                    .Union(waiting.Where(choice => choice.IsUsable && IsKept(choice)).Take(RoutineMax)),
+            ];
+            Array.ForEach(due, Probe);
+            ChooseRelays();
+        }
+    }
+
+    private void Add(Member member)
+    {
+        LinkChoice choice = _peers[member.Id] = new(member);
+        if (_known.GetValueOrDefault(member.Id) is { } known && (context.Inbound != Inbound.Filtered || !known.IsPlain || context.Underlay.IsOnLink(known.Remote.Address)))
+        {
+            choice.Adopt(known);
+        }
+        else if (context.IsOpen)
+        {
+            choice.Adopt(new(context.Self.Address.Address, member.Address, IsPlain: true));
+        }
+
+        // Without a relay nobody reaches this host, so it does not wait for the next interval.
+        _nextAt = Relays.IsEmpty && !context.IsOpen && !member.IsOutboundOnly ? context.Now : _nextAt;
+    }
+
+    private bool IsKept(LinkChoice choice) => context.IsOpen || choice.Current?.IsPlain == true || Relays.Contains(choice.Member.Id);
+
+    private bool IsUrgent(LinkChoice choice) =>
+        context.Now >= choice.NextScan || (choice is { Current: not null, Unanswered: > 0 and <= RetriesMax } && IsKept(choice))
+        || (Relays.IsEmpty && !context.IsOpen && !choice.Member.IsOutboundOnly);
+
+    private void Probe(LinkChoice choice)
+    {
+        NodeId id = choice.Member.Id;
+        if (Relays.IsEmpty && !context.IsOpen && !choice.Member.IsOutboundOnly)
+        {
+            choice.Rescan();
+        }
+
+        // A neighbour on the LAN can connect back through no firewall but this host's own, so it is asked only if there are no others.
+        bool wantsDialBack = Relays.Contains(id)
+            && (choice.Current?.IsPlain == false || _peers.Values.All(other => other.Member.IsOutboundOnly || other.Current?.IsPlain == true)) && inbound.TakeDialBack();
+        foreach (IPEndPoint address in choice.TakeProbes(context.Now))
+        {
+            bool isCurrent = address.Equals(choice.Current?.Remote);
+            bool keepsOpen = !context.IsOpen && (isCurrent ? IsKept(choice) : Relays.IsEmpty);
+            context.Send(address, context.NewProbe(id, address) with { KeepsOpen = keepsOpen, WantsDialBack = wantsDialBack && isCurrent });
+        }
+
+        if (!context.IsOpen && choice is { Current.IsPlain: true, IsUsable: false })
+        {
+            relay(choice.Member, context.NewProbe(id, to: null));
+        }
+    }
+
+    /// <summary>Keeps the relays that work. One on this host's LAN is the last choice, because other sites may not reach it.</summary>
+    private void ChooseRelays()
+    {
+        ImmutableArray<NodeId> former = Relays;
+        Relays = context.IsOpen ? [] :
+        [
+            .. _peers.Values
+                .Where(choice => choice.IsUsable && !choice.Member.IsOutboundOnly && (former.Contains(choice.Member.Id) || context.Now - choice.AnsweredAt < 2 * Interval))
+                .OrderBy(choice => (choice.Current!.IsPlain, !former.Contains(choice.Member.Id), choice.RoundTrip.Smoothed))
+                .Take(Reach.RelaysMax).Select(choice => choice.Member.Id).Order(),
+        ];
+        foreach (LinkChoice choice in Relays.Length < former.Length ? _peers.Values.Where(choice => !choice.Member.IsOutboundOnly) : [])
+        {
+            choice.Rescan();
+        }
+    }
+
+    /// <summary>Private before public, and the advertised one before its like. A host that is not open has no public address that is worth a try.</summary>
+    private ImmutableArray<IPEndPoint> CandidatesOf(Member member)
+    {
+        IPAddress advertised = member.Address.Address;
+        IEnumerable<IPEndPoint> own = context.OtherAddressesOf(member.Id)
+            .Where(address => !LocalUnderlay.IsPrivate(address) || context.Underlay.IsOnLink(address))
+            .Prepend(advertised)
+            .Where(address => !member.IsOutboundOnly || LocalUnderlay.IsPrivate(address) || context.Underlay.IsOnLink(address))
+            .OrderBy(address => !LocalUnderlay.IsPrivate(address))
+            .Select(address => new IPEndPoint(address, member.Address.Port));
+
+        // A member behind 1:1 NAT that does not know its public address is reached where it was joined.
+        IPEndPoint? joined = context.IsOpen || member.IsOutboundOnly ? null
+            : inbound.AddressOfContact(member.Id) ?? (_known.GetValueOrDefault(member.Id) is { IsPlain: false } known ? known.Remote : null);
+        return
+        [
+            .. own.Concat(joined is null ? [] : [joined]).Distinct()
+                .Where(address => address.AddressFamily == context.Self.Address.AddressFamily && !(address.Port == context.Self.Address.Port && context.IsOwn(address.Address))),
+        ];
+    }
+
+    private bool IsPlain(Member member, IPAddress address, LinkAck ack)
+    {
+        bool isAdvertised = address.Equals(member.Address.Address);
+        if (!context.IsOwn(ack.Seen.Address) || !(isAdvertised || context.OtherAddressesOf(member.Id).Contains(address)))
+        {
+            return context.IsOpen && isAdvertised;
+        }
+
+        bool isPrivate = LocalUnderlay.IsPrivate(address) && LocalUnderlay.IsPrivate(ack.Seen.Address);
+        bool isKnown = _known.GetValueOrDefault(member.Id) is { IsPlain: true } known && known.Remote.Address.Equals(address);
+        return context.IsOpen ? isAdvertised || isPrivate
+            : context.Underlay.IsOnLink(address) || ((isPrivate || isKnown) && context.Inbound != Inbound.Filtered && ack.Inbound != Inbound.Filtered);
+    }
+
+    /// <summary>A host of an earlier version answers no link probe, so only its own probes show that it reaches this host.</summary>
+    private bool IsEarlierNeighbour(NodeId id, PeerLink link) =>
+        link.IsPlain && context.Members.GetValueOrDefault(id) is { Reach: null } member && member.Address.Equals(link.Remote)
+        && (context.Inbound != Inbound.Filtered || context.Underlay.IsOnLink(link.Remote.Address));
+}

@@ -1,0 +1,37 @@
+namespace MeshNet.Protocol.Paths;
+
+public static class PathProblems
+{
+    public static readonly ProblemType NoPath = new("no-path", Severity.Critical, "containers cannot reach those on {host}: {reason}", "meshnet doctor")
+    {
+        Delay = TimeSpan.FromSeconds(15),
+        MessageHasAdvice = true,
+        Help = "One of the two hosts is behind NAT, and neither a direct tunnel nor a relay works. Nothing is sent in clear. See /usr/share/doc/meshnet/docs/guides/nat.md.",
+    };
+
+    public static readonly ProblemType EarlierVersion = new(
+        "host-lacks-nat-traversal", Severity.Warning, "{host} runs an earlier version of MeshNet, which cannot reach {others} behind NAT: update it", "meshnet node ls")
+    {
+        Delay = TimeSpan.FromSeconds(10),
+        MessageHasAdvice = true,
+        Help = "It keeps working with the hosts that it reaches directly.",
+    };
+
+    /// <param name="silent">Hosts that do not answer gossip either have a problem of their own.</param>
+    public static IEnumerable<Problem> Of(MeshView view, PathsStatus status, ImmutableSortedSet<NodeId> silent)
+    {
+        HostPaths paths = new(view);
+        IEnumerable<Problem> missing =
+            from peer in status.Peers
+            where peer.Value.Kind == PathKind.None && paths.Traverses(peer.Key) && !silent.Contains(peer.Key)
+            let name = view.Nodes[peer.Key].Name
+            select NoPath.Raise(name, name, peer.Value.Error);
+        IEnumerable<Problem> earlier =
+            from host in view.Nodes
+            where !paths.Traverses(host.Key)
+            let others = view.Nodes.Where(other => other.Key != host.Key && !paths.IsPlain(other.Key, host.Key)).Select(other => other.Value.Name).ToArray()
+            where others.Length > 0
+            select EarlierVersion.Raise(host.Value.Name, host.Value.Name, Printable.List([.. others.Order(StringComparer.Ordinal)]));
+        return missing.Concat(earlier);
+    }
+}

@@ -1,0 +1,19 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>A smoothed round-trip time and its retransmission timeout (RFC 6298).</summary>
+internal sealed class RoundTrip
+{
+    private TimeSpan _variation;
+
+    /// <summary>Null before the first sample.</summary>
+    public TimeSpan? Smoothed { get; private set; }
+
+    /// <inheritdoc cref="Smoothed"/>
+    public TimeSpan? Timeout => Smoothed + (4 * _variation);
+
+    public void Add(TimeSpan sample)
+    {
+        _variation = Smoothed is { } former ? ((3 * _variation) + (former - sample).Duration()) / 4 : sample / 2;
+        Smoothed = ((7 * (Smoothed ?? sample)) + sample) / 8;
+    }
+}

@@ -1,0 +1,69 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>What the replica says about reaching a tunnelled peer: the endpoints to dial, the relays, and the kinds of NAT.</summary>
+internal sealed class TunnelCandidates(MeshView view)
+{
+    /// <summary>Of the endpoints at which open hosts see a peer. Behind a symmetric NAT they all differ, and none works.</summary>
+    private const int SeenMax = 2;
+
+    public MeshView View => view;
+
+    public HostPaths Paths { get; } = new(view);
+
+    private IEnumerable<(NodeId Id, PathsRecord Record)> Observers =>
+        from host in view.Paths.Keys
+        let record = Paths.RecordOf(host)
+        where record is { Inbound: Inbound.Open, Tunnels.IsEmpty: false }
+        select (host, record);
+
+    public WireGuardKey? KeyOf(NodeId host) => view.Tunnels.GetValueOrDefault(host)?.Key;
+
+    /// <summary>Two hosts that are not open have a direct path only by hole punching, which either may refuse.</summary>
+    public bool AllowsDirect(NodeId peer) => Paths.IsOpen(view.Self) || Paths.IsOpen(peer) || (Paths.RecordOf(view.Self).Punches && Paths.RecordOf(peer).Punches);
+
+    /// <summary>Public addresses first, then where open hosts see the peer, then a forwarded port.</summary>
+    public ImmutableArray<IPEndPoint> EndpointsOf(NodeId peer)
+    {
+        ushort port = view.Tunnels[peer].Port;
+        IPAddress[] own = [view.Nodes[view.Self].Vtep, .. Paths.RecordOf(view.Self).Addresses];
+        IPAddress advertised = view.Nodes[peer].Vtep;
+        IEnumerable<IPAddress> addresses = Paths.RecordOf(peer).Addresses.Prepend(advertised).Where(address => !LocalUnderlay.IsPrivate(address));
+        IEnumerable<IPEndPoint> endpoints;
+        if (Paths.IsOpen(peer))
+        {
+            IPAddress first = Paths.LinkBetween(view.Self, peer)?.Remote.Address ?? advertised;
+            endpoints = addresses.Prepend(first).Select(address => new IPEndPoint(address, port));
+        }
+        else
+        {
+            // Both ends learn the other's endpoint from the same record, so they begin to punch together.
+            IPEndPoint[] seen =
+            [
+                .. Observers.Where(host => host.Id != view.Self && (Paths.IsOpen(view.Self) || host.Record.Tunnels.ContainsKey(view.Self)))
+                    .Select(host => host.Record.Tunnels.GetValueOrDefault(peer)).OfType<IPEndPoint>().Distinct().Take(SeenMax),
+            ];
+            endpoints = seen.Length == 0 ? []
+                : addresses.Select(address => new IPEndPoint(address, port)).Concat(seen).Concat(seen.Select(endpoint => new IPEndPoint(endpoint.Address, port)));
+        }
+
+        return [.. endpoints.Distinct().Where(endpoint => !own.Contains(endpoint.Address) && own.Any(address => address.AddressFamily == endpoint.AddressFamily))];
+    }
+
+    public bool MayRelay(NodeId host) => host != view.Self && Paths.Traverses(host) && KeyOf(host) is not null && Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: true };
+
+    /// <summary>The hosts that would forward to a peer.</summary>
+    public IEnumerable<NodeId> RelaysTo(NodeId peer) =>
+        view.Tunnels.Keys.Where(host => host != peer && MayRelay(host) && (Paths.IsPlain(host, peer) || Paths.RecordOf(host).Tunnels.ContainsKey(peer)));
+
+    public IEnumerable<IPEndPoint> SeenAt(NodeId host) => Observers.Select(observer => observer.Record.Tunnels.GetValueOrDefault(host)).OfType<IPEndPoint>();
+
+    /// <summary>With one observer, a NAT that keeps the port is taken for a cone.</summary>
+    public NatKind NatOf(NodeId host)
+    {
+        IPEndPoint[] seen = [.. SeenAt(host).Where(endpoint => endpoint.AddressFamily == view.Nodes[host].Vtep.AddressFamily)];
+        return Paths.RecordOf(host).Inbound != Inbound.Translated ? NatKind.None
+            : seen.Length > 1 ? seen.DistinctBy(endpoint => endpoint.Port).Count() == 1 ? NatKind.Cone : NatKind.Symmetric
+            : seen is [var only] && only.Port == view.Tunnels.GetValueOrDefault(host)?.Port ? NatKind.Cone
+            : NatKind.Unknown;
+    }
+}
