@@ -1,5 +1,6 @@
 using MeshNet.Linux.Direct;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Firewall;
 
@@ -19,6 +20,7 @@ public static class OverlayTableSamples
     [
         TableSample.Of("network policy", PolicyRules.Table, PolicyRules.Body("drop")),
         TableSample.Of("multicast", MulticastRules.Table, MulticastRules.Body, MulticastRules.Limited),
+        TableSample.Of("relaying", TunnelRelay.Table, TunnelRelay.Body(TunnelEnd.Device, TunnelAddresses.Sources.BaseAddress)),
         TableSample.Of("direct networks", DirectRules.HiddenTable, DirectRules.HiddenBody),
         TableSample.Of("direct networks", "netdev meshnet_direct", DirectRules.Body(TableSample.InnerLink, TableSample.OuterLink, MacAddress.LocallyAdministered(1))),
         TableSample.Of("direct networks", "inet meshnet_direct", DirectRules.GuardBody),

@@ -16,6 +16,9 @@ public sealed record Route(IPNetwork Destination)
     /// <summary>Among equal routes the lowest wins.</summary>
     public uint? Metric { get; init; }
 
+    /// <summary>Null: the link's.</summary>
+    public int? Mtu { get; init; }
+
     /// <summary>Treat the gateway as on-link, although no subnet of the link contains it.</summary>
     public bool OnLink { get; init; }
 
@@ -33,7 +36,7 @@ public sealed record Route(IPNetwork Destination)
         string via = Gateway is null ? "" : $" via {Gateway}";
         string device = LinkIndex is null ? "" : $" dev {LinkIndex}";
         string metric = Metric is null ? "" : $" metric {Metric}";
-        return $"{Destination}{via}{device}{metric}";
+        return $"{Destination}{via}{device}{metric}{(Mtu is null ? "" : $" mtu {Mtu}")}";
     }
 }
 

@@ -46,6 +46,14 @@ internal static class RouteCodec
             {
                 request.Attribute(RTA_PRIORITY, metric);
             }
+
+            if (route.Mtu is { } mtu)
+            {
+                using (request.Nested(RTA_METRICS))
+                {
+                    request.Attribute(RTAX_MTU, mtu);
+                }
+            }
         }
     }
 
@@ -95,6 +103,7 @@ internal static class RouteCodec
             LinkIndex = attributes.LinkIndex,
             PreferredSource = attributes.Source,
             Metric = attributes.Metric,
+            Mtu = attributes.Mtu,
             OnLink = (header.Flags & RTNH_F_ONLINK) != 0,
             IsOurs = header.Protocol == RTPROT_MESHNET,
             Refusal = refusal,
@@ -139,10 +148,24 @@ internal static class RouteCodec
                 case RTA_OIF: attributes.LinkIndex = attribute.AsInt32(); break;
                 case RTA_PREFSRC: attributes.Source = attribute.AsIPAddress(); break;
                 case RTA_PRIORITY: attributes.Metric = attribute.AsUInt32(); break;
+                case RTA_METRICS: attributes.Mtu = ReadMtu(attribute.Nested); break;
                 case RTA_TABLE: attributes.Table = attribute.AsUInt32(); break;
             }
         }
         return true;
+    }
+
+    private static int? ReadMtu(AttributeReader metrics)
+    {
+        foreach (NetlinkAttribute metric in metrics)
+        {
+            if (metric.Type == RTAX_MTU)
+            {
+                return metric.AsInt32();
+            }
+        }
+
+        return null;
     }
 
     private struct RouteAttributes
@@ -152,6 +175,7 @@ internal static class RouteCodec
         public IPAddress? Source;
         public int? LinkIndex;
         public uint? Metric;
+        public int? Mtu;
         public uint Table;
     }
 }

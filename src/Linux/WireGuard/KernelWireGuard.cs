@@ -8,8 +8,8 @@ namespace MeshNet.Linux.WireGuard;
 /// <summary>The kernel's own WireGuard, in Linux since 5.6. Its devices outlive the daemon.</summary>
 public sealed class KernelWireGuard : IWireGuard
 {
-    /// <summary>An attribute holds 64 KiB; a peer with one IPv6 address takes 140 bytes.</summary>
-    private const int PeersInMessage = 256;
+    /// <summary>An attribute holds 64 KiB; a peer with its own three addresses takes 200 bytes, and a relay 28 more for each host behind it.</summary>
+    private const int PeersInMessage = 128;
 
     public string Kind => WG_GENL_NAME;
 
@@ -61,20 +61,23 @@ public sealed class KernelWireGuard : IWireGuard
         ArgumentNullException.ThrowIfNull(change);
         using NetlinkSocket socket = place.Run(NetlinkSocket.OpenGeneric);
         ushort family = GenericFamily.Find(socket, WG_GENL_NAME);
-        (WireGuardPeer Peer, bool IsRemoved)[] peers =
-            [.. change.Set.Select(peer => (peer, false)), .. change.Removed.Select(key => (new WireGuardPeer(key), true))];
+        (WireGuardPeer Peer, uint Flags)[] peers =
+        [
+            .. change.Set.Select(peer => (peer, change.Replaced.Contains(peer.Key) ? WGPEER_F_REPLACE_ALLOWEDIPS : 0)),
+            .. change.Removed.Select(key => (new WireGuardPeer(key), WGPEER_F_REMOVE_ME)),
+        ];
         if (change.Private is not null || change.Port is not null)
         {
             Set(socket, family, name, change, []);
         }
 
-        foreach ((WireGuardPeer Peer, bool IsRemoved)[] some in peers.Chunk(PeersInMessage))
+        foreach ((WireGuardPeer Peer, uint Flags)[] some in peers.Chunk(PeersInMessage))
         {
             Set(socket, family, name, null, some);
         }
     }
 
-    private static void Set(NetlinkSocket socket, ushort family, string name, WireGuardChange? change, (WireGuardPeer Peer, bool IsRemoved)[] peers)
+    private static void Set(NetlinkSocket socket, ushort family, string name, WireGuardChange? change, (WireGuardPeer Peer, uint Flags)[] peers)
     {
         NetlinkWriter request = new();
         using (request.Message(family, 0))
@@ -93,9 +96,9 @@ public sealed class KernelWireGuard : IWireGuard
 
             using (request.Nested(WGDEVICE_A_PEERS))
             {
-                foreach ((WireGuardPeer peer, bool isRemoved) in peers)
+                foreach ((WireGuardPeer peer, uint flags) in peers)
                 {
-                    WireGuardCodec.Write(request, peer, isRemoved);
+                    WireGuardCodec.Write(request, peer, flags);
                 }
             }
         }

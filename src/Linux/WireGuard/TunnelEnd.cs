@@ -1,15 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.NetworkInformation;
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
-using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.WireGuard;
 
 /// <summary>
-/// The underlay of encrypted overlays: a namespace whose only uplink is a WireGuard device, with its UDP socket in the host's namespace. It fails closed: no
-/// cleartext leaves or enters, whatever happens to the device or the daemon. Thread-safe.
+/// The underlay of encrypted overlays and tunnelled pairs: a namespace whose only uplink is a WireGuard device, with its UDP socket in the host's namespace. It
+/// fails closed: no cleartext leaves or enters, whatever happens to the device or the daemon. Thread-safe.
 /// </summary>
 /// <param name="host">The host; this object does not dispose of it.</param>
 /// <param name="wireGuard">The implementation that creates the device.</param>
@@ -24,6 +22,12 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     private readonly string _path = Path.Combine(host.NamespaceDirectory, Device);
     private readonly Lock _lock = new();
     private OverlayNamespace? _inside;
+
+    /// <summary>The endpoints of the last plan.</summary>
+    private Dictionary<WireGuardKey, IPEndPoint?> _planned = [];
+
+    /// <summary>Usable while the last plan has tunnel addresses.</summary>
+    public TunnelPings Pings { get; } = new();
 
     internal TimeProvider Clock { get; set; } = TimeProvider.System;
 
@@ -80,6 +84,8 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 }
 
                 Address(inside, plan, result);
+                Pings.Use(plan.Addresses is null ? null : inside.Namespace);
+                result.Try(KernelObject.Rules, TunnelRelay.Table, () => new TunnelRelay(inside.Namespace, deviceName).Ensure(plan, result));
                 return own.ToPublic();
             }
             catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
@@ -98,6 +104,30 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             return IsMade() ? wireGuard.Read(_inside.Namespace, deviceName) : null;
         }
     }
+
+    /// <summary>Sets the endpoint of a peer, if there is one with this key, and turns its keepalive on. Without a session, a handshake starts at once.</summary>
+    /// <exception cref="IOException">The device does not answer.</exception>
+    public void Dial(WireGuardKey key, IPEndPoint endpoint)
+    {
+        lock (_lock)
+        {
+            if (Read()?.Peers.FirstOrDefault(known => known.Key.Equals(key)) is not { } peer)
+            {
+                return;
+            }
+
+            if (!peer.HasSession(Clock.GetUtcNow()))
+            {
+                // WireGuard tries one handshake in five seconds for each peer, even one that had nowhere to go. A new peer has tried none.
+                wireGuard.Apply(_inside!.Namespace, deviceName, new(null, null, [], [key]));
+            }
+
+            wireGuard.Apply(_inside!.Namespace, deviceName, new(null, null, [peer with { Endpoint = endpoint, Keepalive = WireGuardPeer.NatKeepalive }], []));
+        }
+    }
+
+    /// <inheritdoc cref="NatMapping.Open"/>
+    public bool OpenMapping(ushort port, IPEndPoint to) => NatMapping.Open(host.Namespace, port, to);
 
     /// <summary>Whether another host answers a ping through the tunnel; null if it is not a peer.</summary>
     /// <param name="vtep">The other host's address.</param>
@@ -138,6 +168,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 return false;
             }
 
+            Pings.Use(null);
             _inside.Netlink.Links.Delete(deviceName);
             _inside.Dispose();
             _inside = null;
@@ -150,6 +181,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         lock (_lock)
         {
+            Pings.Dispose();
             _inside?.Dispose();
             _inside = null;
         }
@@ -166,7 +198,9 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
         WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
-        for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, Clock.GetUtcNow()) is { IsEmpty: false } change; attempt++)
+        HashSet<WireGuardKey> moved =
+            [.. plan.Peers.Where(peer => _planned.TryGetValue(peer.Key, out IPEndPoint? former) && !Equals(former, peer.Endpoint)).Select(peer => peer.Key)];
+        for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, Clock.GetUtcNow(), attempt == 1 ? moved : null) is { IsEmpty: false } change; attempt++)
         {
             // A change is not atomic, and a half-configured peer would black-hole traffic, so verify it. A peer may also roam meanwhile.
             if (attempt > AttemptsMax)
@@ -183,26 +217,18 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             actual = wireGuard.Read(inside.Namespace, deviceName);
         }
 
+        _planned = plan.Peers.DistinctBy(peer => peer.Key).ToDictionary(peer => peer.Key, peer => peer.Endpoint);
         return wanted.Private!;
     }
 
-    /// <summary>Sets the host's address and one default route: WireGuard selects the peer by its allowed IPs.</summary>
+    /// <summary>Sets the host's addresses, brings the device up and routes everything to it: WireGuard selects the peer by its allowed IPs.</summary>
     private void Address(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
     {
         RoutingNetlink netlink = inside.Netlink;
         Link device = netlink.Links.Get(deviceName);
-        InterfaceAddress own = new(device.Index, plan.Own, Whole(plan.Own).PrefixLength);
-        InterfaceAddress[] present = [.. netlink.Addresses.List().Where(address => address.LinkIndex == device.Index && !address.Address.IsIPv6LinkLocal)];
-        if (!present.Contains(own))
+        TunnelRoutes routes = new(netlink, device, plan, result);
+        if (routes.EnsureAddresses())
         {
-            netlink.Addresses.Add(own);
-            result.Edited($"gave {deviceName} the address {own}");
-        }
-
-        foreach (InterfaceAddress former in present.Where(address => address != own))
-        {
-            netlink.Addresses.Delete(former);
-            result.Edited($"removed the address {former} from {deviceName}");
             // wireguard-go keeps sending from the host's former address until it rebinds its port.
             wireGuard.Apply(inside.Namespace, deviceName, new(null, plan.Port, [], []));
         }
@@ -214,12 +240,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             result.Edited($"set {deviceName} {change}");
         }
 
-        IPNetwork everywhere = new(plan.Own.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0);
-        if (!netlink.Routes.List().Any(route => route.LinkIndex == device.Index && route.Destination == everywhere))
-        {
-            netlink.Routes.Replace(new Route(everywhere) { LinkIndex = device.Index });
-            result.Edited($"set the default route to {deviceName}");
-        }
+        routes.EnsureRoutes();
     }
 
     /// <summary>The /32 or /128 prefix of one address.</summary>
@@ -238,6 +259,15 @@ public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableA
 {
     /// <summary>Peers that are not in the plan stay: a daemon that has just started has not synced with other hosts yet.</summary>
     public bool KeepsUnknown { get; init; }
+
+    /// <summary>Its further addresses; null while no pair of hosts is tunnelled.</summary>
+    public TunnelAddresses? Addresses { get; init; }
+
+    /// <summary>It forwards between its peers.</summary>
+    public bool Relays { get; init; }
+
+    /// <summary>The destinations whose path has a smaller MTU than the device.</summary>
+    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
 
     /// <summary>The device gets a new key pair.</summary>
     public bool RotatesKey { get; init; }

@@ -30,7 +30,11 @@ internal static class UserApi
             }
 
             Line("persistent_keepalive_interval", (int)peer.Keepalive.TotalSeconds);
-            Line("replace_allowed_ips", "true");
+            if (change.Replaced.Contains(peer.Key))
+            {
+                Line("replace_allowed_ips", "true");
+            }
+
             foreach (IPNetwork network in peer.Allowed)
             {
                 Line("allowed_ip", network);

@@ -11,15 +11,15 @@ internal static class WireGuardCodec
     private const int Ipv4Offset = 4;
     private const int Ipv6Offset = 8;
 
-    /// <param name="removed">Write a removal instead of the peer's settings.</param>
-    public static void Write(NetlinkWriter request, WireGuardPeer peer, bool removed = false)
+    /// <param name="flags">WGPEER_F_*. A removal has none of the peer's settings.</param>
+    public static void Write(NetlinkWriter request, WireGuardPeer peer, uint flags)
     {
         // The kernel ignores the numbers of attributes in an array.
         using (request.Nested(0))
         {
             request.Attribute(WGPEER_A_PUBLIC_KEY, peer.Key.Bytes);
-            request.Attribute(WGPEER_A_FLAGS, removed ? WGPEER_F_REMOVE_ME : WGPEER_F_REPLACE_ALLOWEDIPS);
-            if (removed)
+            request.Attribute(WGPEER_A_FLAGS, flags);
+            if (flags == WGPEER_F_REMOVE_ME)
             {
                 return;
             }

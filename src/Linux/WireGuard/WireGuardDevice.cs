@@ -8,29 +8,44 @@ public sealed record WireGuardDevice(WireGuardSecret? Private, ushort Port, Immu
     /// <summary>The change that turns this device into the wanted one.</summary>
     /// <param name="keepsUnknown">Peers that are not wanted stay.</param>
     /// <param name="now">This host's wall-clock time, which WireGuard's timestamps use.</param>
-    public WireGuardChange To(WireGuardDevice wanted, bool keepsUnknown, DateTimeOffset now)
+    /// <param name="moved">The peers whose wanted endpoint has just changed, so that another one is not a sign of roaming.</param>
+    public WireGuardChange To(WireGuardDevice wanted, bool keepsUnknown, DateTimeOffset now, IReadOnlySet<WireGuardKey>? moved = null)
     {
         ArgumentNullException.ThrowIfNull(wanted);
         Dictionary<WireGuardKey, WireGuardPeer> known = Peers.ToDictionary(peer => peer.Key);
+        ILookup<IPNetwork, WireGuardPeer> holders = Peers.SelectMany(peer => peer.Allowed, (peer, address) => (peer, address)).ToLookup(one => one.address, one => one.peer);
+
         // An allowed IP belongs to one peer. While two hosts claim it, as after a reassignment, the current holder keeps it.
-        WireGuardPeer[] peers =
-        [
-            .. wanted.Peers.OrderByDescending(peer => known.GetValueOrDefault(peer.Key)?.Allowed.SequenceEqual(peer.Allowed) == true)
-                .DistinctBy(peer => peer.Allowed.FirstOrDefault()),
-        ];
+        Dictionary<IPNetwork, WireGuardKey> owners = wanted.Peers.SelectMany(peer => peer.Allowed, (peer, address) => (peer.Key, Address: address))
+            .OrderByDescending(claim => holders[claim.Address].Any(holder => holder.Key.Equals(claim.Key)))
+            .DistinctBy(claim => claim.Address).ToDictionary(claim => claim.Address, claim => claim.Key);
+        WireGuardPeer[] peers = [.. wanted.Peers.Select(peer => peer.Without(address => !owners[address].Equals(peer.Key))).Where(peer => !peer.Allowed.IsEmpty)];
         HashSet<WireGuardKey> kept = [.. peers.Select(peer => peer.Key)];
-        ILookup<IPNetwork, WireGuardPeer> inUse = Peers.Where(peer => peer.LastHandshake is not null).ToLookup(peer => peer.Allowed.FirstOrDefault());
+
+        // Adding an allowed IP moves it atomically. Replacing a peer's list drops its packets for a moment, so that is only for an address that nobody takes.
+        ImmutableHashSet<WireGuardKey> replaced = [.. Peers.Where(peer => kept.Contains(peer.Key) && peer.Allowed.Any(IsStale)).Select(peer => peer.Key)];
         return new(
             wanted.Private is null || wanted.Private.Equals(Private) ? null : wanted.Private,
             wanted.Port == Port ? null : wanted.Port,
             [
                 .. from peer in peers
                    let actual = known.GetValueOrDefault(peer.Key)
-                   let due = actual?.Following(peer, now) ?? inUse[peer.Allowed.FirstOrDefault()].FirstOrDefault()?.HandingOverTo(peer, now) ?? peer
-                   where actual?.Serves(due) != true
+                   let due = Due(peer, actual)
+                   where replaced.Contains(peer.Key) || actual?.Serves(due) != true
+                   orderby replaced.Contains(peer.Key)
                    select due,
             ],
-            keepsUnknown ? [] : [.. known.Keys.Where(key => !kept.Contains(key))]);
+            keepsUnknown ? [] : [.. known.Keys.Where(key => !kept.Contains(key))])
+        {
+            Replaced = replaced,
+        };
+
+        bool IsStale(IPNetwork address) => !owners.ContainsKey(address) && !(keepsUnknown && TunnelAddresses.Contains(address.BaseAddress));
+
+        WireGuardPeer Due(WireGuardPeer peer, WireGuardPeer? actual) =>
+            actual is null ? holders[peer.Allowed[0]].FirstOrDefault(holder => holder.LastHandshake is not null)?.HandingOverTo(peer, now) ?? peer.Unheard()
+            : peer.Endpoint is not null && moved?.Contains(peer.Key) == true ? peer
+            : actual.Following(peer, now);
     }
 }
 
@@ -46,10 +61,10 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     /// <summary>The preshared key; null for none.</summary>
     public WireGuardSecret? Shared { get; init; }
 
-    /// <summary>Where its device is reached.</summary>
+    /// <summary>Where its device is reached. Null in a wanted peer or a change: wherever it was last dialled or heard.</summary>
     public IPEndPoint? Endpoint { get; init; }
 
-    /// <summary>The allowed IPs: accepted as sources from this peer, and routed to it.</summary>
+    /// <summary>The allowed IPs: accepted as sources from this peer, and routed to it. The first of a wanted peer identifies its host across a change of key.</summary>
     public ImmutableArray<IPNetwork> Allowed { get; init; } = [];
 
     /// <summary>The time of the last handshake; null: never. Peers rekey every two minutes while there is traffic.</summary>
@@ -64,21 +79,37 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     /// </summary>
     internal WireGuardPeer Following(WireGuardPeer wanted, DateTimeOffset now)
     {
-        bool isElsewhere = Endpoint is not null && !Endpoint.Equals(wanted.Endpoint) && now - LastHandshake < SessionLife && Allowed.SequenceEqual(wanted.Allowed);
+        if (wanted.Endpoint is null)
+        {
+            return Endpoint is null ? wanted.Unheard() : wanted;
+        }
+
+        bool isElsewhere = Endpoint is not null && !Endpoint.Equals(wanted.Endpoint) && HasSession(now) && Underlay().SetEquals(wanted.Underlay());
         return isElsewhere ? wanted with { Endpoint = Endpoint, Keepalive = NatKeepalive } : wanted;
     }
+
+    /// <summary>A keepalive without an endpoint counts as an attempt at a handshake, and would delay the first real one by five seconds.</summary>
+    internal WireGuardPeer Unheard() => Endpoint is null ? this with { Keepalive = TimeSpan.Zero } : this;
+
+    internal bool HasSession(DateTimeOffset now) => now - LastHandshake < SessionLife;
+
+    internal WireGuardPeer Without(Func<IPNetwork, bool> isLost) => Allowed.Any(isLost) ? this with { Allowed = [.. Allowed.Where(address => !isLost(address))] } : this;
 
     /// <summary>
     /// After a key rotation a host queues its packets until a handshake, which it retries only after five seconds. Setting a keepalive on the peer starts one
     /// at once; the next reconcile removes the keepalive.
     /// </summary>
-    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) => Following(successor, now) with { Keepalive = NatKeepalive };
+    internal WireGuardPeer HandingOverTo(WireGuardPeer successor, DateTimeOffset now) =>
+        (successor.Endpoint is null ? successor with { Endpoint = Endpoint } : Following(successor, now)) with { Keepalive = NatKeepalive };
 
-    /// <summary>Whether this peer, as a device has it, is the wanted one.</summary>
+    /// <summary>Whether this peer, as a device has it, is the wanted one. It may have further allowed IPs.</summary>
     internal bool Serves(WireGuardPeer wanted) =>
-        Equals(Shared, wanted.Shared) && Equals(Endpoint, wanted.Endpoint) && Keepalive == wanted.Keepalive && Allowed.SequenceEqual(wanted.Allowed);
+        Equals(Shared, wanted.Shared) && (wanted.Endpoint is null || wanted.Endpoint.Equals(Endpoint)) && Keepalive == wanted.Keepalive
+        && !wanted.Allowed.Except(Allowed).Any();
 
-    public override string ToString() => $"{Key} at {Endpoint}";
+    public override string ToString() => Endpoint is null ? $"{Key}" : $"{Key} at {Endpoint}";
+
+    private HashSet<IPNetwork> Underlay() => [.. Allowed.Where(address => !TunnelAddresses.Contains(address.BaseAddress))];
 }
 
 /// <summary>What is to change on a device; null leaves a property as it is.</summary>
@@ -88,10 +119,13 @@ public sealed record WireGuardChange(WireGuardSecret? Private, ushort? Port, Imm
 {
     private const int NamedMax = 4;
 
+    /// <summary>Those of <see cref="Set"/> that lose the allowed IPs that they do not list. The others only gain.</summary>
+    public ImmutableHashSet<WireGuardKey> Replaced { get; init; } = [];
+
     public bool IsEmpty => Private is null && Port is null && Set.IsEmpty && Removed.IsEmpty;
 
     /// <summary>Whether the change only adjusts keepalives for NAT, and so repairs no drift.</summary>
-    internal bool OnlyAdjustsKeepalives(WireGuardDevice device) => Private is null && Port is null && Removed.IsEmpty
+    internal bool OnlyAdjustsKeepalives(WireGuardDevice device) => Private is null && Port is null && Removed.IsEmpty && Replaced.IsEmpty
         && Set.Join(device.Peers, due => due.Key, peer => peer.Key, (due, peer) => peer.Serves(due with { Keepalive = peer.Keepalive })).Count(same => same) == Set.Length;
 
     /// <summary>Describes the change, without secrets.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using MeshNet.Actors.Tunnel;
 using MeshNet.Linux.WireGuard;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tunnel;
 
@@ -8,7 +9,7 @@ namespace MeshNet.Node.Tunnel;
 /// <param name="tunnel">Disposed by the caller.</param>
 /// <param name="port">The device's UDP port.</param>
 /// <param name="isTranslated">This host is behind NAT, where only outgoing packets keep a mapping open, so keepalives are needed.</param>
-public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslated) : ITunnelKernel
+public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslated) : ITunnelKernel, ITunnelProbe
 {
     private static readonly byte[] s_purpose = "meshnet tunnel 1"u8.ToArray();
 
@@ -32,7 +33,14 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
     public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => Try(result =>
     {
         WireGuardSecret shared = Shared(plan.Secret);
-        TunnelPeers peers = new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))]) { KeepsUnknown = plan.KeepsUnknown, RotatesKey = rotatesKey };
+        TunnelPeers peers = new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))])
+        {
+            KeepsUnknown = plan.KeepsUnknown,
+            RotatesKey = rotatesKey,
+            Addresses = plan.Own,
+            Relays = plan.Relays,
+            Narrow = plan.Narrow,
+        };
         Key = tunnel.Ensure(peers, result);
     });
 
@@ -42,12 +50,27 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         Key = null;
     });
 
+    public ImmutableArray<DevicePeer> Read() =>
+        [.. (tunnel.Read()?.Peers ?? []).Select(peer => new DevicePeer(peer.Key, peer.Endpoint, [.. peer.Allowed.Select(address => address.BaseAddress)]))];
+
+    public void Dial(WireGuardKey peer, IPEndPoint endpoint) => tunnel.Dial(peer, endpoint);
+
+    public void Open(IPEndPoint endpoint) => tunnel.OpenMapping(Port, endpoint);
+
+    public void Ping(IPAddress source, IPAddress to, uint number) => tunnel.Pings.Send(source, to, number);
+
+    public IDisposable Watch(Action<uint> answered)
+    {
+        tunnel.Pings.Answered += answered;
+        return new Subscription(tunnel.Pings, answered);
+    }
+
     private WireGuardPeer Peer(TunnelPeer peer, WireGuardSecret shared) => new(peer.Key)
     {
         Shared = shared,
         Endpoint = peer.Endpoint,
         Allowed = [.. peer.Allowed.Select(TunnelEnd.Whole)],
-        Keepalive = isTranslated ? WireGuardPeer.NatKeepalive : TimeSpan.Zero,
+        Keepalive = isTranslated || peer.Endpoint is null ? WireGuardPeer.NatKeepalive : TimeSpan.Zero,
     };
 
     /// <summary>Derives the preshared key, so that a host without the current mesh secret, such as a removed one, cannot connect even with a known key.</summary>
@@ -59,5 +82,10 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         KernelResult result = new();
         result.Try(KernelObject.Link, TunnelEnd.Device, () => operation(result));
         return result;
+    }
+
+    private sealed class Subscription(TunnelPings pings, Action<uint> answered) : IDisposable
+    {
+        public void Dispose() => pings.Answered -= answered;
     }
 }
