@@ -122,8 +122,7 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
         }
     }
 
-    private static bool HasSameHosts(MeshView former, MeshView view) =>
-        ReferenceEquals(former.Nodes, view.Nodes) && former.Self == view.Self && former.IsSynced == view.IsSynced;
+    private static bool HasSameHosts(MeshView former, MeshView view) => HostPaths.AreSame(former, view) && former.IsSynced == view.IsSynced;
 
     private void Route(NetworkId network, object request)
     {

@@ -30,16 +30,19 @@ public sealed class NetworkPlanner
         DriverOptions options = network.Record.DriverOptions;
         _remotes.Follow(view, network);
         _localPorts.Follow(network, locals, claimed ?? ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty);
-        ImmutableArray<NodeRecord> hosts = _remotes.Hosts;
+        ImmutableArray<ReachedHost> hosts = _remotes.Hosts;
+        ILookup<bool, NodeRecord> byTunnel = hosts.ToLookup(host => host.IsTunnelled, host => host.Record);
         return new(network.Id, network.Record.Name, network.Record.Ipv4Subnets, network.Record.Vni, self.Vtep, Mtu(view, network, options))
         {
             Locals = _localPorts.Links,
             Host = _localPorts.Host,
             Remotes = _remotes.Reached,
             Withheld = _remotes.Withheld,
+            TunnelSource = _remotes.TunnelSource,
+            UsesOtherAddress = _remotes.UsesOtherAddress,
 
             // Floating IPs need ARP flooded to every host.
-            FloodVteps = options.Multicast || options.AllowsSpoofing ? [.. hosts.Select(host => host.Vtep).Distinct().Order(AddressOrder.Instance)] : [],
+            FloodVteps = options.Multicast || options.AllowsSpoofing ? [.. hosts.Select(host => host.Record.Vtep).Distinct().Order(AddressOrder.Instance)] : [],
             Ipv6 = network.Record.Ipv6,
             HasIpv4 = network.Record.HasIpv4,
             Gateways = options.AllowsSpoofing ? [] : [.. network.Record.Parts.Select(part => part.Gateway)],
@@ -49,9 +52,9 @@ public sealed class NetworkPlanner
             IsDirect = options.IsDirect,
             IsRouted = options.IsRouted,
             IsEncrypted = network.IsEncrypted,
-            Direct = options.IsDirect && survey is not null ? DirectMode.Of(self, hosts, survey) : null,
+            Direct = options.IsDirect && survey is not null ? DirectMode.Of(self, byTunnel[false], byTunnel[true], survey) : null,
             Snoops = options.Multicast,
-            Groups = options.Multicast ? Groups(view, network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
+            Groups = options.Multicast ? Groups(network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
         };
     }
 
@@ -65,18 +68,14 @@ public sealed class NetworkPlanner
     /// <summary>The MTU of the WireGuard tunnels of encrypted networks.</summary>
     public static int TunnelMtuOver(MeshView view) => UnderlayMtu(view) - OverlayPlan.TunnelOverhead;
 
-    private static int UnderlayMtu(MeshView view) => view.Nodes.Values.Min(node => node.UnderlayMtu);
+    private static int UnderlayMtu(MeshView view) => new HostPaths(view).UnderlayMtu;
 
     /// <summary>The smallest underlay MTU applies to all hosts: VXLAN is not fragmented in transit (RFC 7348, 4.3), so a larger MTU would lose packets.</summary>
     public static int MtuOver(MeshView view) => UnderlayMtu(view) - OverlayPlan.Overhead(view.Nodes[view.Self].Vtep);
 
     /// <summary>The VTEPs with listeners, by multicast group.</summary>
-    private static ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> Groups(
-        MeshView view, NetworkView network, ImmutableArray<NodeRecord> reached) =>
-        network.Listening
-            .Where(host => host.Key != view.Self && view.Nodes.ContainsKey(host.Key))
-            .SelectMany(host => host.Value, (host, group) => (Group: group, view.Nodes[host.Key].Vtep))
-            .Where(pair => reached.Any(host => host.Vtep.Equals(pair.Vtep)))
+    private static ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> Groups(NetworkView network, ImmutableArray<ReachedHost> reached) =>
+        reached.SelectMany(host => network.Listening.GetValueOrDefault(host.Id, []), (host, group) => (Group: group, host.Record.Vtep))
             .GroupBy(pair => pair.Group, pair => pair.Vtep)
             .ToImmutableSortedDictionary(group => group.Key, group => group.Distinct().Order(AddressOrder.Instance).ToImmutableArray());
 }
@@ -100,8 +99,9 @@ internal sealed class AddressOrder : IComparer<IPAddress>
 internal sealed class RemoteEndpoints
 {
     private readonly SortedDictionary<NodeId, int> _reachedOn = [];
-    private NodeId _self;
-    private ImmutableSortedDictionary<NodeId, NodeRecord>? _nodes;
+    private readonly SortedDictionary<NodeId, HostPath> _pathTo = [];
+    private MeshView? _view;
+    private HostPaths? _paths;
     private NetworkView? _network;
 
     /// <summary>By address, with no MAC twice.</summary>
@@ -111,21 +111,32 @@ internal sealed class RemoteEndpoints
     public ImmutableSortedDictionary<EndpointId, string> Withheld { get; private set; } = ImmutableSortedDictionary<EndpointId, string>.Empty;
 
     /// <summary>The hosts of the programmed endpoints, sorted by id.</summary>
-    public ImmutableArray<NodeRecord> Hosts => [.. _reachedOn.Keys.Select(host => _nodes![host])];
+    public ImmutableArray<ReachedHost> Hosts =>
+        [.. _reachedOn.Keys.Select(host => new ReachedHost(host, _view!.Nodes[host] with { Vtep = VtepOf(_pathTo[host]) }, _pathTo[host] is HostPath.Tunnelled))];
+
+    /// <summary>Null unless some pair of hosts is tunnelled and this host has WireGuard.</summary>
+    public IPAddress? TunnelSource { get; private set; }
+
+    /// <inheritdoc cref="HostPaths.UsesOtherAddress"/>
+    public bool UsesOtherAddress { get; private set; }
 
     public void Follow(MeshView view, NetworkView network)
     {
-        if (_self != view.Self || !ReferenceEquals(_nodes, view.Nodes) || !ReferenceEquals(_network?.Record, network.Record))
+        if (_view is null || !HostPaths.AreSame(_view, view) || !ReferenceEquals(_network?.Record, network.Record))
         {
             // An input shared by all endpoints has changed, so start over.
             _reachedOn.Clear();
             Reached = RemoteEndpoint.None;
             Withheld = Withheld.Clear();
             _network = null;
+            _pathTo.Clear();
+            _paths = new(view);
+            bool hasWireGuard = view.Tunnels.GetValueOrDefault(view.Self) is not { Error.Length: > 0 };
+            (TunnelSource, UsesOtherAddress) = (_paths.NeedsTunnel && hasWireGuard ? _paths.AddressesOf(view.Self).Source : null, _paths.UsesOtherAddress);
         }
 
         IReadOnlyList<ItemChange<EndpointId, EndpointView>> changes = NetworkView.EndpointChanges(_network, network);
-        (_self, _nodes, _network) = (view.Self, view.Nodes, network);
+        (_view, _network) = (view, network);
         // Removals first: an address may have been reused.
         foreach (EndpointView former in changes.Select(change => change.Old).OfType<EndpointView>())
         {
@@ -153,17 +164,38 @@ internal sealed class RemoteEndpoints
 
     private void Add(MeshView view, NetworkView network, EndpointView endpoint)
     {
-        NodeRecord? owner = view.Nodes.GetValueOrDefault(endpoint.Owner);
         bool isOwn = endpoint.Owner == view.Self;
-        if ((Conflict(network, endpoint) ?? (isOwn ? null : Error(view.Nodes[view.Self], network, endpoint, owner))) is { } error)
+        HostPath? path = isOwn ? null : PathTo(view, network, endpoint.Owner);
+        if ((Conflict(network, endpoint) ?? (path is null ? null : (path as HostPath.None)?.Reason ?? Error(network, endpoint))) is { } error)
         {
             Withheld = Withheld.SetItem(endpoint.Id, error);
         }
-        else if (!isOwn)
+        else if (path is not null)
         {
-            Reached = Reached.Put(new(endpoint.Address, endpoint.Id, endpoint.Mac, owner!.Vtep));
+            Reached = Reached.Put(new(endpoint.Address, endpoint.Id, endpoint.Mac, VtepOf(path)));
             _reachedOn[endpoint.Owner] = _reachedOn.GetValueOrDefault(endpoint.Owner) + 1;
         }
+    }
+
+    private static IPAddress VtepOf(HostPath path) => path is HostPath.Plain plain ? plain.Vtep : ((HostPath.Tunnelled)path).Vtep;
+
+    private HostPath PathTo(MeshView view, NetworkView network, NodeId host)
+    {
+        if (!view.Nodes.TryGetValue(host, out NodeRecord? owner))
+        {
+            return new HostPath.None($"its host {host.ToShortString()} has not announced its address yet");
+        }
+
+        IPAddress own = view.Nodes[view.Self].Vtep;
+        return _pathTo[host] = _pathTo.GetValueOrDefault(host) ?? _paths!.To(host, network.IsEncrypted) switch
+        {
+            HostPath.Plain { Vtep: var vtep } when vtep.AddressFamily != own.AddressFamily =>
+                new HostPath.None($"its host {owner.Name} has the VXLAN address {vtep}, and this one has {own}: all hosts need IPv4, or all IPv6"),
+            HostPath.Plain { Vtep: var vtep } when vtep.Equals(own) =>
+                new HostPath.None($"its host {owner.Name} has the same VXLAN address as this one, {own}: set 'advertise' to a different address on each"),
+            HostPath.Tunnelled when TunnelSource is null => new HostPath.None($"the tunnel to its host {owner.Name} is not set up yet"),
+            var path => path,
+        };
     }
 
     private static string? Conflict(NetworkView network, EndpointView endpoint)
@@ -177,25 +209,11 @@ internal sealed class RemoteEndpoints
         return $"its {what} belongs to endpoint {rival.Title}: restart this container to give it another";
     }
 
-    private static string? Error(NodeRecord self, NetworkView network, EndpointView endpoint, NodeRecord? owner)
-    {
-        if (owner is null)
-        {
-            return $"its host {endpoint.Owner.ToShortString()} has not announced its address yet";
-        }
-
-        if (owner.Vtep.AddressFamily != self.Vtep.AddressFamily)
-        {
-            return $"its host {owner.Name} has the VXLAN address {owner.Vtep}, and this one has {self.Vtep}: all hosts need IPv4, or all IPv6";
-        }
-
-        if (owner.Vtep.Equals(self.Vtep))
-        {
-            return $"its host {owner.Name} has the same VXLAN address as this one, {self.Vtep}: set 'advertise' to a different address on each";
-        }
-
-        return network.Record.Ipv4Subnets.Holding(endpoint.Address) is not null
-            ? null
-            : $"its address {network.Record.TextOf(endpoint.Address)} is outside {network.Record.Subnets}, the subnet of the network";
-    }
+    private static string? Error(NetworkView network, EndpointView endpoint) => network.Record.Ipv4Subnets.Holding(endpoint.Address) is not null
+        ? null
+        : $"its address {network.Record.TextOf(endpoint.Address)} is outside {network.Record.Subnets}, the subnet of the network";
 }
+
+/// <summary>A host with programmed endpoints.</summary>
+/// <param name="Record">With the VTEP of the path to it.</param>
+internal sealed record ReachedHost(NodeId Id, NodeRecord Record, bool IsTunnelled);

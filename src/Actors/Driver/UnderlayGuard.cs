@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>The allowlist of the VXLAN port: the other members' underlay addresses in the replica, regardless of liveness (I2).</summary>
+/// <summary>The allowlist of the VXLAN port: the underlay addresses of the members with a plain path, as the replica has them, regardless of liveness (I2).</summary>
 /// <param name="Own">This host's underlay address.</param>
 /// <param name="Members">In the order of their bytes.</param>
 public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Members)
@@ -13,8 +13,7 @@ public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Memb
         ? new(
             self.Vtep,
             [
-                .. view.Nodes.Values.Select(node => node.Vtep).Where(vtep => !vtep.Equals(self.Vtep))
-                    .Distinct().OrderBy(vtep => vtep, AddressOrder.Instance),
+                .. Senders(view).Where(address => !address.Equals(self.Vtep)).Distinct().Order(AddressOrder.Instance),
             ])
         {
             KeepsUnknown = !view.IsSynced,
@@ -25,6 +24,22 @@ public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Memb
         other is not null && Own.Equals(other.Own) && KeepsUnknown == other.KeepsUnknown && Members.AsSpan().SequenceEqual(other.Members.AsSpan());
 
     public override int GetHashCode() => HashCode.Combine(Own, Members.Length, KeepsUnknown);
+
+    /// <summary>A tunnelled host's private address may belong to a stranger at this site, so it is left out.</summary>
+    private static IEnumerable<IPAddress> Senders(MeshView view)
+    {
+        HostPaths paths = new(view);
+        return view.Nodes.Keys.Where(peer => peer != view.Self && paths.IsPlain(view.Self, peer)).SelectMany(peer => (IEnumerable<IPAddress>)
+        [
+            view.Nodes[peer].Vtep,
+            .. paths.LinkBetween(view.Self, peer) is { } ours ? [ours.Remote.Address] : Array.Empty<IPAddress>(),
+            .. paths.LinkBetween(peer, view.Self) is { IsPlain: true } theirs ? [theirs.Local] : Array.Empty<IPAddress>(),
+            .. paths.RecordOf(peer) is { Inbound: Inbound.Open, Addresses: { IsEmpty: false } listed } && LeavesSourceToRoutes(peer) ? listed : [],
+        ]);
+
+        bool LeavesSourceToRoutes(NodeId peer) =>
+            view.Nodes.Keys.Any(other => paths.LinkBetween(peer, other) is { IsPlain: true } link && !link.Local.Equals(view.Nodes[peer].Vtep));
+    }
 }
 
 /// <summary>Packets that this host's kernel dropped as unauthorized or spoofed.</summary>

@@ -1,5 +1,4 @@
 using MeshNet.Linux.Links;
-using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 
@@ -20,16 +19,15 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
 
     /// <summary>Reconciles the direct path with the plan. What cannot be sent directly goes through VXLAN.</summary>
     /// <exception cref="NetlinkException">The kernel's state cannot be read.</exception>
-    public void Ensure(OverlayPlan plan, KernelResult result)
+    public void Ensure(OverlayPlan plan, VxlanPorts vxlans, KernelResult result)
     {
-        int vxlan = hidden.Netlink.Links.Get(OverlayNames.Vxlan).Index;
         try
         {
-            Steer(plan, plan.Direct!.LinkName is { } segment ? EnsurePath(plan, segment, result) : vxlan, vxlan, result);
+            vxlans.Steer(plan, plan.Direct!.LinkName is { } segment ? EnsurePath(plan, segment, result) : null, result);
         }
         catch (IOException refusal)
         {
-            Steer(plan, vxlan, vxlan, result);
+            vxlans.Steer(plan, direct: null, result);
             result.Failed(KernelObject.Link, _hostLink, $"the direct path cannot be set up, so all traffic uses VXLAN: {refusal.Message}");
         }
     }
@@ -62,21 +60,5 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
             HashSet<(string, string)> keys = [.. wanted.SelectMany(set => set.Value, (set, element) => (set.Key, DirectRules.KeyOf(element)))];
             result.Edited(table.Ensure(wanted, (set, element) => plan.KeepsUnknown && !keys.Contains((set, DirectRules.KeyOf(element)))));
         }
-    }
-
-    /// <summary>Pins each remote container's MAC to the bridge port, direct or VXLAN, that reaches its host.</summary>
-    private void Steer(OverlayPlan plan, int direct, int vxlan, KernelResult result)
-    {
-        FdbOperations fdb = hidden.Netlink.Fdb;
-        HashSet<IPAddress> reached = [.. plan.Direct!.Peers.Where(other => other.IsReached).Select(other => other.Vtep)];
-        Dictionary<MacAddress, int> wanted = plan.Remotes.Values.DistinctBy(remote => remote.Mac)
-            .ToDictionary(remote => remote.Mac, remote => reached.Contains(remote.Vtep) ? direct : vxlan);
-        // Only the two uplinks are listed: a container that has just moved to this host is pinned to its own port.
-        HashSet<PortMac> present = [.. new[] { direct, vxlan }.Distinct().SelectMany(fdb.ListPinned)];
-        PortMac[] missing = [.. wanted.Select(pair => new PortMac(pair.Value, pair.Key)).Where(pinned => !present.Contains(pinned))];
-        PortMac[] unknown = plan.KeepsUnknown ? [] : [.. present.Where(pinned => !wanted.ContainsKey(pinned.Mac))];
-        result.Faults.AddRange(fdb.Pin(missing).Concat(fdb.Unpin(unknown)).Select(failure => failure.ToFault()));
-        result.Programmed += missing.Length;
-        result.Removed += unknown.Length;
     }
 }

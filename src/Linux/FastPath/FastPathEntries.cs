@@ -6,6 +6,9 @@ namespace MeshNet.Linux.FastPath;
 internal sealed class FastPathEntries
 {
     private readonly HashSet<FrameMac> _local = [];
+
+    /// <summary>They take the bridge, which has them pinned to the second VXLAN device.</summary>
+    private readonly HashSet<FrameMac> _tunnelled = [];
     private readonly HashSet<int> _links;
     private readonly HashSet<int> _unknownPorts;
     private readonly FastPathUplinks _uplinks;
@@ -31,12 +34,16 @@ internal sealed class FastPathEntries
             }
         }
 
-        foreach (MacAddress mac in plan.Remotes.Values.Select(remote => remote.Mac))
+        foreach (RemoteEndpoint remote in plan.Remotes.Values)
         {
-            FrameMac key = FrameMac.Of(mac);
-            if (!_local.Contains(key))
+            FrameMac key = FrameMac.Of(remote.Mac);
+            if (plan.IsTunnelled(remote.Vtep))
             {
-                Targets[key] = new(direct.Contains(mac) ? uplinks.Direct : uplinks.Vxlan);
+                _tunnelled.Add(key);
+            }
+            else if (!_local.Contains(key))
+            {
+                Targets[key] = new(direct.Contains(remote.Mac) ? uplinks.Direct : uplinks.Vxlan);
             }
         }
     }
@@ -49,7 +56,7 @@ internal sealed class FastPathEntries
 
     /// <summary>Whether an existing entry stays although the plan differs or lacks it. A new container has its link before it is in the plan.</summary>
     public bool Keeps(FrameMac mac, int port) =>
-        !_local.Contains(mac) && (_uplinks.Has(port) ? _keepsUnknown && !Targets.ContainsKey(mac) : _unknownPorts.Contains(port));
+        !_local.Contains(mac) && (_uplinks.Has(port) ? _keepsUnknown && !Targets.ContainsKey(mac) && !_tunnelled.Contains(mac) : _unknownPorts.Contains(port));
 
     public bool Keeps(AllowedSource source) => _unknownPorts.Contains(source.LinkIndex);
 

@@ -46,6 +46,9 @@ internal static class VxlanCodec
                 case IFLA_VXLAN_UDP_ZERO_CSUM6_TX: zeroChecksum6 = attribute.AsBoolean(); break;
             }
         }
+
+        // Without a local address the kernel does not report the family. Of our devices only those over IPv6 have a checksum.
+        settings = checksum && settings.Local.Equals(IPAddress.Any) ? settings with { Local = IPAddress.IPv6Any } : settings;
         bool isIPv6 = settings.Local.AddressFamily == AddressFamily.InterNetworkV6;
         return settings with { UdpChecksum = isIPv6 ? !zeroChecksum6 : checksum };
     }

@@ -23,10 +23,12 @@ internal sealed class MulticastSnooping(NetworkNamespace hidden, RoutingNetlink 
     /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
     public string? Filter(OverlayPlan plan)
     {
-        ImmutableSortedSet<string> groups = [.. plan.Groups.Keys.Select(group => group.ToString())];
         return !plan.Snoops ? null : _table.Ensure(
-            new Dictionary<string, ImmutableSortedSet<string>> { [MulticastRules.Groups] = groups },
+            new Dictionary<string, ImmutableSortedSet<string>> { [MulticastRules.Groups] = Groups(isTunnel: false), [MulticastRules.TunnelGroups] = Groups(isTunnel: true) },
             (_, _) => plan.KeepsUnknown);
+
+        ImmutableSortedSet<string> Groups(bool isTunnel) =>
+            [.. plan.Groups.Where(group => group.Value.Any(vtep => plan.IsTunnelled(vtep) == isTunnel)).Select(group => group.Key.ToString())];
     }
 
     /// <summary>Enables snooping and the querier. Idempotent.</summary>

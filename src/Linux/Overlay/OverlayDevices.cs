@@ -4,19 +4,20 @@ using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>Makes and repairs the links of one overlay: its bridge, its VXLAN, and our ends of the containers' veths.</summary>
+/// <summary>Makes and repairs the links of one overlay: its bridge, its VXLAN devices, and our ends of the containers' veths.</summary>
 internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden, KernelResult result)
 {
     private LinkOperations Links => hidden.Netlink.Links;
 
     /// <summary>Afterwards bridge and VXLAN are as planned, or it throws; ports are as planned, or their failure is reported.</summary>
-    /// <returns>The indexes of the two devices, and whether any container has a veth.</returns>
-    public (int Bridge, int Vxlan, bool HasPorts) Ensure(OverlayPlan plan)
+    /// <returns>The devices, and whether any container has a veth.</returns>
+    public (int Bridge, VxlanPorts Vxlans, bool HasPorts) Ensure(OverlayPlan plan)
     {
         bool isGateway = plan is { Gateways.IsEmpty: false, IsRouted: false };
         Dictionary<string, Link> links = Links.List().ToDictionary(link => link.Name);
         int bridge = EnsureBridge(links.GetValueOrDefault(OverlayNames.Bridge), plan.Mtu, isGateway ? plan.GatewayMac : null);
-        int vxlan = EnsureVxlan(links.GetValueOrDefault(OverlayNames.Vxlan), plan, bridge);
+        int vxlan = EnsureVxlan(links.GetValueOrDefault(OverlayNames.Vxlan), OverlayNames.Vxlan, VxlanSettings.Create(plan.Vni, plan.Source, plan.UdpPort), plan, bridge);
+        int? tunnel = EnsureTunnelVxlan(links.GetValueOrDefault(OverlayNames.TunnelVxlan), plan, bridge, vxlan);
         if (isGateway)
         {
             result.Try(KernelObject.Link, OverlayNames.Bridge, () => OverlayGateway.EnsureOnBridge(hidden, plan, result));
@@ -25,6 +26,10 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden, 
         if (plan.Snoops)
         {
             hidden.Multicast.Begin(bridge, vxlan);
+            if (tunnel is { } second)
+            {
+                result.Try(KernelObject.Link, OverlayNames.TunnelVxlan, () => Links.Snoop(bridge, second));
+            }
         }
 
         // Only our end is checked: the other is Docker's concern. Both ends have the same MTU and change it together.
@@ -37,7 +42,7 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden, 
         // Last, because a bridge FDB entry needs its port to be on the bridge. They are rewritten without being compared.
         IEnumerable<PortMac> pinned = plan.Locals.Where(local => links.ContainsKey(local.Name)).Select(local => new PortMac(links[local.Name].Index, local.Mac));
         result.Faults.AddRange(hidden.Netlink.Fdb.Pin(pinned).Select(failure => failure.ToFault()));
-        return (bridge, vxlan, ports.Length > 0);
+        return (bridge, new(hidden.Netlink, vxlan, tunnel), ports.Length > 0);
     }
 
     private int EnsureBridge(Link? link, int mtu, MacAddress? mac)
@@ -58,20 +63,51 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden, 
         return Links.Get(OverlayNames.Bridge).Index;
     }
 
-    private int EnsureVxlan(Link? link, OverlayPlan plan, int bridge)
+    /// <summary>The two VXLAN ports are isolated, so that nothing is forwarded from one host to another. A failure leaves the first as it is.</summary>
+    /// <returns>Null if there is no second VXLAN. One that is no longer planned is returned too, because it carries packets until its entries have moved.</returns>
+    private int? EnsureTunnelVxlan(Link? link, OverlayPlan plan, int bridge, int vxlan)
+    {
+        int? index = null;
+        if (plan.TunnelSource is not null || link is not null)
+        {
+            result.Try(KernelObject.Link, OverlayNames.TunnelVxlan, () =>
+            {
+                Isolate(vxlan);
+                int port = plan.TunnelSource is { } source
+                    ? EnsureVxlan(link, OverlayNames.TunnelVxlan, VxlanSettings.Create(plan.Vni, source, plan.TunnelUdpPort), plan, bridge)
+                    : link!.Index;
+                Isolate(port);
+                index = port;
+            });
+        }
+
+        return index;
+
+        void Isolate(int port)
+        {
+            if (Links.Find(port) is { } found)
+            {
+                result.Edited(LinkDrift.Repair(Links, found, mtu: 0, bridge, isIsolated: found.MasterIndex == bridge));
+            }
+        }
+    }
+
+    private int EnsureVxlan(Link? link, string name, VxlanSettings wanted, OverlayPlan plan, int bridge)
     {
         // The ARP proxy knows only the containers' own addresses, and drops requests for any other.
-        VxlanSettings wanted = VxlanSettings.Create(plan.Vni, plan.Source, plan.UdpPort) with { Proxy = !plan.AllowsSpoofing };
+        wanted = wanted with { Proxy = !plan.AllowsSpoofing };
+        bool isSecond = name == OverlayNames.TunnelVxlan;
+        bool isEncrypted = plan.IsEncrypted || isSecond;
         // The device's UDP socket stays in the namespace that created it: the host's, or the WireGuard tunnel's.
         (NetworkNamespace outside, RoutingNetlink underlay) =
-            plan.IsEncrypted && host.Tunnel.Open() is var tunnel ? (tunnel.Namespace, tunnel.Netlink) : (host.Namespace, host.Netlink);
+            isEncrypted && host.Tunnel.Open() is var tunnel ? (tunnel.Namespace, tunnel.Netlink) : (host.Namespace, host.Netlink);
         string? reason = link?.Vxlan is not null && link.PeerNamespaceId != hidden.Netlink.Namespaces.Find(outside)
-            ? $"its packets {(plan.IsEncrypted ? "were not encrypted" : "were encrypted")}"
+            ? $"its packets {(isEncrypted ? "were not encrypted" : "were encrypted")}"
             : null;
         if (reason is null && link?.Vxlan is { } actual && VxlanComparison.DiffersInLocalOnly(actual, wanted))
         {
-            Links.MoveVxlan(link.Index, plan.Vni, plan.Source);
-            result.Edited($"moved {link.Name} from {actual.Local} to {plan.Source}");
+            Links.MoveVxlan(link.Index, plan.Vni, wanted.Local);
+            result.Edited($"moved {link.Name} from {actual.Local} to {wanted.Local}");
             link = link with { Vxlan = wanted };
         }
 
@@ -88,14 +124,16 @@ internal sealed class OverlayDevices(OverlayHost host, OverlayNamespace hidden, 
 
         NewLink vxlan = new()
         {
-            Name = OverlayNames.Vxlan,
+            Name = name,
             Mtu = plan.VxlanMtu,
-            Up = true,
+
+            // The second comes up once it is isolated.
+            Up = !isSecond,
             Group = OverlayNames.LinkGroup,
             Namespace = hidden.Namespace,
         };
         underlay.Links.CreateVxlan(vxlan, wanted);
-        int index = Links.Get(OverlayNames.Vxlan).Index;
+        int index = Links.Get(name).Index;
         Links.Set(index, new LinkChange { MasterIndex = bridge });
         result.Edited(reason is null ? $"created {vxlan.Name}" : $"recreated {vxlan.Name}: {reason}");
         return index;

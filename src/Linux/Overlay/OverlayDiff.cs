@@ -7,16 +7,32 @@ namespace MeshNet.Linux.Overlay;
 public static class OverlayDiff
 {
     /// <summary>The edits that turn whatever is there into the plan.</summary>
-    public static OverlayEdits Full(OverlayTables actual, OverlayPlan plan)
+    /// <param name="isTunnel">For the second VXLAN device, which has the tunnelled hosts and no others.</param>
+    public static OverlayEdits Full(OverlayTables actual, OverlayPlan plan, bool isTunnel = false)
     {
-        OverlayEdits edits = CompareNeighbours(new(), actual.Neighbours, Neighbours(plan, plan.Remotes.Values));
-        edits = CompareFdb(edits, actual.Fdb, Fdb(plan.Remotes.Values), plan.Groups.SetItem(MacAddress.Zero, plan.FloodVteps));
-        return plan.KeepsUnknown ? edits with { FdbRemovals = [], NeighbourRemovals = [] } : edits;
+        RemoteEndpoint[] remotes = On(plan, plan.Remotes.Values, isTunnel);
+        ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> copied = plan.Groups.SetItem(MacAddress.Zero, plan.FloodVteps)
+            .ToImmutableSortedDictionary(group => group.Key, group => group.Value.RemoveAll(vtep => plan.IsTunnelled(vtep) != isTunnel));
+        OverlayEdits edits = CompareFdb(CompareNeighbours(new(), actual.Neighbours, Neighbours(plan, remotes)), actual.Fdb, Fdb(remotes), copied);
+        if (!plan.KeepsUnknown)
+        {
+            return edits;
+        }
+
+        // What belongs on the other device is not unknown.
+        HashSet<MacAddress> elsewhere = [.. On(plan, plan.Remotes.Values, !isTunnel).Select(remote => remote.Mac)];
+        return edits with
+        {
+            FdbRemovals = edits.FdbRemovals.RemoveAll(edit => !elsewhere.Contains(edit.Mac)),
+            NeighbourRemovals = edits.NeighbourRemovals.RemoveAll(edit => !elsewhere.Contains(edit.Mac)),
+        };
     }
 
     /// <summary>The edits for added and removed endpoints. An address or MAC that is in both is overwritten, never removed.</summary>
-    public static OverlayEdits Incremental(OverlayPlan plan, OverlayChange change)
+    /// <param name="isTunnel">For the second VXLAN device.</param>
+    public static OverlayEdits Incremental(OverlayPlan plan, OverlayChange change, bool isTunnel = false)
     {
+        change = new([.. On(plan, change.Added, isTunnel)], [.. On(plan, change.Removed, isTunnel)]);
         OrderedDictionary<IPAddress, MacAddress> neighbours = Neighbours(plan, change.Added);
         OrderedDictionary<MacAddress, IPAddress> fdb = Fdb(change.Added);
         return new()
@@ -28,6 +44,9 @@ public static class OverlayDiff
                 [.. Neighbours(plan, change.Removed).Where(pair => !neighbours.ContainsKey(pair.Key)).Select(pair => new NeighbourEdit(EditKind.Delete, pair.Key, pair.Value))],
         };
     }
+
+    private static RemoteEndpoint[] On(OverlayPlan plan, IEnumerable<RemoteEndpoint> remotes, bool isTunnel) =>
+        [.. remotes.Where(remote => plan.IsTunnelled(remote.Vtep) == isTunnel)];
 
     private static OrderedDictionary<IPAddress, MacAddress> Neighbours(OverlayPlan plan, IEnumerable<RemoteEndpoint> remotes) =>
         new(remotes.SelectMany(remote => plan.AddressesOf(remote.Address), (remote, own) => KeyValuePair.Create(own.Address, remote.Mac)).DistinctBy(pair => pair.Key));
@@ -117,21 +136,26 @@ public sealed record OverlayEdits
 
     public ImmutableArray<NeighbourEdit> NeighbourRemovals { get; init; } = [];
 
-    /// <summary>Applies them to a VXLAN device, in batches. Every edit is tried, even after a failure.</summary>
-    internal void Apply(RoutingNetlink netlink, int vxlan, KernelResult result)
+    /// <summary>Applies all but the removals to a VXLAN device, in batches. Every edit is tried, even after a failure.</summary>
+    internal void Add(RoutingNetlink netlink, int vxlan, KernelResult result)
     {
-        result.Removed += Purges.Length - Failures(netlink.Fdb.Apply(vxlan, Purges), areRemovals: true);
-        result.Programmed += Neighbours.Length - Failures(netlink.Neighbours.Apply(vxlan, Neighbours), areRemovals: false);
-        result.Programmed += Fdb.Length - Failures(netlink.Fdb.Apply(vxlan, Fdb), areRemovals: false);
-        result.Removed += FdbRemovals.Length - Failures(netlink.Fdb.Apply(vxlan, FdbRemovals), areRemovals: true);
-        result.Removed += NeighbourRemovals.Length - Failures(netlink.Neighbours.Apply(vxlan, NeighbourRemovals), areRemovals: true);
+        result.Removed += Purges.Length - Failures(netlink.Fdb.Apply(vxlan, Purges), areRemovals: true, result);
+        result.Programmed += Neighbours.Length - Failures(netlink.Neighbours.Apply(vxlan, Neighbours), areRemovals: false, result);
+        result.Programmed += Fdb.Length - Failures(netlink.Fdb.Apply(vxlan, Fdb), areRemovals: false, result);
+    }
 
-        int Failures<T>(IReadOnlyList<BatchFailure<T>> failures, bool areRemovals)
-        {
-            // An entry that is gone already needs no removal.
-            result.Faults.AddRange(failures.Where(failure => !areRemovals || failure.Error.Errno != ENOENT).Select(failure => failure.ToFault()));
-            return failures.Count;
-        }
+    /// <summary>Applies the removals.</summary>
+    internal void Remove(RoutingNetlink netlink, int vxlan, KernelResult result)
+    {
+        result.Removed += FdbRemovals.Length - Failures(netlink.Fdb.Apply(vxlan, FdbRemovals), areRemovals: true, result);
+        result.Removed += NeighbourRemovals.Length - Failures(netlink.Neighbours.Apply(vxlan, NeighbourRemovals), areRemovals: true, result);
+    }
+
+    private static int Failures<T>(IReadOnlyList<BatchFailure<T>> failures, bool areRemovals, KernelResult result)
+    {
+        // An entry that is gone already needs no removal.
+        result.Faults.AddRange(failures.Where(failure => !areRemovals || failure.Error.Errno != ENOENT).Select(failure => failure.ToFault()));
+        return failures.Count;
     }
 }
 

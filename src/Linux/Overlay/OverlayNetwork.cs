@@ -4,6 +4,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -23,7 +24,7 @@ public sealed class OverlayNetwork : IDisposable
     private readonly HashSet<MacAddress> _remoteMacs = [];
     private OverlayNamespace? _hidden;
     private OverlayWatch? _watch;
-    private int _vxlanIndex;
+    private VxlanPorts? _vxlans;
     private int _bridgeIndex;
 
     internal OverlayNetwork(OverlayHost host, string name)
@@ -57,7 +58,7 @@ public sealed class OverlayNetwork : IDisposable
             result.TryEdit(KernelObject.Rules, PolicyRules.Table, () => hidden.Policy.Ensure(plan));
             result.TryEdit(KernelObject.Rules, MulticastRules.Table, () => hidden.Multicast.Filter(plan));
 
-            (_bridgeIndex, _vxlanIndex, bool hasPorts) = new OverlayDevices(_host, hidden, result).Ensure(plan);
+            (_bridgeIndex, _vxlans, bool hasPorts) = new OverlayDevices(_host, hidden, result).Ensure(plan);
             Plan = plan;
             if (plan is { IsRouted: true, Gateways.IsEmpty: false })
             {
@@ -66,8 +67,11 @@ public sealed class OverlayNetwork : IDisposable
 
             _remoteMacs.Clear();
             _remoteMacs.UnionWith(plan.Remotes.Values.Select(remote => remote.Mac));
-            Program(OverlayDiff.Full(ReadTables(hidden, _vxlanIndex), plan), announces: hasPorts, result);
-            EnsurePaths(plan, result);
+            _vxlans.Apply(plan, result, (plain, tunnelled) =>
+            {
+                Announce(hasPorts ? [.. plain.Neighbours, .. tunnelled.Neighbours] : [], result);
+                EnsurePaths(plan, result);
+            });
             if (plan.Host is { } own)
             {
                 result.Try(KernelObject.Link, own.Name, () => EnsureHostVeth(own, plan.Mtu, result));
@@ -88,19 +92,20 @@ public sealed class OverlayNetwork : IDisposable
             Plan = plan;
             _remoteMacs.ExceptWith(change.Removed.Select(remote => remote.Mac));
             _remoteMacs.UnionWith(change.Added.Select(remote => remote.Mac));
-            OverlayEdits edits = OverlayDiff.Incremental(plan, change);
-            Program(edits, announces: true, result);
-            hidden.FastPath.Follow(edits);
-            if (change.IsPolicyNew)
+            _vxlans!.Change(plan, change, result, (plain, tunnelled) =>
             {
-                result.TryEdit(KernelObject.Rules, PolicyRules.Table, () => hidden.Policy.Ensure(plan));
-            }
+                Announce([.. plain.Neighbours, .. tunnelled.Neighbours], result);
+                hidden.FastPath.Follow(plain);
+                if (change.IsPolicyNew)
+                {
+                    result.TryEdit(KernelObject.Rules, PolicyRules.Table, () => hidden.Policy.Ensure(plan));
+                }
 
-            if (change.IsPolicyNew || plan.Direct is not null)
-            {
-                EnsurePaths(plan, result);
-            }
-
+                if (change.IsPolicyNew || plan.Direct is not null)
+                {
+                    EnsurePaths(plan, result);
+                }
+            });
             return result;
         }
     }
@@ -152,8 +157,7 @@ public sealed class OverlayNetwork : IDisposable
     public long SpoofedFrames => _hidden?.Spoofing.Spoofed ?? 0;
 
     /// <summary>What the kernel's tables hold; null when the overlay is not on this host.</summary>
-    public OverlayTables? ReadTables() =>
-        Read(hidden => hidden.Netlink.Links.Find(OverlayNames.Vxlan) is { } vxlan ? ReadTables(hidden, vxlan.Index) : null, absent: null);
+    public OverlayTables? ReadTables() => Read(hidden => VxlanPorts.Read(hidden.Netlink), absent: null);
 
     /// <summary>Whether the anti-spoofing rules pass a local container's packets; false when the overlay is not on this host.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
@@ -236,7 +240,7 @@ public sealed class OverlayNetwork : IDisposable
                 && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix)
                 && (link.Name == OverlayNames.FlowCachePort
                     ? !link.HasCarrier
-                    : !link.IsUp || (link.Name != OverlayNames.Bridge && link.MasterIndex != _bridgeIndex));
+                    : !link.IsUp || (link.Name != OverlayNames.Bridge && link.MasterIndex != _bridgeIndex) || link is { Name: OverlayNames.TunnelVxlan, IsIsolated: false });
         }
     }
 
@@ -312,13 +316,12 @@ public sealed class OverlayNetwork : IDisposable
         }
     }
 
-    /// <param name="announces">Announce new and changed neighbours to the local containers, which may have cached another MAC.</param>
-    private void Program(OverlayEdits edits, bool announces, KernelResult result)
+    /// <summary>Announces new and changed neighbours to the local containers, which may have cached another MAC.</summary>
+    private void Announce(ImmutableArray<NeighbourEdit> edits, KernelResult result)
     {
-        edits.Apply(_hidden!.Netlink, _vxlanIndex, result);
-        if (announces && !edits.Neighbours.IsEmpty)
+        if (!edits.IsEmpty)
         {
-            result.Try(KernelObject.Entry, OverlayNames.Bridge, () => Announce(edits.Neighbours.Select(edit => KeyValuePair.Create(edit.Address, edit.Mac))));
+            result.Try(KernelObject.Entry, OverlayNames.Bridge, () => Announce(edits.Select(edit => KeyValuePair.Create(edit.Address, edit.Mac))));
         }
     }
 
@@ -329,11 +332,9 @@ public sealed class OverlayNetwork : IDisposable
     private void EnsurePaths(OverlayPlan plan, KernelResult result)
     {
         DirectPath? direct = plan.Direct is null ? null : new(_host, _hidden!, Name);
-        direct?.Ensure(plan, result);
+        direct?.Ensure(plan, _vxlans!, result);
         result.Add(_hidden!.FastPath.Ensure(_hidden.Policy.AsEnforced(plan), direct?.Fast, new FlowCache(_host, Name)));
     }
-
-    private static OverlayTables ReadTables(OverlayNamespace hidden, int vxlan) => new(hidden.Netlink.Neighbours.List(vxlan), hidden.Netlink.Fdb.List(vxlan));
 
     private OverlayNamespace Created() => _hidden is not null && Plan is not null
         ? _hidden

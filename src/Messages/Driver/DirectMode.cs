@@ -3,17 +3,25 @@ namespace MeshNet.Messages;
 /// <summary>Which hosts a network in direct mode reaches without VXLAN. The rest fall back to VXLAN.</summary>
 /// <param name="LinkName">This host's interface on the L2 segment; null if it has none.</param>
 /// <param name="Mac">That interface's MAC.</param>
-/// <param name="Peers">The hosts of the network's other containers, in the order of their ids.</param>
+/// <param name="Peers">The hosts of the network's other containers, in the order of their ids, tunnelled ones last.</param>
 public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray<DirectPeer> Peers)
 {
-    /// <param name="reached">The hosts of the network's other containers.</param>
-    /// <param name="survey">Looks up the kernel's routes to them.</param>
-    public static DirectMode Of(NodeRecord self, ImmutableArray<NodeRecord> reached, Func<NodeRecord, ImmutableArray<NodeRecord>, Segment> survey)
+    /// <param name="reached">The hosts of the network's other containers that have a plain path, each with its address on that path.</param>
+    /// <param name="tunnelled">The others. They are not surveyed: another site may use this host's subnet.</param>
+    /// <param name="survey">Looks up the kernel's routes.</param>
+    public static DirectMode Of(
+        NodeRecord self, IEnumerable<NodeRecord> reached, IEnumerable<NodeRecord> tunnelled, Func<NodeRecord, ImmutableArray<NodeRecord>, Segment> survey)
     {
         ImmutableArray<NodeRecord> hosts = [.. reached.DistinctBy(host => host.Vtep)];
         Segment segment = survey(self, hosts);
         string own = segment.LinkName is null || self.Mac == segment.Mac ? "" : "this host has not announced its MAC yet";
-        return new(segment.LinkName, segment.Mac, [.. hosts.Select((host, index) => new DirectPeer(host.Name, host.Vtep, host.Mac, Error(host, index)))]);
+        return new(
+            segment.LinkName,
+            segment.Mac,
+            [
+                .. hosts.Select((host, index) => new DirectPeer(host.Name, host.Vtep, host.Mac, Error(host, index))),
+                .. tunnelled.Select(host => new DirectPeer(host.Name, host.Vtep, Mac: null, Segment.Tunnelled)),
+            ]);
 
         string Error(NodeRecord host, int index) =>
             segment.Detours[index].Length > 0 ? segment.Detours[index]
@@ -46,6 +54,9 @@ public sealed record DirectPeer(string Name, IPAddress Vtep, MacAddress? Mac, st
 /// <param name="Detours">For each host, in request order: why it is not on-link; empty if it is.</param>
 public sealed record Segment(string? LinkName, MacAddress Mac, ImmutableArray<string> Detours)
 {
+    /// <summary>The detour to a host that has no plain path.</summary>
+    public const string Tunnelled = "it is reached only through WireGuard, across NAT or a firewall";
+
     /// <summary>No host is directly reachable, all for the same reason.</summary>
     public static Segment None(string reason, int hosts) => new(null, MacAddress.Zero, [.. Enumerable.Repeat(reason, hosts)]);
 }

@@ -76,8 +76,19 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>No interface of this host has <see cref="Vtep"/>.</summary>
     public bool IsBehindNat { get; init; }
 
-    /// <summary>The source of VXLAN packets. Behind NAT the routing table chooses it, except inside the tunnel.</summary>
-    public IPAddress Source => IsBehindNat && !IsEncrypted ? IPAddress.Any : Vtep;
+    /// <summary>Some hosts are reached from another address of this host than <see cref="Vtep"/>.</summary>
+    public bool UsesOtherAddress { get; init; }
+
+    /// <summary>The source of VXLAN packets. Behind NAT and with several addresses the routing table chooses it, except inside the tunnel.</summary>
+    public IPAddress Source => IsEncrypted || !(IsBehindNat || UsesOtherAddress) ? Vtep
+        : Vtep.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any
+        : IPAddress.Any;
+
+    /// <summary>The source of the second VXLAN device, which reaches tunnelled hosts inside WireGuard; null where there is to be none.</summary>
+    public IPAddress? TunnelSource { get; init; }
+
+    /// <summary>The second device's UDP port, inside the tunnel only. The first device of an encrypted network has the same VNI there.</summary>
+    public ushort TunnelUdpPort => UdpPort == 4789 ? (ushort)4790 : (ushort)4789;
 
     /// <summary>
     /// The VXLAN device's MTU, larger than the containers'. The kernel then answers packets that exceed the underlay's with ICMP "too big" from the destination,
@@ -93,6 +104,9 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
 
     /// <summary>What VXLAN adds to each packet (RFC 7348): outer IP header 20 or 40, UDP 8, VXLAN 8, inner Ethernet header 14.</summary>
     public static int Overhead(IPAddress vtep) => vtep.AddressFamily == AddressFamily.InterNetworkV6 ? 70 : 50;
+
+    /// <summary>Whether a VTEP of <see cref="Remotes"/>, <see cref="FloodVteps"/> or <see cref="Groups"/> belongs on the second VXLAN device.</summary>
+    public bool IsTunnelled(IPAddress vtep) => TunnelSource is not null && TunnelAddresses.Destinations.Contains(vtep);
 
     /// <summary>A container's IP addresses: IPv4, IPv6 or one of each.</summary>
     public IEnumerable<SubnetAddress> AddressesOf(uint address)
@@ -116,7 +130,7 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
 }
 
 /// <summary>What this host's kernel has to know of a container on another host.</summary>
-/// <param name="Vtep">The underlay address of that host.</param>
+/// <param name="Vtep">The underlay address of that host, or its destination address in the tunnel.</param>
 public sealed record RemoteEndpoint(uint Address, EndpointId Endpoint, MacAddress Mac, IPAddress Vtep)
 {
     public static readonly SharedDictionary<uint, RemoteEndpoint> None = new(remote => remote.Address);
@@ -139,6 +153,8 @@ public sealed record OverlayChange(ImmutableArray<RemoteEndpoint> Added, Immutab
     public static bool IsStructural(OverlayPlan from, OverlayPlan to) =>
         (from.KeepsUnknown, from.Vni, from.Mtu, from.Host?.Endpoint) != (to.KeepsUnknown, to.Vni, to.Mtu, to.Host?.Endpoint)
         || !from.Vtep.Equals(to.Vtep)
+        || from.UsesOtherAddress != to.UsesOtherAddress
+        || !Equals(from.TunnelSource, to.TunnelSource)
         || !from.FloodVteps.SequenceEqual(to.FloodVteps)
         || !from.Groups.Keys.SequenceEqual(to.Groups.Keys)
         || from.Groups.Any(group => !group.Value.SequenceEqual(to.Groups[group.Key]));
