@@ -73,7 +73,7 @@ public sealed class TunnelActorTests : ActorTestKit, ITunnelKernel, ITunnelProbe
         Publish(View(1, isEncrypted: true));
         Assert.Empty(_plans);
         Assert.Equal(new TunnelRecord(null, 7949, "no WireGuard"), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
-        Assert.Equal(["containers of this host cannot be in encrypted networks: no WireGuard"], Problems);
+        Assert.Equal(["containers of this host cannot be in encrypted networks, or reach hosts across a NAT: no WireGuard"], Problems);
 
         _error = null;
         Advance(TimeSpan.FromSeconds(1));

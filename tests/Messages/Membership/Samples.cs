@@ -8,7 +8,10 @@ internal static class Samples
     public static readonly IPEndPoint There = IPEndPoint.Parse("[fd00::5]:65535");
 
     public static MemberClaim Claim(MemberStatus status = MemberStatus.Alive, NodeId accuser = default, bool remembered = false) =>
-        new(new Member(Alice, "docker-node1", Here, new Incarnation(7, uint.MaxValue), ulong.MaxValue, status) { Admin = new(8, 9) }, accuser, remembered);
+        new(
+            new Member(Alice, "docker-node1", Here, new Incarnation(7, uint.MaxValue), ulong.MaxValue, status) { Admin = new(8, 9), Reach = new(Inbound.Translated, [Bob]) },
+            accuser,
+            remembered);
 
     public static IReadOnlyList<MemberClaim> Claims =>
     [
@@ -35,6 +38,8 @@ internal static class Samples
 
     private static WrappedKey WrappedFor(NodeId to) => new(to, [.. Enumerable.Repeat((byte)5, WrappedKey.SealedBytes)]);
 
+    private static GossipEnvelope Enclose(EnvelopeContent content) => new(new(Alice, Here), new(Bob, There), GossipEnvelope.HopsMax, content);
+
     public static IReadOnlyList<IWireMessage> All =>
     [
         new Probe(0xDEADBEEF, Bob, 42, Introduces: true, Claims),
@@ -49,6 +54,11 @@ internal static class Samples
         new RemovalNotice(Bob),
         new JoinRefusal("is not in the mesh"),
         new ReplayNotice(5, OfStreams: true, ulong.MaxValue),
+        new LinkProbe(5, Bob, Here) { KeepsOpen = true },
+        new LinkAck(5, Here, IPEndPoint.Parse("[2001:db8::1]:4000"), Inbound.Filtered) { IsDialBack = true },
+        Enclose(new EnvelopeContent.Datagram(new byte[] { 1, 2, 3 })),
+        Enclose(new EnvelopeContent.Segment(7, 300, 302, IsFirst: true, IsLast: false, new byte[] { 1, 2, 3 })),
+        Enclose(new EnvelopeContent.SegmentAck(7, 300, 0b110)),
         new EpochPrepare(Ballot, Epoch),
         new EpochPromise(2, Ballot, Ballot, Epoch),
         new EpochPromise(2, Ballot, Messages.Ballot.None, null),

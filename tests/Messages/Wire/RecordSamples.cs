@@ -56,6 +56,15 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             RecordKind.Tunnel,
             new TunnelRecord(new WireGuardKey(new byte[WireGuardKey.Length]), 7949, "no WireGuard").Encode(),
             bytes => TunnelRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Paths,
+            new PathsRecord(Inbound.Translated)
+            {
+                Addresses = [IPAddress.Parse("2001:db8::1")],
+                Links = ImmutableSortedDictionary<NodeId, PeerLink>.Empty.Add(Samples.Bob, new(IPAddress.Parse("10.0.0.1"), IPEndPoint.Parse("10.0.0.2:7947"), IsPlain: true)),
+                Tunnels = ImmutableSortedDictionary<NodeId, IPEndPoint>.Empty.Add(Samples.Bob, IPEndPoint.Parse("203.0.113.7:4000")),
+            }.Encode(),
+            bytes => PathsRecord.Decode(bytes).Encode()),
         new(RecordKind.Epoch, Samples.Epoch.Encode(), bytes => EpochRecord.Decode(bytes).Encode()),
         new(RecordKind.RemovalSeen, new RemovalSeen(new LogVersion(3, 4), [Claim], [Claim, Claim]).Encode(), bytes => RemovalSeen.Decode(bytes).Encode()),
         new(RecordKind.AssertedOff, new AssertedOff("docker-node1").Encode(), bytes => AssertedOff.Decode(bytes).Encode()),

@@ -214,7 +214,7 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
             });
         }
 
-        return new(store, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!);
+        return new(store, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!);
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => this;
