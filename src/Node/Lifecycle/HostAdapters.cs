@@ -108,7 +108,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             opened.Add(new IngressKernel(gatewayHost)),
             new BridgeKernel(gatewayHost),
             tunnel,
-            (MeshNet.Actors.Tunnel.ITunnelProbe)(object)tunnel,
+            tunnel,
             new HostFirewall(gatewayHost, engine),
             opened.Add(new ExposeKernel(overlayHost, nameServers, (ushort)_current.VxlanPort, _current.Dns.HostPort)));
     }

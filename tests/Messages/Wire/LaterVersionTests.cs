@@ -71,14 +71,15 @@ public sealed class LaterVersionTests
     public void A_claim_of_the_version_before_says_nothing_of_an_admin_system()
     {
         WireWriter claim = new();
-        Samples.Claim().Write(claim);
+        Member earlier = Samples.Claim().Member with { Reach = null };
+        new MemberClaim(earlier).Write(claim);
         WireWriter message = new();
         message.Byte((byte)WireType.JoinRequest);
         message.Bytes(claim.Written[1..^sizeof(ulong)]);
 
         JoinRequest request = Assert.IsType<JoinRequest>(MessageCodec.Decode(message.Written));
 
-        Assert.Equal(Samples.Claim().Member with { Admin = AdminPosition.None }, request.Joiner.Member);
+        Assert.Equal(earlier with { Admin = AdminPosition.None }, request.Joiner.Member);
     }
 
     [Fact]
