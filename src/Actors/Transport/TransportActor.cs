@@ -39,7 +39,7 @@ public sealed class TransportActor : ReceiveActor, IWithTimers
         Receive<Register>(OnRegister);
         Receive<MembershipView>(Follow);
         Receive<MeshView>(Follow);
-        Receive<LocalUnderlay>(underlay => _receiver.HasPathNews |= Paths.Follow(Now, session.Underlay = underlay));
+        Receive<LocalUnderlay>(Follow);
         Receive<RepeatLinkView>(_ => (_published, _receiver.HasPathNews) = (null, true));
         Receive<GetTransportStatus>(_ => Sender.Tell(Status()));
     }
@@ -98,6 +98,8 @@ public sealed class TransportActor : ReceiveActor, IWithTimers
         _session.Nonces.Follow(_session.Mesh = view);
         _receiver.HasPathNews |= Paths.Follow(Now, view);
     }
+
+    private void Follow(LocalUnderlay underlay) => _receiver.HasPathNews |= Paths.Follow(Now, _session.Underlay = underlay);
 
     /// <summary>A membership actor that has restarted does not know this host's relays.</summary>
     private void OnRegister(Register register)
