@@ -37,6 +37,9 @@ internal sealed class MadeUpMesh : IAsyncDisposable
             Ingress = _hosts.IngressOf(Members[0]),
             Mesh = View,
             AddressSpace = SpaceOf,
+            KnownPaths = new(
+                new(Inbound.Open, NatKind.None, null, Members.Skip(1).ToImmutableSortedDictionary(member => member.Id, PathTo)),
+                new(Members.ToImmutableSortedDictionary(member => member.Id, _ => TimeSpan.FromMilliseconds(0.3)))),
         };
         _control.Members.AddRange(Members);
         _control.Status = _hosts.StatusOf(Members[0]);
@@ -91,6 +94,10 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         new Incarnation(1, 0),
         7,
         index == 1 && !IsHealthy ? MemberStatus.Dead : MemberStatus.Alive);
+
+    private PeerPath PathTo(Member peer) => peer.Status == MemberStatus.Dead ? new(PathKind.None, IsTunnelled: true)
+        : peer == Deaf ? new(PathKind.Relayed, IsTunnelled: true) { Relay = Members[1].Id, RoundTrip = TimeSpan.FromMilliseconds(24.3) }
+        : new(PathKind.Lan, IsTunnelled: false);
 
     private MeshView ViewOf(int containers)
     {

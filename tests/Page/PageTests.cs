@@ -114,7 +114,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await Shows("Services", ["Service", "Network", "Healthy", "Replicas"], 2,
             "shop", "demo", "2 of 3", "worker-4 on docker-node2 (host dead), web-1 on docker-node1 and cron-7 on docker-node3");
-        await Shows("Hosts", ["Host", "State", "Address", "Version", "Last seen", "Containers"], 0, "docker-node2", "unreachable", "192.168.205.11", "0.1.0", "3 min ago", "9");
+        await Shows("Hosts", ["Host", "State", "Address", "Path", "Version", "Last seen", "Containers"], 0,
+            "docker-node2", "unreachable", "192.168.205.11", "none", "0.1.0", "3 min ago", "9");
         await Shows("Ingress ports", ["Port", "Service", "State", "Containers"], 0,
             "8000/tcp",
             "shop",
@@ -145,6 +146,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await Expect(page.Locator("#verdict")).ToHaveTextAsync("No problems");
         await Expect(page.Locator("#host-list td[data-heading='Last seen']")).ToHaveTextAsync(["now", "now", "now"]);
+        await Expect(page.Locator("#host-list td[data-heading='Path']")).ToHaveTextAsync(["this host", "LAN, <1 ms", "relayed by docker-node2, 24 ms"]);
         await Expect(page.Locator("#refusal-note")).ToHaveTextAsync("None within the last hour.");
         await Expect(page.Locator("td.broken, .command")).ToHaveCountAsync(0);
         await page.Context.CloseAsync();

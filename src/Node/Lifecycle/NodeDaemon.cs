@@ -277,7 +277,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             .ToImmutableSortedDictionary(member => member.Id, member => PathAnswers.PlainAddress(view, members, member));
         TryPaths probe = new(new CryptoRandom().NextUInt64(), peers);
         PathReports reports = await mesh.Paths.AskAsync<PathReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
-        PathAnswers known = peers.Values.Contains(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
+        PathAnswers known = peers.ContainsValue(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
         return new([.. reports.Reports.Select(report => peers[report.Peer] is null ? ByTunnel(report) : report)]);
 
         // No probe goes to the VXLAN port of such a host. The pings inside the tunnel test its containers' path, in both directions at once.

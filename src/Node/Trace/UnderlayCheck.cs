@@ -80,7 +80,7 @@ internal static class UnderlayCheck
         int port = report.Underlay!.VxlanPort;
         if (report.Underlay.IsTunnelled)
         {
-            return report is { Underlay.Tunnel.Answers: false, Probe: { Small.Milliseconds: null } }
+            return report is { Underlay.Tunnel.Answers: false, Probe.Small.Milliseconds: null }
                 ? new($"{report.Peer.Node} does not answer {report.Node} inside WireGuard", "run 'meshnet doctor' on both hosts, and on their relay if they have one")
                 : null;
         }

@@ -113,7 +113,9 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
 
     public Task<string> JoinLineAsync(CancellationToken cancellation) => Task.FromResult("echo MNET1-… | meshnet join --token - 192.0.2.10");
 
-    public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) => Task.FromResult(PathAnswers.None);
+    public PathAnswers KnownPaths { get; set; } = PathAnswers.None;
+
+    public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) => Task.FromResult(KnownPaths);
 
     public Task<PathReports> PathsAsync(CancellationToken cancellation) =>
         Task.FromResult(new PathReports([new(new NodeId(2), true, true, null, true, null, null)]));
