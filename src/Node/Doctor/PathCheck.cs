@@ -1,6 +1,7 @@
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Node.Contracts;
 using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Doctor;
 
@@ -10,7 +11,7 @@ public static class PathCheck
     public static IEnumerable<Finding> Evaluate(PeerProbe peer, Ports ports) => peer switch
     {
         { Status: "suspect" or "dead" } => [Unreachable(peer, ports) with { Code = MemberProblems.Unreachable.Code }],
-        { Indirect: { Kind: PathSummary.None } path } => [new($"containers' packets have no path to {peer.Name}", path.Error)],
+        { Indirect: { Kind: PathSummary.None } path } => [new($"containers' packets have no path to {peer.Name}", path.Error) { Code = PathProblems.NoPath.Code }],
         { Indirect: not null } => [],
         _ => Plain(peer, ports),
     };

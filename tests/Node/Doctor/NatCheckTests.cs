@@ -48,8 +48,8 @@ public sealed class NatCheckTests
     }
 
     [Fact]
-    public void A_pair_without_a_path_is_an_error_with_its_reason() =>
-        Assert.Equal(new Finding("containers' packets have no path to office", "install it"), Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports)));
+    public void A_pair_without_a_path_is_an_error_with_its_reason() => Assert.Equal(
+        new Finding("containers' packets have no path to office", "install it") { Code = "no-path" }, Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports)));
 
     [Theory]
     [InlineData("relayed", true, null)]
