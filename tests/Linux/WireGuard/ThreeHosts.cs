@@ -35,7 +35,7 @@ internal sealed class ThreeHosts : IDisposable
 
         Overlays = [.. s_all.Select(host => new OverlayHost(NetworkNamespace.Open(Hosts[host].Path), $"{_directory}/{host}/netns", Backends.Open(backend), Device(host)))];
         Networks = [.. Overlays.Select(host => host.Open(TwoHosts.NetworkName))];
-        Keys = [.. s_all.Select(host => Overlays[host].Tunnel.Ensure(new(Vtep(host), Port, 1420, [])).Key)];
+        Keys = [.. s_all.Select(host => Overlays[host].Tunnel.Ensure(new(Vtep(host), Port, 1420, []), new()))];
         foreach (int host in s_all)
         {
             Assert.Empty(Connect(host, Tunnel(host)).Faults);
