@@ -88,7 +88,7 @@ public sealed class ReferencePageTests
 
     private static string CodeList(string[] words) => string.Join(", ", words.Select(word => $"`{word}`"));
 
-    private static bool IsGossip(string section) => section is "membership" or "gossip";
+    private static bool IsGossip(string section) => section is "membership" or "nat" or "gossip";
 
     private static string[] Route(string method, string path, JsonElement operation) =>
     [
