@@ -6,7 +6,8 @@ public sealed class HostPaths(MeshView view)
     private SortedDictionary<NodeId, TunnelAddresses>? _addresses;
 
     /// <summary>Some pair of hosts is tunnelled, so every host needs WireGuard, as an end or as a relay.</summary>
-    public bool NeedsTunnel => view.Paths.Keys.Select(RecordOf).Any(record => record.Inbound != Inbound.Open || record.Links.Values.Any(link => !link.IsPlain));
+    public bool NeedsTunnel => view.Paths.Keys.Select(RecordOf).Any(record => record.Inbound != Inbound.Open || record.Links.Values.Any(link => !link.IsPlain))
+        || (HasEncrypted(view) && view.Paths.Keys.Any(host => RecordOf(host).Links.Any(link => !IsAdvertised(host, link.Key, link.Value))));
 
     /// <summary>Some plain path starts at another address of this host than its advertised one, so the routes must choose VXLAN's source.</summary>
     public bool UsesOtherAddress => view.Nodes.TryGetValue(view.Self, out NodeRecord? self) && !view.Paths.IsEmpty
@@ -17,7 +18,8 @@ public sealed class HostPaths(MeshView view)
 
     /// <summary>Whether two views give the same answers.</summary>
     public static bool AreSame(MeshView former, MeshView view) =>
-        former.Self == view.Self && ReferenceEquals(former.Nodes, view.Nodes) && ReferenceEquals(former.Paths, view.Paths) && ReferenceEquals(former.Tunnels, view.Tunnels);
+        former.Self == view.Self && ReferenceEquals(former.Nodes, view.Nodes) && ReferenceEquals(former.Paths, view.Paths) && ReferenceEquals(former.Tunnels, view.Tunnels)
+        && (view.Paths.IsEmpty || HasEncrypted(former) == HasEncrypted(view));
 
     /// <summary>False for a host of a version without NAT traversal.</summary>
     public bool Traverses(NodeId host) => view.Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.NatTraversal;
@@ -39,9 +41,9 @@ public sealed class HostPaths(MeshView view)
     /// <param name="isEncrypted">For an encrypted network, whose first VXLAN device knows only the advertised addresses.</param>
     public HostPath To(NodeId peer, bool isEncrypted = false)
     {
-        (NodeRecord self, NodeRecord host) = (view.Nodes[view.Self], view.Nodes[peer]);
+        NodeRecord host = view.Nodes[peer];
         PeerLink? link = LinkBetween(view.Self, peer);
-        bool isAdvertised = link is null || (link.Local.Equals(self.Vtep) && link.Remote.Address.Equals(host.Vtep));
+        bool isAdvertised = link is null || IsAdvertised(view.Self, peer, link);
         return IsPlain(view.Self, peer) && (isAdvertised || !isEncrypted) ? new HostPath.Plain(link?.Remote.Address ?? host.Vtep)
             : !Traverses(peer) ? new HostPath.None($"{host.Name} runs an earlier version of MeshNet, which cannot reach a host behind NAT: update it")
             : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own ? new HostPath.None($"the path to {host.Name} needs WireGuard: {own.Error}")
@@ -50,6 +52,11 @@ public sealed class HostPaths(MeshView view)
 
     /// <param name="host">A host that the view has a node record of.</param>
     public TunnelAddresses AddressesOf(NodeId host) => (_addresses ??= TunnelAddresses.Assign(view.Nodes.Keys))[host];
+
+    private static bool HasEncrypted(MeshView view) => view.Networks.Values.Any(network => network.IsEncrypted);
+
+    private bool IsAdvertised(NodeId from, NodeId to, PeerLink link) =>
+        link.Local.Equals(view.Nodes.GetValueOrDefault(from)?.Vtep) && link.Remote.Address.Equals(view.Nodes.GetValueOrDefault(to)?.Vtep);
 }
 
 /// <summary>How containers' packets go to another host.</summary>
