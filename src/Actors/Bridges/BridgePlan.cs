@@ -4,11 +4,14 @@ namespace MeshNet.Actors.Bridges;
 /// <param name="Self">This host.</param>
 /// <param name="Own">The bridges that it exports.</param>
 /// <param name="Others">The bridges that other hosts export, in host order.</param>
-/// <param name="Hosts">The underlay addresses of the other hosts.</param>
+/// <param name="Hosts">The underlay addresses of the other hosts that have a plain path.</param>
 public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> Own, ImmutableArray<RemoteBridge> Others, ImmutableArray<IPAddress> Hosts)
 {
     /// <summary>The networks in routed mode.</summary>
     public ImmutableArray<RoutedNetwork> Networks { get; init; } = [];
+
+    /// <summary>The hosts without a plain path. They get no route, even if their address is in this host's subnet: it may be another site's.</summary>
+    public ImmutableArray<NodeRecord> Tunnelled { get; init; } = [];
 
     /// <returns>Null until this host has announced its address.</returns>
     public static BridgePlan? Of(MeshView view)
@@ -18,7 +21,8 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
             return null;
         }
 
-        NodeRecord[] hosts = [.. view.Nodes.Where(node => node.Key != view.Self).Select(node => node.Value)];
+        HostPaths paths = new(view);
+        ILookup<bool, NodeRecord> byPlain = view.Nodes.Where(node => node.Key != view.Self).ToLookup(node => paths.IsPlain(view.Self, node.Key), node => node.Value);
         return new(
             self,
             view.Bridges.GetValueOrDefault(view.Self, []),
@@ -28,22 +32,23 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
                    from bridge in host.Value
                    select new RemoteBridge(view.Nodes[host.Key], bridge),
             ],
-            [.. hosts.Select(host => host.Vtep)])
+            [.. byPlain[true].Select(host => host.Vtep)])
         {
+            Tunnelled = [.. byPlain[false]],
             Networks = [.. view.Networks.Values.SelectMany(network => RoutedNetwork.Of(view, network))],
         };
     }
 
     /// <summary>False if the plan cannot have changed: most views change only endpoints of networks that are not routed.</summary>
     public static bool HasRelevantChange(MeshView last, MeshView view) =>
-        last.Self != view.Self || last.IsSynced != view.IsSynced || !ReferenceEquals(last.Nodes, view.Nodes) || !ReferenceEquals(last.Bridges, view.Bridges)
+        !HostPaths.AreSame(last, view) || last.IsSynced != view.IsSynced || !ReferenceEquals(last.Bridges, view.Bridges)
         || view.Networks.ChangedSince(last.Networks).Any(id => RoutedNetwork.IsRouted(view.Networks.GetValueOrDefault(id) ?? last.Networks[id]));
 
     public bool IsEmpty => Own.IsEmpty && Others.IsEmpty && Networks.IsEmpty;
 
     public bool Equals(BridgePlan? other) =>
         other is not null && Self == other.Self && Own.SequenceEqual(other.Own) && Others.SequenceEqual(other.Others) && Hosts.SequenceEqual(other.Hosts)
-            && Networks.SequenceEqual(other.Networks);
+            && Networks.SequenceEqual(other.Networks) && Tunnelled.SequenceEqual(other.Tunnelled);
 
     public override int GetHashCode() => HashCode.Combine(Self, Own.Length, Others.Length, Hosts.Length);
 }

@@ -6,6 +6,9 @@ namespace MeshNet.Actors.Diagnosis;
 /// <param name="Direct">Null unless the path is <see cref="DataPath.Direct"/>.</param>
 public sealed record ProbeTarget(NodeId Peer, DataPath Path, string Name, IPAddress Vtep, DirectHop? Direct = null)
 {
+    /// <summary>The address from which this host reaches the peer; null for its advertised one.</summary>
+    public IPAddress? Source { get; init; }
+
     /// <param name="hosts">The result of <see cref="SharedNetworks"/>.</param>
     /// <param name="driver">Needed only if one of the networks is in direct mode.</param>
     public static IEnumerable<ProbeTarget> Of(
@@ -39,19 +42,23 @@ public sealed record ProbeTarget(NodeId Peer, DataPath Path, string Name, IPAddr
     private static ProbeTarget? Of(MeshView view, NetworkView network, NodeId peer, DriverStatus? driver)
     {
         NodeRecord host = view.Nodes[peer];
-        ProbeTarget vxlan = new(peer, DataPath.Vxlan, host.Name, host.Vtep);
-        if (view.Nodes.GetValueOrDefault(view.Self) is not { } self || self.Vtep.AddressFamily != host.Vtep.AddressFamily || self.Vtep.Equals(host.Vtep))
+        HostPaths paths = new(view);
+
+        // The tunnel actor probes tunnelled pairs.
+        if (view.Nodes.GetValueOrDefault(view.Self) is not { } self || !paths.IsPlain(view.Self, peer)
+            || paths.To(peer, network.IsEncrypted) is not HostPath.Plain { Vtep: var vtep } || self.Vtep.AddressFamily != vtep.AddressFamily || self.Vtep.Equals(vtep))
         {
             return null;
         }
 
+        ProbeTarget vxlan = new(peer, DataPath.Vxlan, host.Name, vtep) { Source = paths.LinkBetween(view.Self, peer)?.Local is { } own && !own.Equals(self.Vtep) ? own : null };
         if (network.IsEncrypted)
         {
             return new[] { view.Self, peer }.All(end => view.Tunnels.GetValueOrDefault(end)?.Key is not null) ? vxlan with { Path = DataPath.WireGuard } : null;
         }
 
         DirectMode? mode = driver?.Networks.FirstOrDefault(status => status.Name == network.Record.Name)?.Direct;
-        if (mode is not { LinkName: { } link } || mode.Peers.FirstOrDefault(direct => direct.Vtep.Equals(host.Vtep)) is not { IsReached: true, Mac: { } mac })
+        if (mode is not { LinkName: { } link } || mode.Peers.FirstOrDefault(direct => direct.Vtep.Equals(vtep)) is not { IsReached: true, Mac: { } mac })
         {
             return vxlan;
         }

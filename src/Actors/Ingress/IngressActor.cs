@@ -92,7 +92,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         // A host that has left the mesh forwards nothing.
         ImmutableArray<IngressService> services = view.Nodes.ContainsKey(view.Self) ? _known.All : [];
         bool hasChanged = _followed?.IsSynced != view.IsSynced || services != _services
-            || !ReferenceEquals(_followed.Nodes, view.Nodes) || !ReferenceEquals(_followed.Ingress, view.Ingress);
+            || !HostPaths.AreSame(_followed, view) || !ReferenceEquals(_followed.Ingress, view.Ingress);
         (_followed, _services) = (view, services);
         if (hasChanged || pass != Pass.Change)
         {
@@ -116,6 +116,11 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             {
                 yield return IngressProblems.ContainerUnreachable.Raise(member.Endpoint.Name, service.Place, member.Endpoint.Name, place.Error);
             }
+        }
+
+        if (IngressRoute.NetworkToExpose(service, View!) is { } network)
+        {
+            yield return IngressProblems.AcrossNat.Raise(service.Place, service.Place, service.Name, network.Record.Name);
         }
 
         foreach (IngressMember loser in service.Losers.Where(loser => loser.Host == View!.Self))

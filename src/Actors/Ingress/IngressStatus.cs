@@ -26,6 +26,17 @@ public static class IngressProblems
         Help = "An ingress port reaches a container through its default gateway, which must be this host.",
     };
 
+    public static readonly ProblemType AcrossNat = new(
+        "ingress-across-nat",
+        Severity.Notice,
+        "port {port} is not forwarded to the service {service} on this host, because all its containers are across NAT or a firewall: to reach them, run "
+            + "'meshnet expose {network}' here",
+        "meshnet ingress ls")
+    {
+        MessageHasAdvice = true,
+        Help = "A host reaches containers on tunnelled hosts only through their network. Once it exposes that network, its daemon proxies the connections.",
+    };
+
     public static readonly ProblemType PortConflict = new(
         "ingress-port-conflict",
         Severity.Critical,

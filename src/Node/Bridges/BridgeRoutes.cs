@@ -18,7 +18,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
     public void Ensure(BridgePlan plan, KernelResult result)
     {
         NodeRecord[] hosts =
-            [.. plan.Others.Select(other => other.Host).Concat(plan.Networks.SelectMany(network => network.Parts, (_, part) => part.Host)).DistinctBy(host => host.Vtep)];
+            [.. plan.Others.Select(other => other.Host).Concat(plan.Networks.SelectMany(network => network.Parts, (_, part) => part.Host)).Distinct()];
         if (hosts.Length == 0)
         {
             Remove(result);
@@ -26,12 +26,12 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
 
         Segment segment = SegmentReader.Read(netlink, plan.Self, [.. hosts]);
-        Dictionary<IPAddress, string> detours = hosts.Zip(segment.Detours).ToDictionary(pair => pair.First.Vtep, pair => pair.Second);
+        Dictionary<NodeRecord, string> detours = hosts.Zip(segment.Detours).ToDictionary(pair => pair.First, pair => plan.Tunnelled.Contains(pair.First) ? Segment.Tunnelled : pair.Second);
         int? link = segment.LinkName is { } name ? netlink.Links.Find(name)?.Index : null;
         if (link is { } index)
         {
             IEnumerable<NodeRecord> byIpv6 = plan.Networks.Where(network => network.Ipv6 is not null).SelectMany(network => network.Parts, (_, part) => part.Host);
-            result.Edits.AddRange(_hops.Ensure(index, byIpv6.DistinctBy(host => host.Vtep)));
+            result.Edits.AddRange(_hops.Ensure(index, byIpv6.Except(plan.Tunnelled).DistinctBy(host => host.Vtep)));
         }
 
         Sync([.. ToBridges(plan, detours, result).Concat(ToNetworks(plan, detours, result)).Select(path => path with { LinkIndex = link })], result);
@@ -43,7 +43,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         result.Edits.AddRange(_hops.Remove());
     }
 
-    private static IEnumerable<Route> ToBridges(BridgePlan plan, Dictionary<IPAddress, string> detours, KernelResult result)
+    private static IEnumerable<Route> ToBridges(BridgePlan plan, Dictionary<NodeRecord, string> detours, KernelResult result)
     {
         List<Block> taken = [.. plan.Own.Select(own => own.Subnet)];
         foreach (RemoteBridge other in plan.Others)
@@ -55,7 +55,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                 // Two hosts exported overlapping subnets concurrently.
                 NoRoute(result, $"{subnet}", $"{what}: another exported bridge overlaps it. Give one of them another subnet");
             }
-            else if (detours[other.Host.Vtep] is { Length: > 0 } detour)
+            else if (detours[other.Host] is { Length: > 0 } detour)
             {
                 NoRoute(result, $"{subnet}", $"{what}: {detour}. Exported bridges need hosts on one segment; use a MeshNet network instead");
             }
@@ -67,7 +67,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
     }
 
-    private IEnumerable<Route> ToNetworks(BridgePlan plan, Dictionary<IPAddress, string> detours, KernelResult result)
+    private IEnumerable<Route> ToNetworks(BridgePlan plan, Dictionary<NodeRecord, string> detours, KernelResult result)
     {
         foreach (RoutedNetwork network in plan.Networks.Where(network => !network.Parts.IsEmpty))
         {
@@ -81,7 +81,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             foreach (IGrouping<NodeRecord, RoutedPart> parts in network.Parts.GroupBy(part => part.Host))
             {
                 string subject = $"{network.Name} {parts.Key.Name}";
-                if (detours[parts.Key.Vtep] is { Length: > 0 } detour)
+                if (detours[parts.Key] is { Length: > 0 } detour)
                 {
                     NoRoute(result, subject, $"{what} on {parts.Key.Name}: {detour}. Routes need hosts on one segment. The containers can still reach each other");
                     continue;

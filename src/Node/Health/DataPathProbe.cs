@@ -37,7 +37,7 @@ public sealed class DataPathProbe(OverlayHost host, Func<IPAddress> own, int vxl
         using Socket socket = (tunnel ?? host.Namespace).CreateSocket(to.Vtep.AddressFamily, SocketType.Dgram);
         if (tunnel is null)
         {
-            Bind(socket, own());
+            Bind(socket, to.Source ?? own());
         }
 
         Send(socket, ProbePackets.Payload(probeId), new IPEndPoint(to.Vtep, vxlanPort).Serialize());

@@ -50,7 +50,7 @@ internal static class IngressRules
         """;
 
     private static IngressTarget[] Translated(IngressRoute route) =>
-        [.. route.Targets.Where(target => target.Address.AddressFamily == AddressFamily.InterNetwork)];
+        [.. route.Targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
 
     private static IEnumerable<string> Targets(IngressRoute route) => Translated(route).Select((target, index) => string.Create(
         CultureInfo.InvariantCulture,

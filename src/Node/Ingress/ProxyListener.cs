@@ -7,7 +7,7 @@ namespace MeshNet.Node.Ingress;
 
 /// <summary>
 /// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, over IPv6,
-/// from local containers, and to hosts with an IPv6 underlay. These connections close when the daemon stops.
+/// from local containers, to hosts with an IPv6 underlay, and to containers on tunnelled hosts. These connections close when the daemon stops.
 /// </summary>
 internal sealed class ProxyListener : IDisposable
 {

@@ -6,18 +6,23 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
 {
     /// <summary>
     /// Prefers local containers: they see the client's address and save a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
-    /// there are no others; a host whose daemon is down may still serve (I2, I3).
+    /// there are no others; a host whose daemon is down may still serve (I2, I3). The underlay address of a tunnelled host means nothing here: its containers
+    /// come last, and are reached on their network if this host exposes it.
     /// </summary>
     /// <param name="silent">Hosts that membership calls dead, or that have left.</param>
     /// <param name="places">The addresses at which this host reaches its own containers, by id.</param>
     public static IngressRoute Of(
         IngressService service, MeshView view, IReadOnlySet<NodeId> silent, IReadOnlyDictionary<string, uint> places)
     {
+        HostPaths paths = new(view);
+        ILookup<bool, IngressMember> byTunnel = service.Members.ToLookup(member => IsTunnelled(member, view, paths));
+        HashSet<NetworkId> exposed = [.. byTunnel[true].Select(member => member.Network).Distinct().Where(network => IsExposed(network, view))];
         IngressMember[] usable =
         [
-            .. service.Members
-                .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsOpen(service, member.Host, view))
-                .GroupBy(member => (member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host)))
+            .. byTunnel[false].Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsOpen(service, member.Host, view))
+                .Concat(byTunnel[true].Where(member => exposed.Contains(member.Network) && member.Endpoint.Rival is null))
+                .GroupBy(member => (
+                    member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host), IsTunnelled: IsTunnelled(member, view, paths)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];
         IngressTarget[] here =
@@ -25,11 +30,30 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
             .. usable.Where(member => member.Host == view.Self)
                 .Select(member => new IngressTarget(Ipv4.ToAddress(places[member.Container.Id]), member.Port.ContainerPort, 1, IsHere: true)),
         ];
-        return new(service.Protocol, service.Port, here.Length > 0 ? [.. here] :
-        [
-            .. usable.GroupBy(member => member.Host)
-                .Select(host => new IngressTarget(view.Nodes[host.Key].Vtep, service.Port, host.Count(), IsHere: false)),
-        ]);
+        IEnumerable<IngressTarget> targets = here.Length > 0 ? here
+            : usable.Any(member => IsTunnelled(member, view, paths)) ? usable.Select(OnOverlay)
+            : usable.GroupBy(member => member.Host).Select(host => new IngressTarget(AddressOf(host.Key), service.Port, host.Count(), IsHere: false));
+        return new(service.Protocol, service.Port, [.. targets]);
+
+        IPAddress AddressOf(NodeId host) => paths.LinkBetween(view.Self, host)?.Remote.Address ?? view.Nodes[host].Vtep;
+
+        IngressTarget OnOverlay(IngressMember member)
+        {
+            NetworkRecord network = view.Networks[member.Network].Record;
+            uint address = member.Endpoint.Address;
+            IPAddress own = network is { HasIpv4: false, Ipv6: { } ipv6 } ? ipv6.Counterpart(address, network.Ipv4Subnets) : Ipv4.ToAddress(address);
+            return new(own, member.Port.ContainerPort, 1, IsHere: false) { IsProxied = true };
+        }
+    }
+
+    /// <summary>The network that this host has to expose because all of a service's containers are on tunnelled hosts; null if there is no need.</summary>
+    public static NetworkView? NetworkToExpose(IngressService service, MeshView view)
+    {
+        HostPaths paths = new(view);
+        return service.Members.All(member => IsTunnelled(member, view, paths))
+            && !service.Members.Select(member => member.Network).Distinct().Any(network => IsExposed(network, view))
+            ? view.Networks.GetValueOrDefault(service.Members[0].Network)
+            : null;
     }
 
     public bool Equals(IngressRoute? other) =>
@@ -37,12 +61,21 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
 
     public override int GetHashCode() => Port;
 
+    private static bool IsTunnelled(IngressMember member, MeshView view, HostPaths paths) => member.Host != view.Self && !paths.IsPlain(view.Self, member.Host);
+
+    private static bool IsExposed(NetworkId network, MeshView view) =>
+        view.Networks.GetValueOrDefault(network)?.Endpoints.Values.Any(endpoint => endpoint.IsHost && endpoint.Owner == view.Self) == true;
+
     private static bool IsOpen(IngressService service, NodeId host, MeshView view) =>
         view.Nodes.ContainsKey(host)
         && view.Ingress.TryGetValue(host, out ImmutableArray<PortRange> open)
         && open.Any(port => port.Contains(service.Protocol, service.Port));
 }
 
-/// <summary>A local container, or another host that has backends.</summary>
+/// <summary>A local container, another host that has backends, or a container on a tunnelled host.</summary>
 /// <param name="Members">The number of containers behind it, which is its load-balancing weight.</param>
-public readonly record struct IngressTarget(IPAddress Address, ushort Port, int Members, bool IsHere);
+public readonly record struct IngressTarget(IPAddress Address, ushort Port, int Members, bool IsHere)
+{
+    /// <summary>Only the daemon's proxy connects to it, because the host forwards no packets into an exposed network.</summary>
+    public bool IsProxied { get; init; }
+}
