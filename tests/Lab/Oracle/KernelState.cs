@@ -10,7 +10,7 @@ public sealed record KernelLink(string Name, string Master, bool IsUp, int Mtu, 
     private static KernelLink Parse(JsonElement row)
     {
         JsonElement data = row.TryGetProperty("linkinfo", out JsonElement info) && info.TryGetProperty("info_data", out JsonElement found) ? found : default;
-        bool isVxlan = data.ValueKind == JsonValueKind.Object && data.TryGetProperty("learning", out _) && data.TryGetProperty("local", out _);
+        bool isVxlan = data.ValueKind == JsonValueKind.Object && data.TryGetProperty("learning", out _) && Json.Text(info, "info_kind") == "vxlan";
         return new(
             Json.Text(row, "ifname"),
             Json.Text(row, "master"),
@@ -33,9 +33,12 @@ public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Ne
     /// <summary>Null where the kernel has no tcx.</summary>
     public FastPathState? FastPath { get; init; }
 
+    /// <summary>Stands for the VTEP of an entry of the second VXLAN that points into the range of tunnel destinations.</summary>
+    public const string Tunnel = "the tunnel";
+
     public static KernelOverlay Parse(string links, string fdb, string neighbours, string routes, string closed) => new(
         KernelLink.ParseAll(links),
-        [.. Json.Rows(fdb).Where(row => Json.Text(row, "dst").Length > 0).Select(row => $"{Json.Text(row, "mac")} to {Json.Text(row, "dst")}")],
+        [.. Json.Rows(fdb).Where(row => Json.Text(row, "dst").Length > 0).Select(row => $"{Json.Text(row, "mac")} to {VtepOf(row)}")],
         [
             .. Json.Rows(neighbours)
                 .Where(row => row.GetProperty("state").EnumerateArray().Any(state => state.GetString() == "PERMANENT"))
@@ -46,6 +49,12 @@ public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Ne
             .. Json.Rows(fdb).Where(row => Json.Text(row, "ifname") == "mnd0" && Json.Text(row, "state") == "static").Select(row => Json.Text(row, "mac")),
         ],
         [.. closed.Split('"').Where(text => text.StartsWith("mn", StringComparison.Ordinal))]);
+
+    private static string VtepOf(JsonElement row) => (Json.Text(row, "ifname"), Json.Text(row, "dst")) switch
+    {
+        ("mnvx1", var vtep) => System.Net.IPNetwork.Parse("248.0.0.0/5").Contains(System.Net.IPAddress.Parse(vtep)) ? Tunnel : $"{vtep} by mnvx1",
+        (_, var vtep) => vtep,
+    };
 }
 
 /// <summary>A running container as Docker lists it.</summary>

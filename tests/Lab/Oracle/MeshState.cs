@@ -29,7 +29,21 @@ public sealed record MeshNetwork(string Id, string Name, string Subnet, uint Vni
 }
 
 /// <summary>A node, as `meshnet node ls --json` prints it.</summary>
-public sealed record MeshNode(string Id, string Name, string Status, string Vtep, bool Self, string Version);
+public sealed record MeshNode(string Id, string Name, string Status, string Vtep, bool Self, string Version)
+{
+    /// <summary>The reporting host reaches it inside WireGuard on every network.</summary>
+    public bool Tunnelled { get; init; }
+
+    /// <summary>Empty from an earlier version, like the next two.</summary>
+    public string Path { get; init; } = "";
+
+    /// <summary>Where plain VXLAN goes.</summary>
+    public string PathAddress { get; init; } = "";
+
+    public string Inbound { get; init; } = "";
+
+    public bool IsAtOtherAddress => PathAddress.Length > 0 && PathAddress != Vtep;
+}
 
 /// <summary>The replicated state as one host tells it.</summary>
 public sealed record MeshState(MeshNode[] Nodes, MeshNetwork[] Networks, MeshEndpoint[] Endpoints)

@@ -61,6 +61,43 @@ public sealed class UserApiTests
     }
 
     [Fact]
+    public void Allowed_IPs_are_a_set_and_are_replaced_only_to_lose_one_that_no_peer_takes()
+    {
+        IPNetwork destination = IPNetwork.Parse("248.0.0.2/32");
+        WireGuardPeer relay = Peer with { Allowed = [destination, .. Peer.Allowed.Reverse()] };
+        WireGuardPeer far = new(Secret.ToPublic()) { Allowed = [IPNetwork.Parse("240.0.0.2/32")] };
+        WireGuardDevice actual = new(Secret, 7949, [relay, far]);
+        Assert.True(To([Peer with { Allowed = Peer.Allowed.Add(destination) }, far]).IsEmpty);
+
+        WireGuardChange move = To([Peer, far with { Allowed = far.Allowed.Add(destination) }]);
+        Assert.Equal(far.Key, Assert.Single(move.Set).Key);
+        Assert.DoesNotContain("replace_allowed_ips", UserApi.Write(move), StringComparison.Ordinal);
+
+        Assert.Contains("replace_allowed_ips", UserApi.Write(To([Peer])), StringComparison.Ordinal);
+        Assert.True(To([Peer], keepsUnknown: true).IsEmpty);
+
+        WireGuardChange To(ImmutableArray<WireGuardPeer> peers, bool keepsUnknown = false) => actual.To(actual with { Peers = peers }, keepsUnknown, Now);
+    }
+
+    [Fact]
+    public void A_peer_without_a_planned_endpoint_keeps_the_one_that_it_has_also_under_a_new_key()
+    {
+        WireGuardPeer wanted = Peer with { Endpoint = null, Keepalive = WireGuardPeer.NatKeepalive };
+        WireGuardDevice actual = new(Secret, 7949, [Peer with { LastHandshake = Now }]);
+        Assert.Equal(wanted, Assert.Single(actual.To(actual with { Peers = [wanted] }, keepsUnknown: false, Now).Set));
+        WireGuardPeer next = wanted with { Key = Secret.ToPublic() };
+        Assert.Equal(next with { Endpoint = Peer.Endpoint }, Assert.Single(actual.To(actual with { Peers = [next] }, keepsUnknown: false, Now).Set));
+    }
+
+    [Fact]
+    public void A_planned_endpoint_that_changes_is_written_although_the_session_is_live()
+    {
+        WireGuardPeer moved = Peer with { Endpoint = IPEndPoint.Parse("192.0.2.1:7949") };
+        WireGuardDevice actual = new(Secret, 7949, [Peer with { LastHandshake = Now }]);
+        Assert.Equal(moved, Assert.Single(actual.To(actual with { Peers = [moved] }, keepsUnknown: false, Now, new HashSet<WireGuardKey> { Peer.Key }).Set));
+    }
+
+    [Fact]
     public void No_secret_is_in_what_is_printed()
     {
         string printed = $"{new WireGuardDevice(Secret, 1, [Peer])} {new WireGuardChange(Secret, 1, [Peer], [])}";
