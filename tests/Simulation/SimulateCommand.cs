@@ -27,6 +27,8 @@ internal static class SimulateCommand
 
     private static readonly Option<ulong?> Seed = new("--seed") { Description = "Run this one history again" };
 
+    private static readonly Option<bool> Nat = new("--nat") { Description = "Put hosts into sites behind NATs and firewalls, and check the paths" };
+
     private static readonly Option<bool> Trace = new("--trace") { Description = "With --seed: print every delivery, and what every host believes at the end" };
 
     private static readonly Option<string> Scenario = new("--scenario") { Description = "Run the scenario of this name; 'list' names them", DefaultValueFactory = _ => "" };
@@ -41,7 +43,7 @@ internal static class SimulateCommand
     {
         RootCommand root = new("Simulates whole clusters of MeshNet's real actors in virtual time, under faults, and checks its invariants.")
         {
-            Seeds, Nodes, BaseSeed, Seed, Trace, Scenario, Sabotage, Jobs,
+            Seeds, Nodes, BaseSeed, Seed, Nat, Trace, Scenario, Sabotage, Jobs,
         };
         root.SetAction(Run);
         return root;
@@ -70,17 +72,18 @@ internal static class SimulateCommand
             return SabotageRun.Run(sabotage, nodes, parsed.GetValue(BaseSeed) ?? 1, SabotageSeeds, parsed.GetValue(Jobs), Console.Out);
         }
 
-        return parsed.GetValue(Seed) is { } one ? RunOne(one, nodes, parsed.GetValue(Trace)) : RunMany(first, seeds, sizes, parsed.GetValue(Jobs));
+        Broken none = parsed.GetValue(Nat) ? Broken.NoneWithSites : Broken.None;
+        return parsed.GetValue(Seed) is { } one ? RunOne(one, nodes, none, parsed.GetValue(Trace)) : RunMany(first, seeds, sizes, none, parsed.GetValue(Jobs));
     }
 
-    private static int RunOne(ulong seed, int nodes, bool trace)
+    private static int RunOne(ulong seed, int nodes, Broken none, bool trace)
     {
-        Outcome outcome = new SeedRun(seed, nodes, Broken.None, trace ? Console.WriteLine : null).Run();
+        Outcome outcome = new SeedRun(seed, nodes, none, trace ? Console.WriteLine : null).Run();
         Console.WriteLine(outcome.Describe());
         return outcome.Violation is null ? 0 : 1;
     }
 
-    private static int RunMany(ulong first, int seeds, int[] sizes, int jobs)
+    private static int RunMany(ulong first, int seeds, int[] sizes, Broken none, int jobs)
     {
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"base seed {first}"));
         int violations = 0;
@@ -89,7 +92,7 @@ internal static class SimulateCommand
             int nodes = sizes[place];
             int share = (seeds + place) / sizes.Length;
             int done = 0;
-            Tally tally = SeedRunner.Run(first, share, nodes, Broken.None, jobs, outcome =>
+            Tally tally = SeedRunner.Run(first, share, nodes, none, jobs, outcome =>
             {
                 if (outcome.Violation is not null)
                 {

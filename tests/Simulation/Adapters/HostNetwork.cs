@@ -11,6 +11,36 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
 
     public IPEndPoint Address { get; set; } = address;
 
+    /// <summary>Null for a host that all others can send to.</summary>
+    public Site? Site { get; init; }
+
+    /// <summary>Its site, or the LAN of its second address.</summary>
+    public Site? Lan { get; init; }
+
+    public IPAddress? SecondAddress { get; init; }
+
+    public IPAddress? LanAddress => Site is null ? SecondAddress : Address.Address;
+
+    /// <summary>Its LAN carries nothing from it or to it, though it keeps its address.</summary>
+    public bool IsLanDown { get; set; }
+
+    /// <summary>As <c>nat.relay</c>.</summary>
+    public bool Relays { get; set; } = true;
+
+    /// <summary>As <c>nat.hole-punching</c>.</summary>
+    public bool Punches { get; set; } = true;
+
+    public TunnelDevice Tunnel { get; set; } = null!;
+
+    /// <summary>What its daemon reads from its kernel and its settings.</summary>
+    public LocalUnderlay Local => new()
+    {
+        Addresses = [new(Address.Address, Site?.Subnet.PrefixLength ?? 32), .. SecondAddress is { } second ? [new(second, Lan!.Subnet.PrefixLength)] : Array.Empty<SubnetAddress>()],
+        Published = SecondAddress is { } published ? [published] : [],
+        Relays = Relays,
+        Punches = Punches,
+    };
+
     /// <summary>Null while no daemon runs.</summary>
     public IPacketHandler? Handler { get; private set; }
 
@@ -19,6 +49,8 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     public long BytesReceived { get; set; }
 
     public PacketNetworkStatus Status => PacketNetworkStatus.Empty;
+
+    public bool SharesLanWith(HostNetwork other) => Lan is not null && Lan == other.Lan && !IsLanDown && !other.IsLanDown;
 
     public void Start(IPacketHandler handler) => Handler = handler;
 

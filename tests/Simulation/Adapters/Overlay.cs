@@ -7,6 +7,10 @@ internal sealed class Overlay
 
     public IPAddress Vtep { get; set; } = IPAddress.None;
 
+    public IPAddress Source { get; set; } = IPAddress.None;
+
+    public IPAddress? TunnelSource { get; set; }
+
     public int Mtu { get; set; }
 
     public IPAddress[] Flood { get; set; } = [];

@@ -33,6 +33,7 @@ internal sealed class OverlayKernel : IOverlayKernel
             CheckVni(plan);
         }
 
+        (overlay.Source, overlay.TunnelSource) = (plan.Source, plan.TunnelSource);
         uint[] unknown = plan.KeepsUnknown ? [] : [.. overlay.Entries.Keys.Where(address => !plan.Remotes.ContainsKey(address))];
         foreach (uint address in unknown)
         {

@@ -25,10 +25,23 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
 
     public int InFlightMax { get; private set; }
 
-    public HostNetwork Add(IPEndPoint address)
+    /// <summary>By number; none in a flat world.</summary>
+    public SortedDictionary<int, Site> Sites { get; } = [];
+
+    /// <param name="place">Null in a flat world.</param>
+    public HostNetwork Add(int index, Placement? place)
     {
-        HostNetwork host = new(this, _hosts.Count, address);
-        _hosts.Add(address.Address, host);
+        Site? lan = place is null or { Site: 0 } ? null : Sites[place.Site] = Sites.GetValueOrDefault(place.Site) ?? new(place.Site, place.Router ?? Router.Cone);
+        IPAddress? onLan = lan?.NewAddress();
+        HostNetwork host = place?.Router is null
+            ? new(this, index, Addresses.Of(index, isPublic: place is not null)) { Lan = lan, SecondAddress = onLan }
+            : new(this, index, new(onLan!, Addresses.Port)) { Lan = lan, Site = lan };
+        (host.Site?.Hosts ?? _hosts).Add(host.Address.Address, host);
+        if (host.SecondAddress is { } second)
+        {
+            lan!.Hosts.Add(second, host);
+        }
+
         return host;
     }
 
@@ -42,9 +55,10 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
     /// <summary>A host gets an address that nobody has.</summary>
     public void Move(HostNetwork host, IPEndPoint address)
     {
-        _hosts.Remove(host.Address.Address);
+        Dictionary<IPAddress, HostNetwork> hosts = host.Site?.Hosts ?? _hosts;
+        hosts.Remove(host.Address.Address);
         host.Address = address;
-        _hosts.Add(address.Address, host);
+        hosts.Add(address.Address, host);
     }
 
     public void Cut(int from, int to) => _cuts.Add((from, to));
@@ -60,12 +74,12 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
         Bytes += packet.Length;
         LargestPacket = Math.Max(LargestPacket, packet.Length);
         from.BytesSent += packet.Length;
-        if (!_hosts.TryGetValue(to.Address, out HostNetwork? receiver) || _cuts.Contains((from.Index, receiver.Index)))
+        if (Route(from, Addresses.Port, to, kind == PacketKind.Stream) is not var (receiver, source))
         {
             return;
         }
 
-        TimeSpan delay = Delay() + Clogged.GetValueOrDefault(from.Index) + Clogged.GetValueOrDefault(receiver.Index);
+        TimeSpan delay = Delay(from, receiver);
         byte[] bytes = packet.ToArray();
         if (kind == PacketKind.Stream)
         {
@@ -74,7 +88,7 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
             TimeSpan due = loop.Now + delay;
             due = due > from.StreamsDue(receiver.Index) ? due : from.StreamsDue(receiver.Index);
             from.SetStreamsDue(receiver.Index, due);
-            Deliver(from, receiver, kind, bytes, due - loop.Now);
+            Deliver(source, receiver, kind, bytes, due - loop.Now);
             return;
         }
 
@@ -85,12 +99,12 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
 
         if (Happens(Weather.Doubled))
         {
-            Deliver(from, receiver, kind, bytes, delay + Delay());
+            Deliver(source, receiver, kind, bytes, delay + Delay());
         }
 
         if (Happens(Weather.DoubledLate))
         {
-            Deliver(from, receiver, kind, bytes, delay + Weather.Late);
+            Deliver(source, receiver, kind, bytes, delay + Weather.Late);
         }
 
         if (Happens(Weather.Corrupted))
@@ -99,14 +113,47 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
             bytes[random.Next(bytes.Length)] ^= (byte)(1 << random.Next(8));
         }
 
-        Deliver(from, receiver, kind, bytes, delay);
+        Deliver(source, receiver, kind, bytes, delay);
     }
 
-    private void Deliver(HostNetwork from, HostNetwork receiver, PacketKind kind, byte[] bytes, TimeSpan delay)
+    /// <summary>Carries a datagram between two kernels. They drop what is doubled or damaged.</summary>
+    public void Carry(HostNetwork from, int port, IPEndPoint to, Action<HostNetwork, IPEndPoint> arrive)
+    {
+        if (Route(from, port, to, isStream: false) is var (receiver, source) && !Happens(Weather.Lost + Weather.Corrupted))
+        {
+            loop.Schedule(Delay(from, receiver), () => arrive(receiver, source));
+        }
+    }
+
+    /// <summary>Takes a packet through the routers on its way, to the socket that listens on the sender's own port.</summary>
+    /// <returns>Null if it gets nowhere.</returns>
+    private (HostNetwork Receiver, IPEndPoint Source)? Route(HostNetwork from, int port, IPEndPoint to, bool isStream)
+    {
+        HostNetwork? receiver;
+        IPEndPoint source = new(from.Address.Address, port);
+        IPEndPoint? inside = to;
+        if (from.Lan?.Subnet.Contains(to.Address) == true)
+        {
+            source = new(from.LanAddress!, port);
+            receiver = from.Lan.Hosts.GetValueOrDefault(to.Address) is { } neighbour && from.SharesLanWith(neighbour) ? neighbour : null;
+        }
+        else
+        {
+            source = from.Site?.Leave(loop.Now, source, to, isStream) ?? source;
+            if (!_hosts.TryGetValue(to.Address, out receiver) && Sites.Values.FirstOrDefault(site => site != from.Site && site.Has(to.Address)) is { } site)
+            {
+                inside = site.Enter(loop.Now, source, to, isStream);
+                receiver = inside is null ? null : site.Hosts.GetValueOrDefault(inside.Address);
+            }
+        }
+
+        return receiver is null || inside?.Port != port || _cuts.Contains((from.Index, receiver.Index)) ? null : (receiver, source);
+    }
+
+    private void Deliver(IPEndPoint source, HostNetwork receiver, PacketKind kind, byte[] bytes, TimeSpan delay)
     {
         InFlight++;
         InFlightMax = Math.Max(InFlightMax, InFlight);
-        IPEndPoint source = from.Address;
         loop.Schedule(delay, () =>
         {
             InFlight--;
@@ -114,6 +161,8 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
             receiver.Handler?.Receive(kind, source, bytes);
         });
     }
+
+    private TimeSpan Delay(HostNetwork from, HostNetwork to) => Delay() + Clogged.GetValueOrDefault(from.Index) + Clogged.GetValueOrDefault(to.Index);
 
     private TimeSpan Delay()
     {

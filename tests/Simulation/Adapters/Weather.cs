@@ -15,4 +15,7 @@ internal sealed record Weather(
     public static readonly TimeSpan Late = TimeSpan.FromSeconds(8);
 
     public static readonly Weather Calm = new(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(1));
+
+    /// <summary>A round trip of 300 ms with jitter, and 2 % loss in each direction.</summary>
+    public static readonly Weather BadWan = new(TimeSpan.FromMilliseconds(120), TimeSpan.FromMilliseconds(180), Lost: 20);
 }

@@ -30,6 +30,7 @@ internal static class Report
                     text.AppendLine($"  removed {removal.Name}, heir {removal.Successor}, {(removal.Settled ? "settled" : string.Join("; ", removal.WaitsFor))}");
                 }
 
+                DescribePaths(text, world, host);
                 DockerStatus docker = host.Ask<DockerStatus>(parts.Docker, new GetDockerStatus());
                 text.AppendLine($"  docker {(docker.Reachable ? "reachable" : docker.Error)}");
                 foreach (Actors.Docker.Mirror.MirrorStatus mirror in docker.Networks.Where(mirror => mirror.Error.Length > 0))
@@ -41,6 +42,17 @@ internal static class Report
 
         Compare(world, text);
         return text.ToString();
+    }
+
+    private static void DescribePaths(StringBuilder text, World world, Host host)
+    {
+        MembershipView members = host.Ask<MembershipView>(host.Parts!.Membership, new GetMembershipView());
+        PathsStatus paths = BestPaths.StatusOf(host);
+        foreach (Member member in world.Underlay.Sites.Count == 0 ? [] : members.Members.Values)
+        {
+            string relays = string.Join(' ', (member.Reach?.Relays ?? []).Select(relay => members.Members.GetValueOrDefault(relay)?.Name));
+            text.AppendLine($"  member {member.Name} {member.Address} {member.Status} {member.Reach?.Inbound} [{relays}] {paths.Peers.GetValueOrDefault(member.Id)}");
+        }
     }
 
     /// <summary>Replicas that say they are equally far and are not alike.</summary>

@@ -38,7 +38,7 @@ internal sealed class Rest(World world)
         return _sound.Length == 0 ? "every host is in quarantine"
             : FindDifference() is { } difference ? difference
             : _sound.Length < world.Members.Count() ? null
-            : FindUntruth() ?? Admins.FindDivision(world) ?? _sound.Select(FindUnrestOn).FirstOrDefault(found => found is not null) ?? FindLoss();
+            : FindUntruth() ?? BestPaths.FindDetour(world) ?? Admins.FindDivision(world) ?? _sound.Select(FindUnrestOn).FirstOrDefault(found => found is not null) ?? FindLoss();
     }
 
     /// <summary>Removed hosts whose estates are settled are taken away, to be installed anew some day.</summary>
@@ -127,7 +127,7 @@ internal sealed class Rest(World world)
             SortedDictionary<uint, RemoteEndpoint> wanted = [];
             foreach (LiveContainer live in world.Live.Containers.Values.Where(live => live.Network == network && live.Host != host.Name))
             {
-                wanted[live.Link.Address] = new(live.Link.Address, live.Link.Endpoint, live.Link.Mac, VtepOf(live));
+                wanted[live.Link.Address] = new(live.Link.Address, live.Link.Endpoint, live.Link.Mac, VtepOf(live, host));
             }
 
             foreach ((uint address, RemoteEndpoint entry) in wanted)
@@ -317,7 +317,7 @@ internal sealed class Rest(World world)
         return $"{found.Record.Name} of {view.Nodes.GetValueOrDefault(found.Owner)?.Name}";
     }
 
-    private System.Net.IPAddress VtepOf(LiveContainer live) => world.Hosts.First(host => host.Name == live.Host).Address.Address;
+    private IPAddress VtepOf(LiveContainer live, Host from) => BestPaths.VtepOf(world.Hosts.First(host => host.Name == live.Host), from);
 
     private static MeshView View(Host host) => host.Ask<MeshView>(host.Parts!.Actors.Mesh, GetMeshView.Instance);
 

@@ -29,7 +29,7 @@ internal sealed class Host
     private ClusterSecret? _pasted;
     private (IReadOnlyDictionary<string, KeyValuePair<byte[], byte[]>[]> Disk, uint Epoch)? _snapshot;
 
-    public Host(World world, int index, SplitMix64 random)
+    public Host(World world, int index, SplitMix64 random, Placement? place = null)
     {
         _world = world;
         _machine = new($"machine {index}", "", []);
@@ -37,7 +37,8 @@ internal sealed class Host
         Random = random;
         Name = $"host{index}";
         Id = new NodeId(random.NextUInt128());
-        Network = world.Underlay.Add(Addresses.Of(index));
+        Network = world.Underlay.Add(index, place);
+        Network.Tunnel = new(world.Loop, world.Underlay, Network, random.Child("tunnel")) { DropsRelayed = world.Broken.DroppingRelays };
         Routes = new HostRoutes(index);
         Plugin = new PluginSocket(world.Loop, random.Child("plugin"));
         Engine = new Engine(Name, world.Loop, random.Child("engine"), Kernel, world.Live, Plugin);
@@ -161,6 +162,7 @@ internal sealed class Host
         _world.Loop.Abandon(system);
         Engine.Events.Forget();
         Kernel.DropWatchers();
+        Network.Tunnel.DropWatcher();
         Names = new NameServers();
         Plugin.Close();
         Disk.Crash();
@@ -173,6 +175,7 @@ internal sealed class Host
         Disk.LosePower();
         Engine.Crash();
         Kernel.Crash();
+        Network.Tunnel.Remove();
         _sandboxes.Clear();
     }
 
@@ -199,10 +202,12 @@ internal sealed class Host
         TellAddress();
     }
 
-    private void TellAddress()
+    /// <summary>Its daemon reads its addresses and its settings again.</summary>
+    public void TellAddress()
     {
         if (Parts is { } parts)
         {
+            parts.Transport.Tell(Network.Local, ActorRefs.NoSender);
             parts.Membership.Tell(new ChangeAddress(Address), ActorRefs.NoSender);
             parts.Actors.Mesh.Tell(new DescribeHost(Record), ActorRefs.NoSender);
         }
@@ -301,7 +306,11 @@ internal sealed class Host
             Record,
             started.Node.Secret,
             new TransportSession(
-                new TransportSettings(_world.ClusterId, Keyring.Load(Disk.Read, started.Node.Secret), Id, nonce, Addresses.Port) { Address = Address }),
+                new TransportSettings(_world.ClusterId, Keyring.Load(Disk.Read, started.Node.Secret), Id, nonce, Addresses.Port)
+                {
+                    Address = Address,
+                    Underlay = Network.Local,
+                }),
             _world.Options.Membership,
             _world.Options.Mesh,
             new DriverSettings(),
@@ -309,7 +318,7 @@ internal sealed class Host
             _world.Options.Docker,
             seeds.Child,
             new MeshNodeAdapters(Disk, Network, Kernel, engine, gateway, gateway, Names, _sandboxes, engine, engine, Routes, new QuietIngress(), new QuietBridges(),
-                new QuietTunnel(), new QuietTunnel()));
+                Network.Tunnel, Network.Tunnel));
         System = _world.Loop.CreateSystem(Name, Processor);
         IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");
         IActorRef plugin = System.ActorOf(PluginActor.Props(engine, engine, new PluginOptions()), "plugin");
@@ -355,7 +364,7 @@ internal sealed class Host
         }
         else
         {
-            Joining = _world.Loop.Ask<MembershipEvent>(parts.Membership, new JoinCluster(Contact().Address), TimeSpan.FromMinutes(1));
+            Joining = _world.Loop.Ask<MembershipEvent>(parts.Membership, new JoinCluster(AddressOf(Contact())), TimeSpan.FromMinutes(1));
         }
     }
 
@@ -386,9 +395,12 @@ internal sealed class Host
         }
 
         SortedSet<NodeId> members = [_world.Hosts[0].Id, .. _world.Hosts[0].Disk.Rows(Buckets.Watermark).Select(row => LogRows.Owner(row.Key))];
-        Host[] others = [.. _world.Hosts.Where(other => other != this && other.IsUp && !other.HasLeft && members.Contains(other.Id))];
+        Host[] others = [.. _world.Members.Where(other => other != this && other.IsUp && members.Contains(other.Id) && (other.Network.Site ?? Network.Site) == Network.Site)];
         return others.Length == 0 ? _world.Hosts[0] : others[Random.Next(others.Length)];
     }
+
+    private IPEndPoint AddressOf(Host contact) =>
+        contact.Network.Site is { } site && site != Network.Lan ? new(site.Public, Addresses.Port) : contact.Address;
 
     private void OnCrashedInCommit()
     {

@@ -43,7 +43,7 @@ internal sealed class World
         Secret = new ClusterSecret(secret);
         for (int i = 0; i < hosts; i++)
         {
-            Hosts.Add(new Host(this, i, Random.Child($"host {i}")));
+            Hosts.Add(new Host(this, i, Random.Child($"host {i}"), Options.Places.ElementAtOrDefault(i)));
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed record WorldOptions
 {
     public SwimOptions Membership { get; init; } = SwimOptions.Default;
 
+    /// <summary>Where each host is; empty for a flat world, in which all reach each other.</summary>
+    public ImmutableArray<Placement> Places { get; init; } = [];
+
     public MeshSettings Mesh { get; init; } = new()
     {
         HoldTime = TimeSpan.FromSeconds(3),

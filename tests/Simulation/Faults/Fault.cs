@@ -39,4 +39,13 @@ internal enum Fault
     /// <summary>A daemon's admin system fails, and nothing else of it.</summary>
     AdminFailures,
     Rollbacks,
+
+    /// <summary>Hosts are behind NATs and firewalls. It is never drawn, and only with it are the following.</summary>
+    Sites,
+    NewPublicAddresses,
+    ForgottenMappings,
+    BadWan,
+
+    /// <summary>The private LAN of a host with two addresses fails.</summary>
+    LanFailures,
 }

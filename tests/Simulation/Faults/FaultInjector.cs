@@ -32,6 +32,11 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             menu.Has(Fault.Doubles) ? 30 : 0,
             menu.Has(Fault.Doubles) ? 10 : 0,
             menu.Has(Fault.Corruption) ? 20 : 0);
+        if (menu.Has(Fault.BadWan))
+        {
+            world.Underlay.Weather = world.Underlay.Weather with { DelayMin = Weather.BadWan.DelayMin, DelayMax = Weather.BadWan.DelayMax, Lost = Math.Max(loss, Weather.BadWan.Lost) };
+        }
+
         foreach (Host host in world.Hosts)
         {
             host.Plugin.RepliesLost = menu.Has(Fault.LostReplies) ? 50 : 0;
@@ -86,7 +91,7 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             return;
         }
 
-        switch (random.Next(18))
+        switch (random.Next(menu.Has(Fault.Sites) ? 21 : 18))
         {
             case 0 when menu.Has(Fault.Partitions): Partition(); break;
             case 1 when menu.Has(Fault.OneWayCuts): world.Underlay.Cut(host.Index, random.Next(world.Hosts.Count)); break;
@@ -106,6 +111,9 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             case 16 when menu.Has(Fault.KeyChanges): workload.RotateKey(host); break;
             case 17 when menu.Has(Fault.AdminFailures): host.AdminActor?.Tell(new AdminActor.Restart()); break;
             case 13 when menu.Has(Fault.Rollbacks) && _rolledBack < RollbacksMax: Away(host, () => RollBack(host)); break;
+            case 18 when menu.Has(Fault.NewPublicAddresses): host.Network.Site?.ChangePublicAddress(); break;
+            case 19 when menu.Has(Fault.ForgottenMappings): host.Network.Site?.ForgetMappings(); break;
+            case 20 when menu.Has(Fault.LanFailures) && host.Network.SecondAddress is not null: host.Network.IsLanDown = !host.Network.IsLanDown; break;
         }
     }
 
@@ -121,6 +129,7 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             host.Plugin.RepliesLost = 0;
             host.Engine.IsSlow = false;
             host.Engine.RepeatsLate = false;
+            host.Network.IsLanDown = false;
             host.Disk.Lies = false;
             host.Disk.Sync();
             host.Disk.CommitsUntilCrash = null;
@@ -156,8 +165,11 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
     private bool CanLeave(Host host)
     {
         int voters = menu.Has(Fault.LateJoins) ? (world.Hosts.Count + 1) / 2 : world.Hosts.Count;
-        int going = world.Hosts.Count(other => other.IsLeaving || other.IsCondemned || other.HasLeft || other.HasMoved);
-        return host.IsKnown && !host.IsLeaving && !host.IsCondemned && going < (voters - 1) / 2;
+        Host[] going = [.. world.Hosts.Where(other => other.IsLeaving || other.IsCondemned || other.HasLeft || other.HasMoved)];
+
+        // The hosts of sites need an open one whose address they know.
+        bool isSpare = !menu.Has(Fault.Sites) || world.Hosts.Take(voters).Except([host, .. going]).Any(other => other.Network.Site is null && other.IsKnown);
+        return host.IsKnown && !host.IsLeaving && !host.IsCondemned && going.Length < (voters - 1) / 2 && isSpare;
     }
 
     /// <summary>Hosts that have all moved while they could not see each other would not find each other again: half of them stay where they are.</summary>
@@ -165,9 +177,15 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
 
     private void Move(Host host)
     {
+        if (host.Network.Site is { } site)
+        {
+            host.Move(new(site.NewAddress(), Addresses.Port));
+            return;
+        }
+
         IPEndPoint former = host.Address;
         bool isUsedOne = _freed.Count > 0 && random.Next(2) == 0;
-        host.Move(isUsedOne ? _freed.Dequeue() : Addresses.Of(FirstNewAddress + _moves++));
+        host.Move(isUsedOne ? _freed.Dequeue() : Addresses.Of(FirstNewAddress + _moves++, menu.Has(Fault.Sites)));
         _freed.Enqueue(former);
     }
 

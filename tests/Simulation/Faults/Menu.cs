@@ -9,7 +9,7 @@ internal sealed class Menu
     private static readonly Fault[] AgainstRollbacks =
     [
         Fault.Loss, Fault.Partitions, Fault.OneWayCuts, Fault.Clogging, Fault.Leaving, Fault.Removals, Fault.LateJoins, Fault.SplitVotes,
-        Fault.Pauses, Fault.FullDisks, Fault.KeyChanges,
+        Fault.Pauses, Fault.FullDisks, Fault.KeyChanges, Fault.BadWan,
     ];
 
     private readonly ImmutableSortedSet<Fault> _faults;
@@ -18,9 +18,13 @@ internal sealed class Menu
 
     public static Menu Draw(SplitMix64 random)
     {
-        Menu menu = new([.. Enum.GetValues<Fault>().Where(fault => fault != Fault.Rollbacks && random.Next(3) == 0)]);
+        Menu menu = new([.. Enum.GetValues<Fault>().Where(fault => fault < Fault.Rollbacks && random.Next(3) == 0)]);
         return random.Next(12) == 0 ? menu.WithRollbacks() : menu;
     }
+
+    /// <summary>Adds some of the faults of sites, if there are any.</summary>
+    public Menu DrawForSites(SplitMix64 random) =>
+        With(Enum.GetValues<Fault>().Where(fault => Has(Fault.Sites) && fault > Fault.Sites && random.Next(3) == 0 && !(Has(Fault.Rollbacks) && AgainstRollbacks.Contains(fault))));
 
     public bool Has(Fault fault) => _faults.Contains(fault);
 

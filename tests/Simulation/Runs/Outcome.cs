@@ -9,8 +9,10 @@ namespace MeshNet.Simulation.Runs;
 internal sealed record Outcome(
     ulong Seed, Menu Menu, Violation? Violation, TimeSpan VirtualTime, ulong Hash, int Containers, long Packets, int InFlightMax)
 {
+    public ImmutableArray<Placement> Places { get; init; } = [];
+
     public string Describe() => string.Create(
         CultureInfo.InvariantCulture,
         $"seed {Seed} hash {Hash:x16}: {Violation?.Summary ?? "no violation"}; {VirtualTime.TotalSeconds:F0} s, {Containers} containers, "
-        + $"{Packets} packets, at most {InFlightMax} on their way; faults: {Menu}");
+        + $"{Packets} packets, at most {InFlightMax} on their way; faults: {Menu}{(Places.IsEmpty ? "" : $"; hosts: {string.Join(' ', Places)}")}");
 }

@@ -28,8 +28,8 @@ internal sealed class SeedRun
     {
         (_seed, _broken, _trace) = (seed, broken, trace);
         _random = new SplitMix64(seed).Child("run");
-        _menu = broken.Apply(Menu.Draw(_random));
-        WorldOptions options = new();
+        _menu = broken.Apply(Menu.Draw(_random)).DrawForSites(_random.Child("site faults"));
+        WorldOptions options = new() { Places = _menu.Has(Fault.Sites) ? Placement.Draw(nodes, _random.Child("sites")) : [] };
         _world = new World(seed, nodes, broken, _menu.Has(Fault.PushTrees) ? options.WithPushTrees() : options, trace);
     }
 
@@ -56,7 +56,10 @@ internal sealed class SeedRun
         }
 
         return new Outcome(
-            _seed, _menu, violation, _world.Now, _world.Loop.Hash, _world.Live.Started, _world.Underlay.Packets, _world.Underlay.InFlightMax);
+            _seed, _menu, violation, _world.Now, _world.Loop.Hash, _world.Live.Started, _world.Underlay.Packets, _world.Underlay.InFlightMax)
+        {
+            Places = _world.Options.Places,
+        };
     }
 
     private void LiveThrough()
@@ -114,6 +117,7 @@ internal sealed class SeedRun
         Replicas.Check(_world);
         Disks.CheckNetworks(_world);
         _decisions.Check(_world);
+        BestPaths.CheckNonePlain(_world);
     }
 
     private void ComeToRest(Workload workload)
@@ -164,6 +168,23 @@ internal sealed class SeedRun
         Task[] restarted = [.. full.Select(one => workload.Restart(one.Engine, one.Started.Result))];
         _world.Pass(TimeSpan.FromSeconds(25));
         RequireDone(restarted);
+        if (_menu.Has(Fault.Sites))
+        {
+            SendPackets(new(_world, started.Select(container => container.Result)));
+        }
+    }
+
+    /// <summary>Containers reach each other, also while a daemon is killed and starts again (I3).</summary>
+    private void SendPackets(Flows flows)
+    {
+        flows.Run(500, step: 500);
+        flows.RequireNoLoss("paths", "at rest");
+        Host killed = _world.Members.ElementAt(_random.Next(_world.Members.Count()));
+        killed.Crash();
+        flows.Run(1000 + _random.Next(12_000), step: 100);
+        killed.Start();
+        flows.Run(6000, step: 100);
+        flows.RequireNoLoss("I3", $"when the daemon of {killed.Name} was killed and started");
     }
 
     private static void RequireDone(Task[] deeds)

@@ -11,6 +11,7 @@ namespace MeshNet.Simulation.Sabotages;
 /// <param name="LyingDisks">Disks say "synced" before they are.</param>
 /// <param name="ForgottenEpochs">The number of the last start is not kept.</param>
 /// <param name="ForgottenBucket">Rows of this bucket are not kept on disks.</param>
+/// <param name="DroppingRelays">Relays forward pings, and not the containers' packets.</param>
 /// <param name="Faults">Turns on what it takes.</param>
 /// <param name="Nodes">How many nodes it shows with, where not any number will do.</param>
 /// <param name="Plot">What happens, where it takes more than the luck of random histories.</param>
@@ -22,11 +23,14 @@ internal sealed record Broken(
     bool LyingDisks = false,
     bool ForgottenEpochs = false,
     string? ForgottenBucket = null,
+    bool DroppingRelays = false,
     Func<Menu, Menu>? Faults = null,
     int? Nodes = null,
     Action<Stage, TextWriter>? Plot = null)
 {
     public static readonly Broken None = new("none", "", "nothing is broken");
+
+    public static readonly Broken NoneWithSites = None with { Faults = menu => menu.With(Fault.Sites) };
 
     public static readonly Broken[] All =
     [
@@ -81,10 +85,12 @@ internal sealed record Broken(
             Sabotage.OnePushTree, Faults: _ => Menu.Nothing.With(Fault.PushTrees), Nodes: 9, Plot: InteriorDeath.Play),
         new("ignore-overload", "R23", "a host that is behind works and retries as if it were not, and all react to every event",
             Sabotage.IgnoreOverload, Faults: _ => Menu.Nothing, Nodes: 24, Plot: Overload.Play),
+        new("dropping-relays", "R26", "a relay forwards the pings that test it, and drops the containers' packets", DroppingRelays: true,
+            Faults: _ => Menu.Nothing.With(Fault.Sites)),
     ];
 
     /// <summary>The same faults with nothing broken.</summary>
-    public Broken Repaired => this with { Machine = Sabotage.None, LyingDisks = false, ForgottenEpochs = false, ForgottenBucket = null };
+    public Broken Repaired => this with { Machine = Sabotage.None, LyingDisks = false, ForgottenEpochs = false, ForgottenBucket = null, DroppingRelays = false };
 
     /// <summary>Nothing but a vote on two sides.</summary>
     private static Menu Votes(Menu menu) => Menu.Nothing.With(Fault.SplitVotes);

@@ -19,6 +19,11 @@ internal sealed class Stage
     {
     }
 
+    public Stage(ulong seed, params ImmutableArray<Placement> places)
+        : this(new World(seed, places.Length, Broken.None, new() { Places = places }))
+    {
+    }
+
     public Stage(World world)
     {
         World = world;

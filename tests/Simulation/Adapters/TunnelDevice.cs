@@ -1,0 +1,186 @@
+using MeshNet.Actors.Tunnel;
+using MeshNet.Deterministic;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Simulation.Adapters;
+
+/// <summary>A host's WireGuard device, and the kernel's pings and forwarding behind it. It outlives the daemon, and dies with the host.</summary>
+internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, HostNetwork network, SplitMix64 random) : ITunnelKernel, ITunnelProbe
+{
+    private const int HopsMax = 4;
+
+    /// <summary>As WireGuard's jitter.</summary>
+    private static readonly TimeSpan TimerStep = TimeSpan.FromMilliseconds(333);
+
+    private readonly List<TunnelSession> _peers = [];
+    private readonly Dictionary<IPAddress, TunnelSession> _allowed = [];
+    private TunnelPlan? _plan;
+    private Action<uint>? _answered;
+
+    public ushort Port => 7949;
+
+    public WireGuardKey? Key { get; private set; }
+
+    /// <summary>A sabotage: it answers pings for a relay, and drops the containers' packets.</summary>
+    public bool DropsRelayed { get; init; }
+
+    public TimeSpan Now => loop.Now;
+
+    public ClusterSecret? Secret => _plan?.Secret;
+
+    public string? FindError() => null;
+
+    public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey)
+    {
+        if (Key is null || rotatesKey)
+        {
+            Key = new([.. Enumerable.Range(0, WireGuardKey.Length).Select(_ => (byte)random.NextUInt64())]);
+            _peers.ForEach(peer => peer.Reset());
+            RunTimers(Key);
+        }
+
+        bool isSame = plan.Equals(_plan);
+        _plan = plan;
+        Dictionary<IPAddress, TunnelSession> former = new(_allowed);
+        if (!plan.KeepsUnknown)
+        {
+            _allowed.Clear();
+            _peers.RemoveAll(peer => !plan.Peers.Any(wanted => wanted.Key.Equals(peer.Key)));
+        }
+
+        foreach (TunnelPeer wanted in plan.Peers)
+        {
+            Configure(wanted, former.GetValueOrDefault(wanted.Allowed[0]));
+        }
+
+        return new() { Programmed = isSame ? 0 : 1 };
+    }
+
+    public KernelResult Remove()
+    {
+        (Key, _plan) = (null, null);
+        _peers.Clear();
+        _allowed.Clear();
+        return new();
+    }
+
+    public ImmutableArray<DevicePeer> Read() =>
+        [.. _peers.Select(peer => new DevicePeer(peer.Key, peer.Endpoint, [.. _allowed.Where(entry => entry.Value == peer).Select(entry => entry.Key)]))];
+
+    public void Dial(WireGuardKey peer, IPEndPoint endpoint) => Find(peer)?.Dial(endpoint);
+
+    public void Open(IPEndPoint endpoint) => network.Site?.Leave(Now, new(network.Address.Address, Port), endpoint, isStream: false);
+
+    public void Ping(IPAddress source, IPAddress to, uint number) => Route(new(source, to) { Echo = number });
+
+    public IDisposable Watch(Action<uint> answered)
+    {
+        _answered = answered;
+        return new Unwatch(this);
+    }
+
+    /// <summary>The daemon is gone, and its socket with it.</summary>
+    public void DropWatcher() => _answered = null;
+
+    /// <summary>Hands a packet to the peer that has its destination.</summary>
+    public void Route(TunnelPacket packet) => _allowed.GetValueOrDefault(packet.Destination)?.Send(packet);
+
+    public ulong NewSession() => random.NextUInt64() | 1;
+
+    /// <param name="arrive">Runs on the far device's entry for this one, with the datagram's source.</param>
+    public void Transmit(TunnelSession to, Action<TunnelSession, IPEndPoint> arrive)
+    {
+        if (to.Endpoint is { } endpoint && Key is { } own)
+        {
+            underlay.Carry(network, Port, endpoint, (receiver, source) =>
+            {
+                if (to.Key.Equals(receiver.Tunnel.Key) && receiver.Tunnel.Find(own) is { } peer)
+                {
+                    arrive(peer, source);
+                }
+            });
+        }
+    }
+
+    public void Receive(TunnelSession from, TunnelPacket packet)
+    {
+        if (_allowed.GetValueOrDefault(packet.Source) != from || _plan?.Own is not { } own)
+        {
+            return;
+        }
+
+        if (!packet.Destination.Equals(own.Source) && !packet.Destination.Equals(own.Destination))
+        {
+            if (_plan.Relays && packet.Translated.Length < HopsMax && !(DropsRelayed && packet.Arrive is not null))
+            {
+                Route(packet with { Source = own.Source, Translated = packet.Translated.Add(packet.Source) });
+            }
+        }
+        else if (packet.Arrive is { } arrive)
+        {
+            arrive(network);
+        }
+        else if (!packet.IsReply)
+        {
+            Route(packet with { Source = packet.Destination, Destination = packet.Source, IsReply = true });
+        }
+        else if (packet.Translated is [.. var earlier, var asker])
+        {
+            Route(packet with { Destination = asker, Translated = earlier });
+        }
+        else
+        {
+            _answered?.Invoke(packet.Echo);
+        }
+    }
+
+    private TunnelSession? Find(WireGuardKey key) => _peers.Find(peer => peer.Key.Equals(key));
+
+    /// <param name="predecessor">The peer that had its first address: the same host, perhaps under a former key.</param>
+    private void Configure(TunnelPeer wanted, TunnelSession? predecessor)
+    {
+        TunnelSession? peer = Find(wanted.Key);
+        if (peer is null)
+        {
+            _peers.Add(peer = new(this, wanted.Key));
+            if (predecessor is { HasShakenHands: true } && (wanted.Endpoint ?? predecessor.Endpoint) is { } endpoint)
+            {
+                peer.Dial(endpoint);
+            }
+        }
+
+        peer.Plan(wanted.Endpoint);
+        foreach (IPAddress address in wanted.Allowed)
+        {
+            _allowed[address] = peer;
+        }
+    }
+
+    private void RunTimers(WireGuardKey key) => loop.Schedule(TimerStep, () =>
+    {
+        if (key.Equals(Key))
+        {
+            _peers.ForEach(peer => peer.Advance());
+            RunTimers(key);
+        }
+    });
+
+    private sealed class Unwatch(TunnelDevice device) : IDisposable
+    {
+        public void Dispose() => device.DropWatcher();
+    }
+}
+
+/// <summary>A packet inside the tunnel: a container's, or a ping.</summary>
+internal sealed record TunnelPacket(IPAddress Source, IPAddress Destination)
+{
+    /// <summary>What the receiver does with a container's packet; null for a ping.</summary>
+    public Action<HostNetwork>? Arrive { get; init; }
+
+    public uint Echo { get; init; }
+
+    public bool IsReply { get; init; }
+
+    /// <summary>The sources that relays have replaced, in place of their connection tracking.</summary>
+    public ImmutableArray<IPAddress> Translated { get; init; } = [];
+}

@@ -1,0 +1,59 @@
+using MeshNet.Simulation.Adapters;
+
+namespace MeshNet.Simulation.Checks;
+
+/// <summary>The paths that the sites allow, worked out from the world alone, against those that the hosts have.</summary>
+internal static class BestPaths
+{
+    public static PathKind Between(Host from, Host to) => (from.Network.Site, to.Network.Site) switch
+    {
+        _ when from.Network.SharesLanWith(to.Network) => PathKind.Lan,
+        (null, _) or (_, null) => PathKind.Direct,
+        ({ Router: not Router.Symmetric }, { Router: not Router.Symmetric }) when from.Network.Punches && to.Network.Punches => PathKind.Punched,
+        _ => PathKind.Relayed,
+    };
+
+    /// <summary>Where one host's overlays should send the packets for another's containers.</summary>
+    public static IPAddress VtepOf(Host to, Host from) =>
+        from.Network.SharesLanWith(to.Network) ? to.Network.LanAddress!
+        : from.Network.Site is null && to.Network.Site is null ? to.Address.Address
+        : new HostPaths(from.Ask<MeshView>(from.Parts!.Actors.Mesh, GetMeshView.Instance)).AddressesOf(to.Id).Destination;
+
+    /// <summary>The first pair whose status names another path than the best, as a sentence.</summary>
+    public static string? FindDetour(World world)
+    {
+        foreach (Host from in world.Underlay.Sites.Count == 0 ? [] : world.Members)
+        {
+            PathsStatus status = StatusOf(from);
+            foreach (Host to in world.Members.Where(to => to != from))
+            {
+                PeerPath? path = status.Peers.GetValueOrDefault(to.Id);
+                PathKind best = Between(from, to);
+                bool isTunnelled = best != PathKind.Lan && (from.Network.Site ?? to.Network.Site) is not null;
+                if (path is null || (path.Kind, path.IsTunnelled) != (best, isTunnelled))
+                {
+                    return $"the path from {from.Name} to {to.Name} should be {best}{(isTunnelled ? " and tunnelled" : "")}, and is {path}";
+                }
+            }
+        }
+
+        return null;
+    }
+
+    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Tunnel, new GetPaths());
+
+    /// <summary>No kernel has an entry that would send a container's packet through a router without WireGuard.</summary>
+    public static void CheckNonePlain(World world)
+    {
+        foreach (Host host in world.Members.Where(host => host.Network.Site is not null))
+        {
+            foreach (RemoteEndpoint entry in host.Kernel.Overlays.Values.SelectMany(overlay => overlay.Entries.Values))
+            {
+                if (!TunnelAddresses.Contains(entry.Vtep) && !host.Network.Site!.Subnet.Contains(entry.Vtep))
+                {
+                    throw new Violation("plain", $"{host.Name} sends the packets for {Ipv4.ToText(entry.Address)} through its router to {entry.Vtep} without WireGuard");
+                }
+            }
+        }
+    }
+}
