@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// The paths of gossip as a state machine: whether this host is behind NAT, which relays and links it has, and the next hop to each peer (ADR 78). After each input the
+/// The paths of gossip as a state machine: whether this host is behind NAT, which relays and links it has, and the next hop to each peer (ADR 93). After each input the
 /// owner calls <see cref="Advance"/> at <see cref="NextWakeUp"/>. In a mesh of open hosts with one address each, it sends nothing after the join.
 /// </summary>
 public sealed class GossipPaths

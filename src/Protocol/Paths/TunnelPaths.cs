@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// The choice of paths to tunnelled peers, as a state machine (ADR 78): direct if that answers, else through a relay. It judges by pings inside the tunnel, which the far
+/// The choice of paths to tunnelled peers, as a state machine (ADR 93): direct if that answers, else through a relay. It judges by pings inside the tunnel, which the far
 /// kernel answers, so a daemon that is killed moves no traffic (I3). The owner calls <see cref="Tick"/> every <see cref="Interval"/> while <see cref="IsNeeded"/>.
 /// </summary>
 public sealed class TunnelPaths
