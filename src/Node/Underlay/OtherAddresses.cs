@@ -1,4 +1,5 @@
 using MeshNet.Linux.Host;
+using MeshNet.Linux.Overlay;
 using MeshNet.Node.Configuration;
 
 namespace MeshNet.Node.Underlay;
@@ -7,14 +8,14 @@ namespace MeshNet.Node.Underlay;
 internal static class OtherAddresses
 {
     /// <summary>
-    /// One address of each family on each interface: a further one may be a floating IP. Bridges mostly lead to local containers or virtual machines, and a host that listens
-    /// on one address offers no other.
+    /// One address of each family on each interface: a further one may be a floating IP. Bridges mostly lead to local containers or virtual machines, a private address that is
+    /// not on Ethernet is a VPN's and slower, and a host that listens on one address offers no other.
     /// </summary>
     public static LocalUnderlay Describe(IReadOnlyList<HostAddress> all, UnderlayLink link, MeshNetSettings settings)
     {
         IPAddress listen = settings.Packets.Listen.Address;
         IEnumerable<HostAddress> offered = all
-            .Where(address => UnderlayChoice.Reachable(address) is not null && (!address.IsBridge || address.LinkName == link.LinkName))
+            .Where(address => address.LinkName == link.LinkName || IsUplink(address))
             .Where(address => address.Address.AddressFamily == link.Own.AddressFamily || !LocalUnderlay.IsPrivate(address.Address))
             .OrderBy(address => !address.Address.Equals(link.Own))
             .DistinctBy(address => (address.LinkName, address.Address.AddressFamily))
@@ -27,4 +28,8 @@ internal static class OtherAddresses
             Punches = settings.Nat.Punches,
         };
     }
+
+    private static bool IsUplink(HostAddress address) =>
+        UnderlayChoice.Reachable(address) is { IsBridge: false } && !address.LinkName.StartsWith(OverlayNames.GatewayLinkPrefix, StringComparison.Ordinal)
+        && (address.Mac is not null || !LocalUnderlay.IsPrivate(address.Address));
 }

@@ -6,6 +6,9 @@ namespace MeshNet.Protocol.Paths;
 /// </summary>
 internal sealed class InboundCheck(LinkContext context)
 {
+    /// <summary>Answers to requests to connect back, before a missing connection counts: a contact that is merely slow sends neither.</summary>
+    private const int AnswersMin = 4;
+
     /// <summary>Longer than a daemon needs to learn of a new address of its own, which looks foreign until then.</summary>
     private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(4);
 
@@ -13,7 +16,7 @@ internal sealed class InboundCheck(LinkContext context)
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Allows one retransmitted SYN.</summary>
-    private static readonly TimeSpan DialBackTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DialBackTimeout = TimeSpan.FromSeconds(1.9);
     private static readonly TimeSpan DialBackInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(500);
 
@@ -28,7 +31,7 @@ internal sealed class InboundCheck(LinkContext context)
     public IPAddress? PublicAddress => context.IsOpen ? null : Foreign.MaxBy(sighting => sighting.Last)?.Seen;
 
     public TimeSpan? NextDue =>
-        _join is { IsDecided: false } join && join.Deadline < _nextProbe ? join.Deadline
+        _join is { IsDecided: false, Peer: null } join && join.Deadline < _nextProbe ? join.Deadline
         : IsAskingContact || Unconfirmed.Any() ? _nextProbe
         : null;
 
@@ -36,7 +39,7 @@ internal sealed class InboundCheck(LinkContext context)
 
     private IEnumerable<Sighting> Unconfirmed => context.IsOpen ? Foreign.Where(sighting => context.Now - sighting.Last < Interest) : [];
 
-    private bool IsAskingContact => _join is { } join && context.Now - join.AskedAt < Interest && (!join.IsDecided || join.Peer is null || !context.IsOpen);
+    private bool IsAskingContact => _join is { } join && context.Now - join.AskedAt < 2 * Interest && (!join.IsDecided || join.Peer is null || !context.IsOpen);
 
     /// <summary>This host wants to join through an address.</summary>
     /// <returns>False while its request must wait, because its claim would say that it is open.</returns>
@@ -74,15 +77,26 @@ internal sealed class InboundCheck(LinkContext context)
             Note(from, at, ack.Seen.Address);
         }
 
-        if (_join is not { Peer: null } join || !join.Contact.Equals(at))
+        if (_join is not { } join || !join.Contact.Equals(at))
         {
+            return;
+        }
+
+        if (join.Peer is not null)
+        {
+            if (!join.IsDecided && ++join.Answers >= AnswersMin && context.Now >= join.Deadline)
+            {
+                (join.IsDecided, context.Inbound) = (true, context.IsOpen ? Inbound.Filtered : context.Inbound);
+            }
+
             return;
         }
 
         join.Peer = new(from, ack.Own);
         if (context.IsOwn(ack.Seen.Address) && ack.Inbound == Inbound.Open)
         {
-            (join.Deadline, _nextProbe) = (context.Now + DialBackTimeout, context.Now);
+            // Also if this first answer came late, and the request has gone out: behind a firewall, the mesh's state would never arrive.
+            (join.IsDecided, join.Deadline, _nextProbe) = (false, context.Now + DialBackTimeout, context.Now);
             return;
         }
 
@@ -113,10 +127,9 @@ internal sealed class InboundCheck(LinkContext context)
 
     public void Advance()
     {
-        if (_join is { IsDecided: false } join && context.Now >= join.Deadline)
+        if (_join is { Peer: null } join && context.Now >= join.Deadline)
         {
             join.IsDecided = true;
-            context.Inbound = join.Peer is not null && context.IsOpen ? Inbound.Filtered : context.Inbound;
         }
 
         if (context.Now < _nextProbe)
@@ -182,6 +195,8 @@ internal sealed class InboundCheck(LinkContext context)
         public TimeSpan Deadline { get; set; }
 
         public GossipPeer? Peer { get; set; }
+
+        public int Answers { get; set; }
 
         public bool IsDecided { get; set; }
     }

@@ -63,7 +63,11 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
     /// <summary>This host has another address, perhaps in another site.</summary>
     public void Moved()
     {
-        _known.Clear();
+        foreach (NodeId neighbour in _known.Keys.Where(peer => _known[peer].IsPlain).ToList())
+        {
+            _known.Remove(neighbour);
+        }
+
         _peers.Clear();
     }
 
