@@ -26,7 +26,8 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
 
         Segment segment = SegmentReader.Read(netlink, plan.Self, [.. hosts]);
-        Dictionary<NodeRecord, string> detours = hosts.Zip(segment.Detours).ToDictionary(pair => pair.First, pair => plan.Tunnelled.Contains(pair.First) ? Segment.Tunnelled : pair.Second);
+        Dictionary<NodeRecord, string> detours =
+            hosts.Zip(segment.Detours).ToDictionary(pair => pair.First, pair => plan.Tunnelled.Contains(pair.First) ? Segment.Tunnelled : pair.Second);
         int? link = segment.LinkName is { } name ? netlink.Links.Find(name)?.Index : null;
         if (link is { } index)
         {

@@ -101,7 +101,8 @@ public sealed class RelayTests
         {
             using ThreeHosts lab = new(backend, isIPv6: isIPv6);
             using Socket far = lab.Hosts[B].Namespace.CreateSocket(lab.Vtep(B).AddressFamily, SocketType.Dgram);
-            lab.Hosts[B].Execute("nft", $"table inet far {{ chain in {{ type filter hook input priority 0; udp dport 7001 {(isIPv6 ? "ip6 hoplimit" : "ip ttl")} != 2 drop; }}; }}");
+            string hops = isIPv6 ? "ip6 hoplimit" : "ip ttl";
+            lab.Hosts[B].Execute("nft", $"table inet far {{ chain in {{ type filter hook input priority 0; udp dport 7001 {hops} != 2 drop; }}; }}");
             EndPoint from = new IPEndPoint(lab.Vtep(B), 7001);
             far.Bind(from);
             far.ReceiveTimeout = 10_000;
