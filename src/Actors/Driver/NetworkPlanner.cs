@@ -187,15 +187,17 @@ internal sealed class RemoteEndpoints
         }
 
         IPAddress own = view.Nodes[view.Self].Vtep;
-        return _pathTo[host] = _pathTo.GetValueOrDefault(host) ?? _paths!.To(host, network.IsEncrypted) switch
+        HostPath path = _pathTo.GetValueOrDefault(host) ?? _paths!.To(host, network.IsEncrypted) switch
         {
             HostPath.Plain { Vtep: var vtep } when vtep.AddressFamily != own.AddressFamily =>
                 new HostPath.None($"its host {owner.Name} has the VXLAN address {vtep}, and this one has {own}: all hosts need IPv4, or all IPv6"),
             HostPath.Plain { Vtep: var vtep } when vtep.Equals(own) =>
                 new HostPath.None($"its host {owner.Name} has the same VXLAN address as this one, {own}: set 'advertise' to a different address on each"),
             HostPath.Tunnelled when TunnelSource is null => new HostPath.None($"the tunnel to its host {owner.Name} is not set up yet"),
-            var path => path,
+            var other => other,
         };
+        _pathTo[host] = path;
+        return path;
     }
 
     private static string? Conflict(NetworkView network, EndpointView endpoint)
