@@ -22,6 +22,13 @@ public sealed class SeedTests
         Assert.Equal(seeds, tally.Seeds);
     }
 
+    [Fact]
+    public void Histories_behind_NAT_hold_every_invariant()
+    {
+        Tally tally = SeedRunner.Run(1, Effort.Of(5), nodes: 5, Broken.NoneWithSites, jobs: 1, outcome => outcome.Violation is not null);
+        Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
+    }
+
     /// <summary>Seeds that once found a violation.</summary>
     [Theory]
     [InlineData(226631158, 9)] // A host leaves, and the key is rotated before it hears the acknowledgement.

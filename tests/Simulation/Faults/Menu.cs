@@ -22,9 +22,10 @@ internal sealed class Menu
         return random.Next(12) == 0 ? menu.WithRollbacks() : menu;
     }
 
-    /// <summary>Adds some of the faults of sites, if there are any.</summary>
-    public Menu DrawForSites(SplitMix64 random) =>
-        With(Enum.GetValues<Fault>().Where(fault => Has(Fault.Sites) && fault > Fault.Sites && random.Next(3) == 0 && !(Has(Fault.Rollbacks) && AgainstRollbacks.Contains(fault))));
+    /// <summary>Adds some of the faults of sites, if there are any. A split vote could remove the last open host.</summary>
+    public Menu DrawForSites(SplitMix64 random) => Has(Fault.Sites)
+        ? With(Enum.GetValues<Fault>().Where(fault => fault > Fault.Sites && random.Next(3) == 0)).Without([Fault.SplitVotes, .. Has(Fault.Rollbacks) ? AgainstRollbacks : []])
+        : this;
 
     public bool Has(Fault fault) => _faults.Contains(fault);
 

@@ -27,6 +27,14 @@ internal sealed record Scenario(string Name, int Least, int Nodes, string Text, 
         new("forged-tombstone", 3, 5, "a replica with another content at an equal version is repaired by the owner", ForgedTombstone.Play),
         new("clone", 2, 4, "copies of a running host boot, connected and cut off: they allocate nothing, and the original goes on", ClonedHost.Play),
         new("failed-joins", 1, 3, "hosts join each other, or die while they join: no second mesh, no dead member, no voter", FailedJoins.Play),
+        new("path-change", 5, 5, "paths change between relayed and punched, a relay declines, and daemons are killed: no packet is lost", NatPaths.Change),
+        new("path-healing", 6, 6, "a NAT gets another address, or forgets its mappings: traffic again in 5 s; a relay loses power: in 10 s", NatPaths.Heal),
+        new("idle-behind-nat", 4, 4, "after ten idle minutes behind NATs that forget in 30 s, the first packets arrive", NatPaths.Idle),
+        new("bad-wan", 5, 5, "ten minutes of 300 ms round trips with jitter and 2 % loss: no host is declared dead", NatPaths.BadWan),
+        new("two-addresses", 3, 3, "hosts with a public and a private address leave their private LAN when it fails, and return to it", NatPaths.FailOver),
+        new("public-host-joins", 2, 3, "the hosts of a LAN find out that they are behind NAT when a public host joins, and lose no packet", NatJoins.PublicHost),
+        new("state-through-nat", 4, 4, "12,000 records reach a newcomer behind NAT under loss, while its relay loses power", NatJoins.LargeState),
+        new("clone-behind-nat", 4, 4, "copies of a host behind NAT boot in its site, in another and on the internet: they stop, and it goes on", NatJoins.Clones),
     ];
 
     /// <param name="nodes">Null for the scenario's own.</param>

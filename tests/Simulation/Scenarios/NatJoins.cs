@@ -1,0 +1,79 @@
+using MeshNet.Simulation.Adapters;
+using MeshNet.Simulation.Checks;
+using static MeshNet.Simulation.Cluster.Placement;
+
+namespace MeshNet.Simulation.Scenarios;
+
+/// <summary>Hosts that come to a mesh with sites.</summary>
+internal static class NatJoins
+{
+    private const int Endpoints = 12_000;
+    private const int Networks = 100;
+
+    /// <summary>The hosts of one LAN take themselves for open, until a host on the internet joins through a forwarded port.</summary>
+    public static void PublicHost(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, [.. Enumerable.Repeat(Cone(1), nodes)]);
+        (Stage stage, Host contact) = (mesh.Stage, mesh.Hosts[0]);
+        contact.Network.Site!.Forwarded = contact.Network;
+        Host joiner = new(stage.World, nodes, stage.World.Random.Child("joiner"), Open) { JoinsThrough = contact };
+        Flows flows = mesh.NewFlows();
+        stage.World.Hosts.Add(joiner);
+        joiner.Start();
+        flows.Run(30_000, step: 20);
+        flows.RequireNoLoss("I3", "on the LAN while its hosts found out that they are behind NAT");
+        Stage.Require(stage.FindStranger() is null, "paths", $"30 s after the join {stage.FindStranger()}");
+        mesh.RequireBestPaths("30 s after the join");
+        stage.Run(joiner, NatMesh.Network, "public");
+        output.WriteLine($"all is at rest after {stage.ComeToRest(60).TotalSeconds:F0} s more");
+        flows = new(stage.World, stage.World.Live.Containers.Values.Select(live => live.Container));
+        flows.Run(100, step: 100);
+        flows.RequireNoLoss("paths", "at rest");
+    }
+
+    /// <summary>Megabytes reach a host behind NAT in bad weather, although the host that it joins through loses power meanwhile.</summary>
+    public static void LargeState(int nodes, ulong seed, TextWriter output)
+    {
+        Stage stage = new(seed, [.. Enumerable.Repeat(Open, nodes - 2), Cone(1), Symmetric(2)]);
+        (Host[] members, Host newcomer) = ([.. stage.Hosts.SkipLast(1)], stage.Hosts[^1]);
+        Acquaintance.Describe(stage.World);
+
+        // An engine would tell that it has no such containers.
+        stage.Hosts.ToList().ForEach(host => host.Engine.Crash());
+        int records = members.Sum(host => ManyEndpoints.Fill(host, Endpoints / members.Length, Networks, stage.World.Random));
+        Acquaintance.Introduce(members);
+        Array.ForEach(members, host => host.Start());
+        stage.Pass(20_000);
+
+        stage.World.Underlay.Weather = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(30), Lost: 20);
+        newcomer.JoinsThrough = members[0];
+        newcomer.Start();
+        TimeSpan taken = stage.Until(TimeSpan.FromSeconds(30), () => newcomer.Network.BytesReceived < 500_000 ? "the transfer has not begun" : null);
+        members[0].LosePower();
+        taken += stage.Until(TimeSpan.FromSeconds(90), () => newcomer.Parts is null || Stage.Status(newcomer).Records < records ? "the newcomer lacks records" : null, 250);
+        output.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"the newcomer has {records} records after {taken.TotalSeconds:F1} s, and has received {newcomer.Network.BytesReceived / 1e6:F1} MB"));
+    }
+
+    /// <summary>Copies of a host behind NAT boot behind its public address, in another site, and on the internet (R9).</summary>
+    public static void Clones(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Cone(1), Cone(2), Cone(2));
+        (Stage stage, Host original) = (mesh.Stage, mesh.Hosts[3]);
+        foreach ((int number, Placement place) in new[] { Cone(2), Symmetric(3), Open }.Index())
+        {
+            Host clone = new(stage.World, nodes + number, stage.World.Random.Child($"clone {number}"), place);
+            clone.BecomeCloneOf(original);
+            Flows flows = mesh.NewFlows();
+            clone.Start();
+            flows.Run(10_000, step: 100);
+            Stage.Require(Stage.Members(clone).Identity == IdentityState.Clone, "R9", $"the clone at {place} is {Stage.Members(clone).Identity}");
+            flows.RequireNoLoss("R9", $"beside the clone at {place}");
+            stage.Run(original, NatMesh.Network, $"beside{number}");
+            stage.ComeToRest(30);
+            Stage.Require(stage.Hosts.All(host => Stage.Status(host).Quarantine is null), "R9", $"the clone at {place} has stopped a member");
+            output.WriteLine($"the clone at {place} stops, and the original goes on");
+            clone.LosePower();
+        }
+    }
+}

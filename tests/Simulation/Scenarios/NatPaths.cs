@@ -1,0 +1,113 @@
+using MeshNet.Protocol.Membership;
+using MeshNet.Simulation.Adapters;
+using MeshNet.Simulation.Checks;
+using static MeshNet.Simulation.Cluster.Placement;
+
+namespace MeshNet.Simulation.Scenarios;
+
+/// <summary>What becomes of the containers' packets when paths change or fail (ADR 78).</summary>
+internal static class NatPaths
+{
+    private const int TenMinutes = 600_000;
+
+    public static void Change(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Open, Cone(1), Cone(2), Symmetric(3));
+        mesh.Stage.World.Underlay.Weather = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(15));
+        Host puncher = mesh.Hosts[2];
+        Step("hole punching is turned off", 5, () => Set(puncher, network => network.Punches = false));
+        Step("hole punching is turned on", 20, () => Set(puncher, network => network.Punches = true));
+        Step("a relay declines", 8, () => Set(mesh.RelayOf(puncher, mesh.Hosts[4]), network => network.Relays = false));
+        foreach (Host host in new[] { mesh.RelayOf(puncher, mesh.Hosts[4]), puncher, mesh.Hosts[4] })
+        {
+            Step($"the daemon of {host.Name} is killed, and starts after 35 s", 45, () =>
+            {
+                host.Crash();
+                mesh.Stage.World.Loop.Schedule(TimeSpan.FromSeconds(35), host.Start);
+            });
+        }
+
+        void Step(string what, int seconds, Action act)
+        {
+            Flows flows = mesh.NewFlows();
+            flows.Run(100, step: 20);
+            act();
+            flows.Run(seconds * 1000, step: 20);
+            mesh.Stage.Pass(100);
+            flows.RequireNoLoss("I3", $"when {what}");
+            mesh.RequireBestPaths($"{seconds} s after {what}");
+            output.WriteLine($"no packet is lost when {what}");
+        }
+    }
+
+    public static void Heal(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Open, Cone(1), Cone(1), Cone(2), Symmetric(3));
+        foreach (Site site in new[] { mesh.Hosts[2], mesh.Hosts[5] }.Select(host => host.Network.Site!))
+        {
+            site.ChangePublicAddress();
+            mesh.RequireHealing(5, $"a {site.Router} NAT gets another public address", output);
+            mesh.Stage.ComeToRest(30);
+            site.ForgetMappings();
+            mesh.RequireHealing(5, $"a {site.Router} NAT forgets its mappings", output);
+            mesh.Stage.ComeToRest(30);
+        }
+
+        mesh.RelayOf(mesh.Hosts[2], mesh.Hosts[5]).LosePower();
+        mesh.RequireHealing(10, "a relay loses power", output);
+    }
+
+    public static void Idle(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Cone(1), Firewall(2), Symmetric(3));
+        Wait("ten idle minutes");
+        mesh.Hosts.ToList().ForEach(host => host.Crash());
+        Wait("ten more without any daemon");
+
+        void Wait(string what)
+        {
+            mesh.Stage.Pass(TenMinutes);
+            Flows flows = mesh.NewFlows();
+            flows.Run(100, step: 100);
+            flows.RequireNoLoss("paths", $"after {what}");
+            output.WriteLine($"the first packets arrive after {what}");
+        }
+    }
+
+    public static void BadWan(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Open, Cone(1), Cone(2), Symmetric(3));
+        mesh.Stage.World.Underlay.Weather = Weather.BadWan;
+        Flows flows = mesh.NewFlows();
+        for (int passed = 0; passed < TenMinutes; passed += 200)
+        {
+            flows.Run(200, step: 200);
+            Member? dead = mesh.Hosts.SelectMany(host => Stage.Members(host).Members.Values).FirstOrDefault(member => member.Status == MemberStatus.Dead);
+            Stage.Require(dead is null, "paths", $"{dead?.Name} is declared dead after {passed / 1000} s");
+        }
+
+        long suspicions = mesh.Hosts.Max(host => host.Ask<SwimStatus>(host.Parts!.Membership, new GetMembershipStatus()).Suspicions);
+        output.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"in ten minutes: {suspicions} suspicions, no death, and at most {flows.LongestGap.Time.TotalSeconds:F1} s between two packets"));
+        Stage.Require(flows.LongestGap.Time < TimeSpan.FromSeconds(5), "paths", $"the path {flows.LongestGap.Pair} was down");
+    }
+
+    public static void FailOver(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, TwoAddresses, TwoAddresses);
+        mesh.Hosts[1].Network.IsLanDown = true;
+        mesh.RequireHealing(10, "the private LAN fails", output);
+        mesh.RequireBestPaths("without the private LAN");
+        mesh.Hosts[1].Network.IsLanDown = false;
+        Flows flows = mesh.NewFlows();
+        flows.Run(25_000, step: 20);
+        flows.RequireNoLoss("paths", "on the way back to the private LAN");
+        mesh.RequireBestPaths("with the private LAN back");
+    }
+
+    private static void Set(Host host, Action<HostNetwork> change)
+    {
+        change(host.Network);
+        host.TellAddress();
+    }
+}
