@@ -4,7 +4,7 @@ namespace MeshNet.Messages;
 public sealed record LocalUnderlay
 {
     private static readonly ImmutableArray<IPNetwork> s_private =
-        [.. new[] { "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "127.0.0.0/8", "fc00::/7" }.Select(text => IPNetwork.Parse(text))];
+        [.. new[] { "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "127.0.0.0/8", "fc00::/7" }.Select(IPNetwork.Parse)];
 
     /// <summary>Every address of this host.</summary>
     public ImmutableArray<SubnetAddress> Addresses { get; init; } = [];
