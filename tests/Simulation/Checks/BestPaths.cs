@@ -45,13 +45,14 @@ internal static class BestPaths
     /// <summary>No kernel has an entry that would send a container's packet through a router without WireGuard.</summary>
     public static void CheckNonePlain(World world)
     {
-        foreach (Host host in world.Members.Where(host => host.Network.Site is not null))
+        foreach (Host host in world.Underlay.Sites.Count == 0 ? [] : world.Members)
         {
             foreach (RemoteEndpoint entry in host.Kernel.Overlays.Values.SelectMany(overlay => overlay.Entries.Values))
             {
-                if (!TunnelAddresses.Contains(entry.Vtep) && !host.Network.Site!.Subnet.Contains(entry.Vtep))
+                if (!TunnelAddresses.Contains(entry.Vtep) && world.Live.Containers.GetValueOrDefault(entry.Endpoint) is { } live
+                    && world.Hosts.First(owner => owner.Name == live.Host).Network.Site != host.Network.Site)
                 {
-                    throw new Violation("plain", $"{host.Name} sends the packets for {Ipv4.ToText(entry.Address)} through its router to {entry.Vtep} without WireGuard");
+                    throw new Violation("R26", $"{host.Name} sends the packets for {live.Host} to {entry.Vtep} without WireGuard, although a router is between them");
                 }
             }
         }

@@ -178,7 +178,7 @@ internal sealed class SeedRun
     private void SendPackets(Flows flows)
     {
         flows.Run(500, step: 500);
-        flows.RequireNoLoss("paths", "at rest");
+        flows.RequireNoLoss("R26", "at rest");
         Host killed = _world.Members.ElementAt(_random.Next(_world.Members.Count()));
         killed.Crash();
         flows.Run(1000 + _random.Next(12_000), step: 100);

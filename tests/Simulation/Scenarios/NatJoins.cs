@@ -7,8 +7,8 @@ namespace MeshNet.Simulation.Scenarios;
 /// <summary>Hosts that come to a mesh with sites.</summary>
 internal static class NatJoins
 {
-    private const int Endpoints = 12_000;
-    private const int Networks = 100;
+    private const int Endpoints = 20_000;
+    private const int Networks = 10;
 
     /// <summary>The hosts of one LAN take themselves for open, until a host on the internet joins through a forwarded port.</summary>
     public static void PublicHost(int nodes, ulong seed, TextWriter output)
@@ -22,27 +22,26 @@ internal static class NatJoins
         joiner.Start();
         flows.Run(30_000, step: 20);
         flows.RequireNoLoss("I3", "on the LAN while its hosts found out that they are behind NAT");
-        Stage.Require(stage.FindStranger() is null, "paths", $"30 s after the join {stage.FindStranger()}");
+        Stage.Require(stage.FindStranger() is null, "R26", $"30 s after the join {stage.FindStranger()}");
         mesh.RequireBestPaths("30 s after the join");
         stage.Run(joiner, NatMesh.Network, "public");
         output.WriteLine($"all is at rest after {stage.ComeToRest(60).TotalSeconds:F0} s more");
         flows = new(stage.World, stage.World.Live.Containers.Values.Select(live => live.Container));
         flows.Run(100, step: 100);
-        flows.RequireNoLoss("paths", "at rest");
+        flows.RequireNoLoss("R26", "at rest");
     }
 
     /// <summary>Megabytes reach a host behind NAT in bad weather, although the host that it joins through loses power meanwhile.</summary>
     public static void LargeState(int nodes, ulong seed, TextWriter output)
     {
         Stage stage = new(seed, [.. Enumerable.Repeat(Open, nodes - 2), Cone(1), Symmetric(2)]);
-        (Host[] members, Host newcomer) = ([.. stage.Hosts.SkipLast(1)], stage.Hosts[^1]);
+        (Host[] members, Host owner, Host newcomer) = ([.. stage.Hosts.SkipLast(1)], stage.Hosts[2], stage.Hosts[^1]);
         Acquaintance.Describe(stage.World);
 
-        // An engine would tell that it has no such containers.
-        stage.Hosts.ToList().ForEach(host => host.Engine.Crash());
-        int records = members.Sum(host => ManyEndpoints.Fill(host, Endpoints / members.Length, Networks, stage.World.Random));
+        // Their owner stays off: it would find that it has no such containers.
+        int records = members.Sum(host => ManyEndpoints.Fill(host, host == owner ? Endpoints : 0, Networks, stage.World.Random));
         Acquaintance.Introduce(members);
-        Array.ForEach(members, host => host.Start());
+        Array.ForEach([.. members.Where(host => host != owner)], host => host.Start());
         stage.Pass(20_000);
 
         stage.World.Underlay.Weather = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(30), Lost: 20);
@@ -75,5 +74,14 @@ internal static class NatJoins
             output.WriteLine($"the clone at {place} stops, and the original goes on");
             clone.LosePower();
         }
+
+        // At the original's private address, a copy looks like a restart, so either may be the one that stops.
+        Host twin = new(stage.World, nodes + 3, stage.World.Random.Child("twin"), Cone(4));
+        twin.BecomeCloneOf(mesh.Hosts[1]);
+        twin.Start();
+        TimeSpan both = stage.Until(
+            TimeSpan.FromSeconds(20),
+            () => new[] { twin, mesh.Hosts[1] }.Any(host => host.Parts is not null && Stage.Members(host).Quarantine is not null) ? null : "two machines run under one id");
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"of two with one id and one private address in two sites, one stops after {both.TotalSeconds:F1} s"));
     }
 }

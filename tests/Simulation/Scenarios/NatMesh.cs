@@ -28,7 +28,7 @@ internal sealed class NatMesh
 
     public Host RelayOf(Host from, Host to) => Hosts.First(host => host.Id == BestPaths.StatusOf(from).Peers[to.Id].Relay);
 
-    public void RequireBestPaths(string when) => Stage.Require(BestPaths.FindDetour(Stage.World) is null, "paths", $"{when}, {BestPaths.FindDetour(Stage.World)}");
+    public void RequireBestPaths(string when) => Stage.Require(BestPaths.FindDetour(Stage.World) is null, "R26", $"{when}, {BestPaths.FindDetour(Stage.World)}");
 
     /// <summary>Traffic stops for no longer than the bound.</summary>
     public void RequireHealing(int seconds, string after, TextWriter output)
@@ -38,6 +38,6 @@ internal sealed class NatMesh
         (TimeSpan gap, string pair) = flows.LongestGap;
         string text = string.Create(CultureInfo.InvariantCulture, $"after {after}, traffic stops for {gap.TotalSeconds:F2} s at most, {pair}");
         output.WriteLine(text);
-        Stage.Require(gap.TotalSeconds <= seconds, "paths", text);
+        Stage.Require(gap.TotalSeconds <= seconds, "R26", text);
     }
 }

@@ -69,7 +69,7 @@ internal static class NatPaths
             mesh.Stage.Pass(TenMinutes);
             Flows flows = mesh.NewFlows();
             flows.Run(100, step: 100);
-            flows.RequireNoLoss("paths", $"after {what}");
+            flows.RequireNoLoss("R26", $"after {what}");
             output.WriteLine($"the first packets arrive after {what}");
         }
     }
@@ -83,13 +83,13 @@ internal static class NatPaths
         {
             flows.Run(200, step: 200);
             Member? dead = mesh.Hosts.SelectMany(host => Stage.Members(host).Members.Values).FirstOrDefault(member => member.Status == MemberStatus.Dead);
-            Stage.Require(dead is null, "paths", $"{dead?.Name} is declared dead after {passed / 1000} s");
+            Stage.Require(dead is null, "R26", $"{dead?.Name} is declared dead after {passed / 1000} s");
         }
 
         long suspicions = mesh.Hosts.Max(host => host.Ask<SwimStatus>(host.Parts!.Membership, new GetMembershipStatus()).Suspicions);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"in ten minutes: {suspicions} suspicions, no death, and at most {flows.LongestGap.Time.TotalSeconds:F1} s between two packets"));
-        Stage.Require(flows.LongestGap.Time < TimeSpan.FromSeconds(5), "paths", $"the path {flows.LongestGap.Pair} was down");
+        Stage.Require(flows.LongestGap.Time < TimeSpan.FromSeconds(5), "R26", $"the path {flows.LongestGap.Pair} was down");
     }
 
     public static void FailOver(int nodes, ulong seed, TextWriter output)
@@ -101,7 +101,7 @@ internal static class NatPaths
         mesh.Hosts[1].Network.IsLanDown = false;
         Flows flows = mesh.NewFlows();
         flows.Run(25_000, step: 20);
-        flows.RequireNoLoss("paths", "on the way back to the private LAN");
+        flows.RequireNoLoss("R26", "on the way back to the private LAN");
         mesh.RequireBestPaths("with the private LAN back");
     }
 
