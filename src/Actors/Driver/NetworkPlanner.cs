@@ -39,7 +39,7 @@ public sealed class NetworkPlanner
             Remotes = _remotes.Reached,
             Withheld = _remotes.Withheld,
             TunnelSource = _remotes.TunnelSource,
-            UsesOtherAddress = _remotes.UsesOtherAddress,
+            OtherSource = _remotes.OtherSource,
 
             // Floating IPs need ARP flooded to every host.
             FloodVteps = options.Multicast || options.AllowsSpoofing ? [.. hosts.Select(host => host.Record.Vtep).Distinct().Order(AddressOrder.Instance)] : [],
@@ -117,8 +117,8 @@ internal sealed class RemoteEndpoints
     /// <summary>Null unless some pair of hosts is tunnelled and this host has WireGuard.</summary>
     public IPAddress? TunnelSource { get; private set; }
 
-    /// <inheritdoc cref="HostPaths.UsesOtherAddress"/>
-    public bool UsesOtherAddress { get; private set; }
+    /// <inheritdoc cref="HostPaths.OtherSource"/>
+    public IPAddress? OtherSource { get; private set; }
 
     public void Follow(MeshView view, NetworkView network)
     {
@@ -132,7 +132,7 @@ internal sealed class RemoteEndpoints
             _pathTo.Clear();
             _paths = new(view);
             bool hasWireGuard = view.Tunnels.GetValueOrDefault(view.Self) is not { Error.Length: > 0 };
-            (TunnelSource, UsesOtherAddress) = (_paths.NeedsTunnel && hasWireGuard ? _paths.AddressesOf(view.Self).Source : null, _paths.UsesOtherAddress);
+            (TunnelSource, OtherSource) = (_paths.NeedsTunnel && hasWireGuard ? _paths.AddressesOf(view.Self).Source : null, _paths.OtherSource);
         }
 
         IReadOnlyList<ItemChange<EndpointId, EndpointView>> changes = NetworkView.EndpointChanges(_network, network);

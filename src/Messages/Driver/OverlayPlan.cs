@@ -76,13 +76,11 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>No interface of this host has <see cref="Vtep"/>.</summary>
     public bool IsBehindNat { get; init; }
 
-    /// <summary>Some hosts are reached from another address of this host than <see cref="Vtep"/>.</summary>
-    public bool UsesOtherAddress { get; init; }
+    /// <inheritdoc cref="HostPaths.OtherSource"/>
+    public IPAddress? OtherSource { get; init; }
 
-    /// <summary>The source of VXLAN packets. Behind NAT and with several addresses the routing table chooses it, except inside the tunnel.</summary>
-    public IPAddress Source => IsEncrypted || !(IsBehindNat || UsesOtherAddress) ? Vtep
-        : Vtep.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any
-        : IPAddress.Any;
+    /// <summary>The source of VXLAN packets. Behind 1:1 NAT the routing table chooses it, except inside the tunnel.</summary>
+    public IPAddress Source => IsEncrypted ? Vtep : OtherSource ?? (IsBehindNat ? AnyAddressLike(Vtep) : Vtep);
 
     /// <summary>The source of the second VXLAN device, which reaches tunnelled hosts inside WireGuard; null where there is to be none.</summary>
     public IPAddress? TunnelSource { get; init; }
@@ -107,6 +105,9 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
 
     /// <summary>Whether a VTEP of <see cref="Remotes"/>, <see cref="FloodVteps"/> or <see cref="Groups"/> belongs on the second VXLAN device.</summary>
     public bool IsTunnelled(IPAddress vtep) => TunnelSource is not null && TunnelAddresses.Destinations.Contains(vtep);
+
+    /// <summary>The wildcard address of the same family.</summary>
+    public static IPAddress AnyAddressLike(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
 
     /// <summary>A container's IP addresses: IPv4, IPv6 or one of each.</summary>
     public IEnumerable<SubnetAddress> AddressesOf(uint address)
@@ -153,7 +154,7 @@ public sealed record OverlayChange(ImmutableArray<RemoteEndpoint> Added, Immutab
     public static bool IsStructural(OverlayPlan from, OverlayPlan to) =>
         (from.KeepsUnknown, from.Vni, from.Mtu, from.Host?.Endpoint) != (to.KeepsUnknown, to.Vni, to.Mtu, to.Host?.Endpoint)
         || !from.Vtep.Equals(to.Vtep)
-        || from.UsesOtherAddress != to.UsesOtherAddress
+        || !Equals(from.OtherSource, to.OtherSource)
         || !Equals(from.TunnelSource, to.TunnelSource)
         || !from.FloodVteps.SequenceEqual(to.FloodVteps)
         || !from.Groups.Keys.SequenceEqual(to.Groups.Keys)

@@ -9,9 +9,23 @@ public sealed class HostPaths(MeshView view)
     public bool NeedsTunnel => view.Paths.Keys.Select(RecordOf).Any(record => record.Inbound != Inbound.Open || record.Links.Values.Any(link => !link.IsPlain))
         || (HasEncrypted(view) && view.Paths.Keys.Any(host => RecordOf(host).Links.Any(link => !IsAdvertised(host, link.Key, link.Value))));
 
-    /// <summary>Some plain path starts at another address of this host than its advertised one, so the routes must choose VXLAN's source.</summary>
-    public bool UsesOtherAddress => view.Nodes.TryGetValue(view.Self, out NodeRecord? self) && !view.Paths.IsEmpty
-        && view.Nodes.Keys.Any(peer => LinkBetween(view.Self, peer) is { IsPlain: true } link && !link.Local.Equals(self.Vtep));
+    /// <summary>
+    /// VXLAN's source address if that is not the advertised one: the address at which all plain paths start, or the wildcard if they differ, so that the routes choose.
+    /// </summary>
+    public IPAddress? OtherSource
+    {
+        get
+        {
+            if (view.Paths.IsEmpty || !view.Nodes.TryGetValue(view.Self, out NodeRecord? self))
+            {
+                return null;
+            }
+
+            IPAddress[] sources =
+                [.. view.Nodes.Keys.Where(peer => peer != view.Self && IsPlain(view.Self, peer)).Select(peer => LinkBetween(view.Self, peer)?.Local ?? self.Vtep).Distinct()];
+            return sources.Length > 1 ? OverlayPlan.AnyAddressLike(self.Vtep) : sources.FirstOrDefault(source => !source.Equals(self.Vtep));
+        }
+    }
 
     /// <summary>The smallest underlay MTU of this host, the open hosts and those on its LAN. The others limit only the tunnels to them.</summary>
     public int UnderlayMtu => view.Nodes.Where(host => host.Key == view.Self || IsOpen(host.Key) || IsPlain(view.Self, host.Key)).Min(host => host.Value.UnderlayMtu);

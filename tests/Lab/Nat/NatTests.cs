@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MeshNet.Lab.Tests.Oracle;
 
 namespace MeshNet.Lab.Tests.Nat;
 
@@ -14,7 +15,11 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
     public sealed class Sites() : SharedNatLab(5, "--site", "home=2,3", "--site", "office=4", "--site", "mobile:symmetric=5");
 
     [Fact]
-    public Task Containers_of_all_sites_reach_each_other_by_name() => Nat.AllTalk();
+    public async Task Containers_of_all_sites_reach_each_other_by_name()
+    {
+        await Nat.AllTalk();
+        await ClusterOracle.Agrees(Nat.Lab.Hosts);
+    }
 
     [Theory]
     [InlineData(Home, Neighbour, "lan", false, "")]

@@ -66,10 +66,9 @@ public static class HostComparison
         MeshState mesh = state.Mesh;
         MeshNode node = mesh.Self;
         KernelOverlay overlay = state.Overlays[network.Id];
-        Dictionary<string, string> vteps = Vteps(state, network.Name);
+        Dictionary<string, string> vteps = Vteps(state);
         List<MeshEndpoint> remotes = [.. mesh.RemotesOf(network, node.Name).Where(remote => vteps.ContainsKey(remote.Node))];
         List<MeshEndpoint> plain = [.. remotes.Where(remote => vteps[remote.Node] != KernelOverlay.Tunnel)];
-        string source = UsesOtherAddress(state) && !state.EncryptedNetworks.Contains(network.Name) ? "" : node.Vtep;
         bool isDirect = state.DirectNetworks.Contains(network.Name);
         bool isRouted = state.RoutedNetworks.Contains(network.Name);
         string[] devices = ["lo", Bridge, Vxlan, .. isDirect ? [Direct] : Array.Empty<string>(), .. isRouted ? [Routed] : Array.Empty<string>()];
@@ -91,25 +90,17 @@ public static class HostComparison
                 overlay.Routes),
             .. overlay.FastPath is null ? [] : FastPath(overlay, !state.HasFastPath || state.FreeNetworks.Contains(network.Name) ? null : mesh.LocalsOf(network, node.Name), plain),
             .. overlay.Links.Where(link => link.Name != "lo").SelectMany(link => Link(link, link.Name is Vxlan or TunnelVxlan ? mtu + VxlanOverhead : mtu)),
-            .. overlay.Links.Where(link => link.Name == Vxlan && (link.Vni, link.Local) != (network.Vni, source))
-                .Select(link => $"{Vxlan} has VNI {link.Vni} from {link.Local}, not {network.Vni} from {source}"),
+            .. overlay.Links.Where(link => link.Name == Vxlan && (link.Vni, link.Local) != (network.Vni, node.Vtep))
+                .Select(link => $"{Vxlan} has VNI {link.Vni} from {link.Local}, not {network.Vni} from {node.Vtep}"),
         ];
     }
 
     /// <summary>Where packets go, for each host that there is a path to.</summary>
-    private static Dictionary<string, string> Vteps(HostState state, string network) => state.Mesh.Nodes
+    private static Dictionary<string, string> Vteps(HostState state) => state.Mesh.Nodes
         .Where(node => node.Vtep.Length > 0 && (node.Tunnelled || node.Path != "none")).GroupBy(node => node.Name, (_, namesakes) => namesakes.Last())
-        .ToDictionary(
-            node => node.Name,
-            node => node.Tunnelled || (node.IsAtOtherAddress && state.EncryptedNetworks.Contains(network)) ? KernelOverlay.Tunnel
-                : node.IsAtOtherAddress ? node.PathAddress
-                : node.Vtep);
+        .ToDictionary(node => node.Name, node => node.Tunnelled ? KernelOverlay.Tunnel : node.Vtep);
 
-    /// <summary>In the lab, both ends of a path have their advertised addresses on it, or neither.</summary>
-    private static bool UsesOtherAddress(HostState state) => state.Mesh.Nodes.Any(node => node.IsAtOtherAddress);
-
-    private static bool HasTunnel(HostState state) =>
-        state.Mesh.Nodes.Any(node => node.Tunnelled || node.Inbound is not ("" or "open")) || (UsesOtherAddress(state) && state.EncryptedNetworks.Count > 0);
+    private static bool HasTunnel(HostState state) => state.Mesh.Nodes.Any(node => node.Tunnelled || node.Inbound is not ("" or "open"));
 
     /// <param name="locals">Null where all packets take the bridge.</param>
     private static IEnumerable<string> FastPath(KernelOverlay overlay, IEnumerable<MeshEndpoint>? locals, List<MeshEndpoint> remotes)
@@ -141,7 +132,7 @@ public static class HostComparison
                 "way past the rules to",
                 from network in direct
                 from endpoint in state.Mesh.Endpoints
-                where endpoint.Network == network.Name && Vteps(state, network.Name).GetValueOrDefault(endpoint.Node) is not (null or KernelOverlay.Tunnel)
+                where endpoint.Network == network.Name && Vteps(state).GetValueOrDefault(endpoint.Node) is not (null or KernelOverlay.Tunnel)
                 from address in endpoint.Addresses
                 select $"{address} is {endpoint.Mac}",
                 state.FastPath.Targets),
@@ -149,7 +140,7 @@ public static class HostComparison
     }
 
     private static bool HasFlowCache(HostState state, MeshNetwork network) =>
-        state is { HasFastPath: true, FastPath: not null } && !UsesOtherAddress(state) && !state.Mesh.Self.Vtep.Contains(':', StringComparison.Ordinal)
+        state is { HasFastPath: true, FastPath: not null } && !state.Mesh.Self.Vtep.Contains(':', StringComparison.Ordinal)
         && !state.DirectNetworks.Concat(state.FreeNetworks).Concat(state.EncryptedNetworks).Contains(network.Name);
 
     /// <summary>Their links in the host's namespace.</summary>

@@ -37,12 +37,7 @@ public sealed record MeshNode(string Id, string Name, string Status, string Vtep
     /// <summary>Empty from an earlier version, like the next two.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Where plain VXLAN goes.</summary>
-    public string PathAddress { get; init; } = "";
-
     public string Inbound { get; init; } = "";
-
-    public bool IsAtOtherAddress => PathAddress.Length > 0 && PathAddress != Vtep;
 }
 
 /// <summary>The replicated state as one host tells it.</summary>

@@ -15,7 +15,7 @@ public sealed class RelayTests
     {
         foreach (bool isIPv6 in new[] { false, true })
         {
-            using ThreeHosts lab = new(backend, plan => plan with { UsesOtherAddress = true }, isIPv6);
+            using ThreeHosts lab = new(backend, plan => plan with { OtherSource = OverlayPlan.AnyAddressLike(plan.Vtep) }, isIPv6);
             Assert.True(Answers(lab, AddressesOf(B).Destination));
             Assert.Null(PeerOf(lab, A, B).Endpoint);
             Assert.Contains($"src {lab.Vtep(A)} ", lab.InTunnel(A, "ip", "route", "get", $"{lab.Vtep(R)}"), StringComparison.Ordinal);
