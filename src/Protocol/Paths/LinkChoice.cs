@@ -12,6 +12,9 @@ internal sealed class LinkChoice(Member member)
     /// <summary>Answers in a row that another path needs to replace the current one.</summary>
     private const int AnswersMin = 3;
 
+    /// <summary>The same while the current one is silent. One is too few: a daemon that has restarted answers on all at once.</summary>
+    private const int FailoverAnswersMin = 2;
+
     private static readonly TimeSpan ScanIntervalMax = TimeSpan.FromSeconds(16);
 
     private readonly Dictionary<IPEndPoint, int> _answers = [];
@@ -96,7 +99,7 @@ internal sealed class LinkChoice(Member member)
                 return;
             }
 
-            if ((_answers[link.Remote] = _answers.GetValueOrDefault(link.Remote) + 1) < AnswersMin)
+            if ((_answers[link.Remote] = _answers.GetValueOrDefault(link.Remote) + 1) < (Unanswered >= MissesMax ? FailoverAnswersMin : AnswersMin))
             {
                 Rescan();
                 return;

@@ -83,27 +83,35 @@ public sealed class NatPathTests
         await nat.Talk(2, 3);
     }
 
-    [LongFact]
-    public async Task Hosts_with_a_private_link_use_it_and_fail_over_to_the_other()
+    /// <summary>The lab's own addresses are the private ones. A public address that the operator did not choose carries only WireGuard.</summary>
+    [LongTheory]
+    [InlineData("eth0", true)]
+    [InlineData("eth1", false)]
+    public async Task Hosts_with_a_private_link_use_it_and_fail_over_to_the_other(string advertised, bool failoverIsTunnelled)
     {
         await using NatLab nat = new(2);
-        await nat.Start();
+        await nat.Lab.InitializeAsync();
         _ = (await Command.Run("ip", ["link", "add", "eth1", "netns", nat.Lab.InitOf(1), "type", "veth", "peer", "name", "eth1", "netns", nat.Lab.InitOf(2)])).Output;
-        foreach (LabHost host in nat.Lab.Hosts)
+        foreach (LabHost host in nat.Lab.Hosts.Reverse())
         {
-            _ = (await host.Exec("sh", "-ec", $"ip address add 172.30.99.{host.Number}/24 dev eth1; ip link set eth1 up")).Output;
+            _ = (await host.Exec("sh", "-ec", $"ip address add 198.51.100.{host.Number}/24 dev eth1; ip link set eth1 up; meshnet leave")).Output;
         }
 
+        _ = (await nat[1].MeshNet("init", "--advertise", advertised)).Output;
+        await nat.Lab.RenewToken(nat[1]);
+        _ = (await nat[2].Join()).Output;
+        await nat.StartServers();
         await nat.Talk(1, 2);
         await UsesPrivateLink(nat);
         await using (PingStream ping = await nat.Ping(1, 2))
         {
-            _ = (await nat[2].Exec("ip", "link", "set", "eth1", "down")).Output;
-            TimeSpan took = await ping.Reached(TimeSpan.FromSeconds(10)).WaitAsync(NatLab.Timeout);
-            Figures.Print($"two hosts fail over from their private link in {Figures.Milliseconds(took)}");
+            await nat.Run("cut", 1, 2);
+            TimeSpan took = await ping.Reached(TimeSpan.FromSeconds(15)).WaitAsync(NatLab.Timeout);
+            Figures.Print($"two hosts that advertise {advertised} fail over from their private link in {Figures.Milliseconds(took)}");
         }
 
-        _ = (await nat[2].Exec("ip", "link", "set", "eth1", "up")).Output;
+        await nat.Sees(1, 2, "on the public link", row => row.Tunnelled == failoverIsTunnelled);
+        await nat.Run("heal");
         await UsesPrivateLink(nat);
     }
 
@@ -118,6 +126,6 @@ public sealed class NatPathTests
             return await Received() - before;
         }
 
-        async Task<long> Received() => long.Parse((await nat[1].Exec("cat", "/sys/class/net/eth1/statistics/rx_bytes")).Output, CultureInfo.InvariantCulture);
+        async Task<long> Received() => long.Parse((await nat[1].Exec("cat", "/sys/class/net/eth0/statistics/rx_bytes")).Output, CultureInfo.InvariantCulture);
     }
 }
