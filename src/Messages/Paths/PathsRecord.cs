@@ -20,7 +20,9 @@ public sealed record PathsRecord(Inbound Inbound)
     /// <summary>The addresses at which peers have answered its probes. An open host lists none that is the advertised one of another open host.</summary>
     public ImmutableSortedDictionary<NodeId, PeerLink> Links { get; init; } = ImmutableSortedDictionary<NodeId, PeerLink>.Empty;
 
-    /// <summary>Of an open host: the tunnelled peers that it reaches without a relay, and where it sees their WireGuard port.</summary>
+    /// <summary>
+    /// The tunnelled peers that it reaches without a relay, and where it sees their WireGuard port. A host that is not open lists only ports that no open host sees.
+    /// </summary>
     public ImmutableSortedDictionary<NodeId, IPEndPoint> Tunnels { get; init; } = ImmutableSortedDictionary<NodeId, IPEndPoint>.Empty;
 
     public bool Equals(PathsRecord? other) =>

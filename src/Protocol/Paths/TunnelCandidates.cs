@@ -55,12 +55,17 @@ internal sealed class TunnelCandidates(MeshView view)
     public IEnumerable<NodeId> RelaysTo(NodeId peer) =>
         view.Tunnels.Keys.Where(host => host != peer && MayRelay(host) && (Paths.IsPlain(host, peer) || Paths.RecordOf(host).Tunnels.ContainsKey(peer)));
 
+    /// <summary>Where open hosts see it.</summary>
     public IEnumerable<IPEndPoint> SeenAt(NodeId host) => Observers.Select(observer => observer.Record.Tunnels.GetValueOrDefault(host)).OfType<IPEndPoint>();
 
     /// <summary>With one observer, a NAT that keeps the port is taken for a cone.</summary>
     public NatKind NatOf(NodeId host)
     {
-        IPEndPoint[] seen = [.. SeenAt(host).Where(endpoint => endpoint.AddressFamily == view.Nodes[host].Vtep.AddressFamily)];
+        IPEndPoint[] seen =
+        [
+            .. view.Paths.Keys.Select(observer => Paths.RecordOf(observer).Tunnels.GetValueOrDefault(host)).OfType<IPEndPoint>()
+                .Where(endpoint => endpoint.AddressFamily == view.Nodes[host].Vtep.AddressFamily),
+        ];
         return Paths.RecordOf(host).Inbound != Inbound.Translated ? NatKind.None
             : seen.Length > 1 ? seen.DistinctBy(endpoint => endpoint.Port).Count() == 1 ? NatKind.Cone : NatKind.Symmetric
             : seen is [var only] && only.Port == view.Tunnels.GetValueOrDefault(host)?.Port ? NatKind.Cone

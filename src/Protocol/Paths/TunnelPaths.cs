@@ -122,9 +122,9 @@ public sealed class TunnelPaths
             Punches = links.Underlay.Punches,
             Addresses = links.Underlay.Published,
             Links = links.Links,
-            Tunnels = (links.Inbound == Inbound.Open ? _paths.Values : Enumerable.Empty<TunnelPath>())
+            Tunnels = _paths.Values
                 .Select(path => (path.Peer, Seen: path.Direct.IsUp ? path.Endpoint : path.Direct.HasFailed ? null : former?.Tunnels.GetValueOrDefault(path.Peer)))
-                .Where(tunnel => tunnel.Seen is not null)
+                .Where(tunnel => tunnel.Seen is not null && (links.Inbound == Inbound.Open || ShowsOtherPort(tunnel.Peer, tunnel.Seen)))
                 .ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Seen!),
         };
     }
@@ -136,6 +136,10 @@ public sealed class TunnelPaths
             links?.PublicAddress,
             view.Nodes.Keys.Where(host => host != view.Self).ToImmutableSortedDictionary(host => host, host => PathTo(host, candidates, links?.Underlay)))
         : new(links?.Inbound ?? Inbound.Open, NatKind.None, links?.PublicAddress, ImmutableSortedDictionary<NodeId, PeerPath>.Empty);
+
+    /// <summary>Tells a peer that its NAT is symmetric, which one open host alone cannot.</summary>
+    private bool ShowsOtherPort(NodeId peer, IPEndPoint endpoint) =>
+        _candidates!.SeenAt(peer).Where(seen => seen.Address.Equals(endpoint.Address)).ToList() is [_, ..] known && !known.Contains(endpoint);
 
     private PeerPath PathTo(NodeId peer, TunnelCandidates candidates, LocalUnderlay? underlay)
     {

@@ -13,8 +13,7 @@ public sealed class NatPathTests
         await using PingStream ping = await nat.Ping(2, 3);
 
         await nat.Run("site", "home", "forward", 2, 7949);
-        await nat.Sees(3, 2, "direct", row => row.Path == "direct");
-        await nat.Sees(2, 3, "without the relay", row => row.Path is "direct" or "punched");
+        await nat.HasPath(2, 3, "direct");
         await nat.Run("crash", 1);
         await nat.Talk(2, 3);
 
