@@ -118,6 +118,6 @@ public sealed partial class NatLab(int hosts, params string[] options) : IAsyncD
     private static partial Regex ToldMtu();
 
     private async Task<PeerPath?> Row(int from, int to) => await this[from].AskMesh("nodes") is { Length: > 0 } json
-        ? JsonSerializer.Deserialize<PeerPath[]>(json)!.LastOrDefault(row => row.Name == this[to].Name)
+        ? JsonSerializer.Deserialize<PeerPath[]>(json)!.LastOrDefault(row => row.Name == this[to].Name && row.Status != "left")
         : null;
 }
