@@ -169,6 +169,8 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
             case LinkAck ack:
                 sender.Paths.Receive(Now, from, arrival.Source, ack);
                 return HasPathNews = true;
+            case JoinRequest { IsUnchecked: true } when from != sender.Paths.Self.Id:
+                return true;
             case GossipEnvelope envelope when !arrival.IsEnclosed:
                 Take(arrival, envelope, key);
                 return true;

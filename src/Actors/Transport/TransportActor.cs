@@ -130,6 +130,10 @@ public sealed class TransportActor : ReceiveActor, IWithTimers
         {
             (_heldJoin, _receiver.HasPathNews) = (send, true);
         }
+        else if (send.Message is JoinRequest request && !Paths.HasContactAnswered)
+        {
+            _sender.Send(send.To, request with { IsUnchecked = true }, _session.Keys.Sealer);
+        }
         else if (send.Peer is { } peer)
         {
             _sender.Send(new GossipPeer(peer, send.To), send.Message, _session.Keys.Sealer);

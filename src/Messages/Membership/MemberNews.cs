@@ -3,11 +3,18 @@ namespace MeshNet.Messages;
 /// <summary>A request to join from a node that holds the mesh's secret. Retried until answered, so it may arrive more than once.</summary>
 public sealed record JoinRequest(MemberClaim Joiner) : IWireMessage
 {
+    /// <summary>The contact has answered no <see cref="LinkProbe"/>, so the claim may be wrong about NAT. Only a version that answers none admits it.</summary>
+    public bool IsUnchecked { get; init; }
+
     public WireType Type => WireType.JoinRequest;
 
-    public void Write(WireWriter writer) => Joiner.Write(writer);
+    public void Write(WireWriter writer)
+    {
+        Joiner.Write(writer);
+        writer.Raw(IsUnchecked ? [1] : []);
+    }
 
-    public static JoinRequest Read(ref WireReader reader) => new(MemberClaim.Read(ref reader));
+    public static JoinRequest Read(ref WireReader reader) => new(MemberClaim.Read(ref reader)) { IsUnchecked = !reader.AtEnd && reader.Byte() == 1 };
 }
 
 /// <summary>Accepts a join: every member that the answering node knows, itself included.</summary>

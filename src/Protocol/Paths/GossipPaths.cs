@@ -54,6 +54,9 @@ public sealed class GossipPaths
     /// <summary>The first join request may go out, since it is known whether this host is open.</summary>
     public bool IsJoinDecided => _inbound.IsDecided;
 
+    /// <summary>False while the contact of a join may be of an earlier version, which answers no probe.</summary>
+    public bool HasContactAnswered => _inbound.HasContactAnswered;
+
     public void Advance(TimeSpan now)
     {
         _context.Now = now;

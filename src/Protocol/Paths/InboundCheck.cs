@@ -56,6 +56,8 @@ internal sealed class InboundCheck(LinkContext context)
 
     public bool IsDecided => _join is { IsDecided: true };
 
+    public bool HasContactAnswered => _join is { Peer: not null };
+
     /// <summary>The host that has answered at the address of a join; null for any other address.</summary>
     public GossipPeer? ContactAt(IPEndPoint address) => _join?.Contact.Equals(address) == true ? _join.Peer : null;
 

@@ -18,6 +18,17 @@ public sealed class MembershipCodecTests
     }
 
     [Fact]
+    public void An_unchecked_join_request_only_appends_to_what_earlier_versions_read()
+    {
+        JoinRequest request = new(Samples.Claim());
+        byte[] bytes = MessageCodec.Encode(request with { IsUnchecked = true });
+
+        Assert.Equal(MessageCodec.Encode(request), bytes[..^1]);
+        Assert.True(Assert.IsType<JoinRequest>(MessageCodec.Decode(bytes)).IsUnchecked);
+        Assert.False(Assert.IsType<JoinRequest>(MessageCodec.Decode(bytes.AsSpan(..^1))).IsUnchecked);
+    }
+
+    [Fact]
     public void Every_type_has_a_sample() =>
         Assert.Equal(Enum.GetValues<WireType>(), Samples.All.Select(message => message.Type).Distinct().Order());
 

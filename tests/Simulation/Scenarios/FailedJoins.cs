@@ -5,6 +5,9 @@ internal static class FailedJoins
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(40);
 
+    /// <summary>Between neighbours a millisecond apart: the contact has connected back, and has not yet got the request.</summary>
+    private static readonly TimeSpan BetweenCheckAndAnswer = TimeSpan.FromMicroseconds(3500);
+
     public static void Play(int nodes, ulong seed, TextWriter output)
     {
         Stage stage = new(nodes, seed);
@@ -16,11 +19,7 @@ internal static class FailedJoins
         (Host one, Host other, Host deaf, Host sound) = (joiners[0], joiners[1], joiners[2], joiners[3]);
 
         (one.JoinsThrough, other.JoinsThrough) = (other, one);
-        foreach (Host host in stage.Hosts)
-        {
-            stage.World.Underlay.Cut(host.Index, deaf.Index);
-        }
-
+        stage.World.Loop.Schedule(BetweenCheckAndAnswer, () => stage.Hosts.ToList().ForEach(host => stage.World.Underlay.Cut(host.Index, deaf.Index)));
         Array.ForEach([one, other, deaf], joiner => joiner.Start());
         stage.Pass(4000);
         Stage.Require(Stage.Members(one).Members.Count + Stage.Members(other).Members.Count == 2, "join", "two joiners have admitted each other");

@@ -31,6 +31,19 @@ internal static class NatJoins
         flows.RequireNoLoss("R26", "at rest");
     }
 
+    /// <summary>A silent contact may be of an earlier version, so the joiner sends its request, which says that it is open.</summary>
+    public static void LateAnswer(int nodes, ulong seed, TextWriter output)
+    {
+        Stage stage = new(seed, [.. Enumerable.Range(0, nodes).Select(host => host == 0 ? Open : host == 1 ? Cone(1) : Firewall(host))]);
+        Host contact = stage.Hosts[0];
+        stage.Hosts.ToList().ForEach(host => stage.World.Underlay.Cut(contact.Index, host.Index));
+        stage.GatherAtOnce();
+        stage.Pass(1500);
+        Stage.Require(Stage.Members(contact).Members.Count == 1, "R26", "a host was admitted before it knew whether it is open");
+        stage.World.Underlay.HealCuts();
+        output.WriteLine($"all is at rest {stage.ComeToRest(60).TotalSeconds:F0} s after the first answer");
+    }
+
     /// <summary>Megabytes reach a host behind NAT in bad weather, although the host that it joins through loses power meanwhile.</summary>
     public static void LargeState(int nodes, ulong seed, TextWriter output)
     {

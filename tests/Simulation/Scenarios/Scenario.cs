@@ -33,6 +33,7 @@ internal sealed record Scenario(string Name, int Least, int Nodes, string Text, 
         new("bad-wan", 5, 5, "ten minutes of 300 ms round trips with jitter and 2 % loss: no host is declared dead", NatPaths.BadWan),
         new("two-addresses", 3, 3, "hosts with a public and a private address leave their private LAN when it fails, and return to it", NatPaths.FailOver),
         new("public-host-joins", 2, 3, "the hosts of a LAN find out that they are behind NAT when a public host joins, and lose no packet", NatJoins.PublicHost),
+        new("late-answer", 3, 3, "a contact's answers are lost at first: a host behind NAT or a firewall is not admitted as open", NatJoins.LateAnswer),
         new("state-through-nat", 5, 5, "20,000 records reach a newcomer behind NAT under loss, while its relay loses power", NatJoins.LargeState),
         new("clone-behind-nat", 4, 4, "copies of a host behind NAT boot in its site, in another and on the internet: they stop, and it goes on", NatJoins.Clones),
     ];
