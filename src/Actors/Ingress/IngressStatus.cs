@@ -30,7 +30,7 @@ public static class IngressProblems
         "ingress-across-nat",
         Severity.Notice,
         "port {port} is not forwarded to the service {service} on this host, because all its containers are across NAT or a firewall: to reach them, run "
-            + "'meshnet expose {network}' here",
+            + "'meshnet network expose {network}' here",
         "meshnet ingress ls")
     {
         MessageHasAdvice = true,
