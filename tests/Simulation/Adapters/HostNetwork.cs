@@ -35,7 +35,8 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     /// <summary>What its daemon reads from its kernel and its settings.</summary>
     public LocalUnderlay Local => new()
     {
-        Addresses = [new(Address.Address, Site?.Subnet.PrefixLength ?? 32), .. SecondAddress is { } second ? [new(second, Lan!.Subnet.PrefixLength)] : Array.Empty<SubnetAddress>()],
+        Addresses = [.. new[] { Address.Address, SecondAddress }.OfType<IPAddress>()
+            .Select(own => new SubnetAddress(own, own.Equals(LanAddress) ? Lan!.Subnet.PrefixLength : 32))],
         Published = SecondAddress is { } published ? [published] : [],
         Relays = Relays,
         Punches = Punches,

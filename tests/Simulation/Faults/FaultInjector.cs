@@ -34,7 +34,8 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             menu.Has(Fault.Corruption) ? 20 : 0);
         if (menu.Has(Fault.BadWan))
         {
-            world.Underlay.Weather = world.Underlay.Weather with { DelayMin = Weather.BadWan.DelayMin, DelayMax = Weather.BadWan.DelayMax, Lost = Math.Max(loss, Weather.BadWan.Lost) };
+            Weather wan = Weather.BadWan;
+            world.Underlay.Weather = world.Underlay.Weather with { DelayMin = wan.DelayMin, DelayMax = wan.DelayMax, Lost = Math.Max(loss, wan.Lost) };
         }
 
         foreach (Host host in world.Hosts)

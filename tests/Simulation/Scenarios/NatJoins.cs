@@ -1,4 +1,3 @@
-using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
 using static MeshNet.Simulation.Cluster.Placement;
 
