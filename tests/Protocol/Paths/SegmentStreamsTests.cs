@@ -1,5 +1,4 @@
 using MeshNet.Protocol.Paths;
-using MeshNet.Protocol.Random;
 
 namespace MeshNet.Protocol.Tests.Paths;
 
