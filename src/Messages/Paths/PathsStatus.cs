@@ -47,8 +47,11 @@ public enum NatKind
     /// <summary>There is no NAT.</summary>
     None,
 
-    /// <summary>No open host has seen the port yet, or only one, which sees another port than this host's.</summary>
+    /// <summary>No open host has seen the port yet.</summary>
     Unknown,
+
+    /// <summary>The only host that sees the port sees another than this host's. Most such NATs are symmetric.</summary>
+    Remapping,
 
     /// <summary>The same for every destination, so hole punching works with another of its kind.</summary>
     Cone,

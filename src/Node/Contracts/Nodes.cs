@@ -42,7 +42,7 @@ public sealed record NodeRow(
     /// <summary>"open", "translated" (behind NAT) or "filtered" (behind a firewall); empty for a host of an earlier version.</summary>
     public string Inbound { get; init => field = value ?? ""; } = "";
 
-    /// <summary>Only for this host: its NAT is "none", "cone", "symmetric" or "unknown".</summary>
+    /// <summary>Only for this host: its NAT is "none", "cone", "symmetric", "remapping" (probably symmetric) or "unknown".</summary>
     public string Nat { get; init => field = value ?? ""; } = "";
 
     /// <summary>Only for this host, behind NAT: where the others see its packets come from.</summary>

@@ -27,7 +27,8 @@ public static class NatCheck
             { Inbound: "filtered" } => "this host has no NAT, but is behind a firewall that lets only its own connections through",
             { Nat: "cone" } => $"this host is behind a cone NAT{seenAs}, which keeps its public port for all destinations, so hole punching can work",
             { Nat: "symmetric" } => $"this host is behind a symmetric NAT{seenAs}, which takes another public port for each destination, so hole punching fails",
-            _ => $"this host is behind NAT{seenAs}, of a kind that only two open hosts can tell",
+            { Nat: "remapping" } => $"this host is behind a NAT that changes its port{seenAs}: probably a symmetric one, with which hole punching fails",
+            _ => $"this host is behind NAT{seenAs}, whose kind shows once it has a tunnel to an open host",
         };
     }
 

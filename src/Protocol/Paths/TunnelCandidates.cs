@@ -58,7 +58,7 @@ internal sealed class TunnelCandidates(MeshView view)
     /// <summary>Where open hosts see it.</summary>
     public IEnumerable<IPEndPoint> SeenAt(NodeId host) => Observers.Select(observer => observer.Record.Tunnels.GetValueOrDefault(host)).OfType<IPEndPoint>();
 
-    /// <summary>With one observer, a NAT that keeps the port is taken for a cone.</summary>
+    /// <summary>With one observer, a NAT that keeps the port of any host behind it is taken for a cone.</summary>
     public NatKind NatOf(NodeId host)
     {
         IPEndPoint[] seen =
@@ -68,7 +68,8 @@ internal sealed class TunnelCandidates(MeshView view)
         ];
         return Paths.RecordOf(host).Inbound != Inbound.Translated ? NatKind.None
             : seen.Length > 1 ? seen.DistinctBy(endpoint => endpoint.Port).Count() == 1 ? NatKind.Cone : NatKind.Symmetric
-            : seen is [var only] && only.Port == view.Tunnels.GetValueOrDefault(host)?.Port ? NatKind.Cone
-            : NatKind.Unknown;
+            : seen is not [var only] ? NatKind.Unknown
+            : view.Tunnels.Any(other => SeenAt(other.Key).Contains(new IPEndPoint(only.Address, other.Value.Port))) ? NatKind.Cone
+            : NatKind.Remapping;
     }
 }

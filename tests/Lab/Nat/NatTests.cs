@@ -35,6 +35,19 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
         await Nat.Sees(one, other, "with a round trip", seen => seen.RoundTripMs is not null);
     }
 
+    [Theory]
+    [InlineData(Neighbour, "a cone NAT")]
+    [InlineData(Mobile, "probably a symmetric one")]
+    public async Task Doctor_names_the_kind_of_nat_and_the_port_to_forward(int host, string kind)
+    {
+        await Nat.HasPath(Neighbour, Mobile, "relayed");
+
+        string said = (await Nat[host].MeshNet("doctor")).Stdout;
+
+        Assert.Contains(kind, said, StringComparison.Ordinal);
+        Assert.Contains("forward UDP port 7949", said, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Hosts_of_one_site_use_plain_vxlan_which_stays_on_their_lan()
     {
