@@ -86,12 +86,6 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
 
     protected override void PostStop() => _problems.Clear();
 
-    /// <summary>A clone sends no probes, so its view of reachability means nothing.</summary>
-    private static IEnumerable<Problem> Unreachable(MembershipView view) =>
-        from member in view.Identity == IdentityState.Clone ? [] : view.Members.Values
-        where member.Status is MemberStatus.Suspect or MemberStatus.Dead
-        select MemberProblems.Unreachable.Raise(member.Name, member.Name, member.Address.ToString());
-
     private void Execute(IReadOnlyList<SwimEffect> effects)
     {
         List<StoreWrite> rows = [];
@@ -110,7 +104,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
                     Announce(raise.Event);
                     break;
                 case SwimEffect.ViewChanged changed:
-                    _problems.Report(changed.View.Problems.Concat(Unreachable(changed.View)));
+                    _problems.Report(changed.View.Problems.Concat(MemberProblems.OfSilent(changed.View)));
                     Context.System.EventStream.Publish(changed.View);
                     break;
                 default:

@@ -24,7 +24,11 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
         all.Add(HostChecks.Encryption(host.Tunnel.FindError()));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
-        PeerProbe[] paths = await Task.WhenAll(mesh.Nodes.Where(node => !node.Self && node.Status != "left")
+
+        // Without an open host, other sites look dead whatever their state, and the daemon's problem says so.
+        bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
+        PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
+            .Where(node => !node.Self && node.Status != "left" && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
             .Select(node => PathProbe.RunAsync(host, mesh, node, Mtu(host, mesh), cancellation)))
             .ConfigureAwait(false);
         all.Add(await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false));

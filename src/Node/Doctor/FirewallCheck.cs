@@ -14,7 +14,7 @@ public static class FirewallCheck
         PathRow[] tested = [.. peers.Where(peer => peer.Indirect is null).Select(peer => peer.Paths).OfType<PathRow>().Where(path => path.Stream)];
         string[] passed = [.. state.Probes.Where(probe => probe.Outcome == EgressOutcome.Passed).Select(probe => probe.Name)];
         string egress = passed.Length > 0 ? $"packets from {string.Join(" and ", passed)} pass forwarding and NAT" : "egress not tested: no container's packet left the host";
-        string inbound = isOutboundOnly ? "no inbound port is needed"
+        string inbound = isOutboundOnly ? "other sites need no inbound port here"
             : tested.Length + tunnels.Length == 0 ? "ports not tested: no other host answers"
             : "ports tested under paths";
         return new("firewall", $"{egress}; {inbound}", [.. state.Problems().Select(Of), .. isOutboundOnly ? [] : Input(input, tested, tunnels, ports)]);

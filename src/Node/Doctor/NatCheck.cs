@@ -14,8 +14,16 @@ public static class NatCheck
         }
 
         string seen = Describe(self);
-        string[] relayed = [.. nodes.Where(node => node.Path == PathSummary.Relayed).Select(node => node.Name).Order(StringComparer.Ordinal)];
-        return [new("NAT", seen, relayed.Length == 0 ? [] : [new($"{seen}; traffic to {string.Join(", ", relayed)} takes a relay", Repair(self, ports), IsHarmless: true)])];
+        string[] relayed =
+        [
+            .. nodes.Where(node => node.Path == PathSummary.Relayed || (node is { Path: PathSummary.None, Status: "alive" } && node.IsOutboundOnly() && self.IsOutboundOnly()))
+                .Select(node => node.Name).Order(StringComparer.Ordinal),
+        ];
+        string shared = self.Inbound == "translated" && nodes.Any(node => node.IsOutboundOnly() && node.Path == "lan")
+            ? "; hosts behind one router each need their own meshnet.overlay.wireguard-port"
+            : "";
+        Finding note = new($"{seen}; traffic to {string.Join(", ", relayed)} needs a relay", Repair(self, ports) + shared, IsHarmless: true);
+        return [new("NAT", seen, relayed.Length == 0 ? [] : [note])];
     }
 
     private static string Describe(NodeRow self)

@@ -60,7 +60,7 @@ public static class ProblemRegistry
         ]),
         new("Network options", [OptionProblems.Unchecked]),
         new("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.WireGuardBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
-        new("Hosts behind NAT", [PathProblems.NoPath, PathProblems.EarlierVersion]),
+        new("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath, PathProblems.EarlierVersion]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
         new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
         new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
@@ -93,9 +93,9 @@ public static class ProblemRegistry
     [
         new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending]),
-        new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, KeyProblems.LeftOut]),
+        new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut]),
         new(MeshProblems.StoreUnwritable, RefusedByMesh),
-        new(KeyProblems.LeftOut, [MemberProblems.Unreachable]),
+        new(KeyProblems.LeftOut, [MemberProblems.Unreachable, MemberProblems.NoOpenHost]),
         // Its remedy, init, would found the second mesh that the bootstrap waits to avoid.
         .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
         // After a boot the containers are gone, which only Docker can confirm. Nor can a Docker that hangs create a network.

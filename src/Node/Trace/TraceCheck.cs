@@ -69,12 +69,15 @@ public static class TraceCheck
     /// Reports hosts that did not respond. This comes after the known faults, as packets need no daemon, and before the pings, as the missing report might explain their
     /// failure.
     /// </summary>
-    private static IEnumerable<TraceStep> Missing(TraceAnswer from, TraceAnswer to)
+    private static IEnumerable<TraceStep> Missing(params TraceAnswer[] answers)
     {
-        string prefix = new[] { from, to }.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
-        return new[] { from, to }.Where(answer => answer.Half is null).DistinctBy(answer => answer.Node)
-            .Select(answer => new TraceStep(
-                answer.Node, "its own view", "", Finding.Fix($"{prefix}{answer.Node} did not report its state: {answer.Error}", EndpointCheck.Restart)));
+        string prefix = answers.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
+        bool isTunnelled = answers.Any(answer => answer.Half?.Underlay?.IsTunnelled == true);
+        return from answer in answers.Where(answer => answer.Half is null).DistinctBy(answer => answer.Node)
+               let what = $"{prefix}{answer.Node} did not report its state: {answer.Error}"
+               select new TraceStep(answer.Node, "its own view", "", isTunnelled
+                   ? new(what, "check that its daemon runs, and that of an open host, which relays gossip between sites")
+                   : Finding.Fix(what, EndpointCheck.Restart));
     }
 }
 

@@ -90,5 +90,5 @@ internal sealed class JoinAttempt(SwimContext context)
 
     private string SilentReason(IPEndPoint contact) =>
         $"no answer from {contact} within {context.Options.JoinTimeout.TotalSeconds:0} s: check the address, that 'meshnet node' runs there, that UDP and TCP port "
-        + $"{contact.Port} are open there, and that the token belongs to its mesh";
+        + $"{contact.Port} are open there, and that the token belongs to its mesh. A host behind NAT can be joined only from its own LAN";
 }

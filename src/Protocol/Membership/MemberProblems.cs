@@ -10,6 +10,17 @@ public static class MemberProblems
         Help = "The host answers no gossip: it is off, its daemon is down, or a firewall is in between. See /usr/share/doc/meshnet/docs/operations/troubleshooting.md.",
     };
 
+    public static readonly ProblemType NoOpenHost = new(
+        "no-open-host",
+        Severity.Critical,
+        "this host reaches no open host, so it cannot gossip with {hosts}, which may well be running: bring back {open}, or allow UDP to its gossip port",
+        "meshnet doctor")
+    {
+        Delay = TimeSpan.FromSeconds(3),
+        MessageHasAdvice = true,
+        Help = "Sites behind NAT gossip through open hosts. Direct and punched paths keep carrying packets. Do not remove the hosts that count as dead meanwhile.",
+    };
+
     public static readonly ProblemType Cloned = new(
         "host-cloned", Severity.Critical, "{reason}", "meshnet node ls")
     {
@@ -24,4 +35,18 @@ public static class MemberProblems
         MessageHasAdvice = true,
         Help = "A host is not accepted, because the mesh has reached its limit of members. Remove hosts that are gone.",
     };
+
+    /// <summary>A clone sends no probes, so its view of reachability means nothing. Without an open host, the silence of other sites means nothing either.</summary>
+    public static IEnumerable<Problem> OfSilent(MembershipView view)
+    {
+        Member[] silent = view.Identity == IdentityState.Clone ? [] : [.. view.Members.Values.Where(member => member.Status is MemberStatus.Suspect or MemberStatus.Dead)];
+        bool isCutOff = silent.Any(member => member.IsOutboundOnly)
+            && !view.Members.Values.Any(member => member is { Status: MemberStatus.Alive, Reach.Inbound: Inbound.Open });
+        ILookup<bool, Member> byExcuse = silent.ToLookup(member => isCutOff && member.IsOutboundOnly);
+        IEnumerable<Problem> problems = byExcuse[false].Select(member => Unreachable.Raise(member.Name, member.Name, member.Address.ToString()));
+        return !isCutOff ? problems
+            : problems.Prepend(NoOpenHost.Raise("", Names(byExcuse[true]), byExcuse[false].Any() ? Names(byExcuse[false]) : "a host with a public address"));
+
+        static string Names(IEnumerable<Member> members) => Printable.List([.. members.Select(member => member.Name).Order(StringComparer.Ordinal)]);
+    }
 }

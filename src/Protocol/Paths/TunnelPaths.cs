@@ -164,11 +164,13 @@ public sealed class TunnelPaths
         MeshView view = candidates.View;
         (string name, TunnelRecord? tunnel) = (view.Nodes[peer].Name, view.Tunnels.GetValueOrDefault(peer));
         NodeId open = candidates.Paths.IsOpen(peer) ? peer : view.Self;
-        return tunnel is { Error.Length: > 0 } ? $"{name} has no WireGuard: {tunnel.Error}"
+        NodeId declining = view.Paths.Keys.FirstOrDefault(host => candidates.Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: false });
+        return tunnel is { Error.Length: > 0 } ? $"{name} has no WireGuard, and says: {tunnel.Error}"
             : tunnel?.Key is null || _ownKey is null ? $"the tunnel to {name} is not set up yet"
             : candidates.Paths.IsOpen(open) ? $"the tunnel to {name} does not answer: allow UDP port {view.Tunnels[open].Port} in to {view.Nodes[open].Name}"
             : RelaysTo(peer).Count > 0 ? $"the tunnel to {name} does not answer, not even through a relay: see 'meshnet status' on the relays"
-            : $"no host relays to {name}: allow WireGuard's UDP port in to a host that both reach, and keep meshnet.nat.relay on there";
+            : declining != default ? $"no host relays to {name}: set meshnet.nat.relay = on on {view.Nodes[declining].Name}, or forward the port that doctor names"
+            : $"no host relays to {name}: both need a tunnel to one open host, which 'meshnet node ls' shows on each";
     }
 
     /// <summary>The nearest first. One that this host has a plain path to is not pinged, and counts as near.</summary>

@@ -16,6 +16,10 @@ public sealed class NatPathTests
         await nat.HasPath(2, 3, "direct");
         await nat.Run("crash", 1);
         await nat.Talk(2, 3);
+        string status = (await Eventually.Becomes(
+            "status blames the open host", () => nat[2].MeshNet("status"), said => said.Stdout.Contains("bring back docker-node1", StringComparison.Ordinal), NatLab.Timeout))
+            .Value.Stdout;
+        Assert.DoesNotMatch("docker-node3 .* is unreachable", status);
 
         await ping.LostNothing("a port that is forwarded, and the former relay's power cut");
     }

@@ -22,7 +22,7 @@ public sealed class NatCheckTests
 
         Finding note = Assert.Single(diagnosis.Findings);
         Assert.True(diagnosis.IsHealthy);
-        Assert.Matches($"{seen}.*traffic to office takes a relay", note.What);
+        Assert.Matches($"{seen}.*traffic to office needs a relay", note.What);
         Assert.Contains(repair, note.Repair, StringComparison.Ordinal);
     }
 
