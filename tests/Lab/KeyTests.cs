@@ -42,6 +42,7 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
         try
         {
             (await Node3.Join(oldToken)).Complains("token");
+            Assert.DoesNotContain("filtered", (await Node2.MeshNet("node", "ls", "--json")).Output, StringComparison.Ordinal);
         }
         finally
         {

@@ -182,7 +182,7 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
         }
     }
 
-    /// <summary>Under the probe's key: a host that has yet to get a new one must not lose its relay.</summary>
+    /// <summary>Under the probe's key: a host that has yet to get a new one must not lose its relay, or take itself for firewalled.</summary>
     private void Answer(Arrival arrival, NodeId from, LinkProbe probe, PacketSealer sealer)
     {
         if (sender.Paths.Answer(Now, from, arrival.IsEnclosed ? null : arrival.Source, probe) is not { } ack)
@@ -193,6 +193,10 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
         if (!arrival.IsEnclosed)
         {
             sender.Send(arrival.Source, ack, sealer);
+            if (probe.WantsDialBack)
+            {
+                sender.Send(probe.Own, ack with { IsDialBack = true }, sealer);
+            }
         }
         else if (arrival.Hop is { } hop)
         {

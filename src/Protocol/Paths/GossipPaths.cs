@@ -197,11 +197,6 @@ public sealed class GossipPaths
             _router.HeardHeartbeat(new(from, probe.Own), source);
         }
 
-        if (source is not null && probe.WantsDialBack)
-        {
-            _context.Send(probe.Own, ack with { IsDialBack = true });
-        }
-
         return ack;
     }
 

@@ -100,7 +100,7 @@ public static class HostComparison
         .Where(node => node.Vtep.Length > 0 && (node.Tunnelled || node.Path != "none")).GroupBy(node => node.Name, (_, namesakes) => namesakes.Last())
         .ToDictionary(node => node.Name, node => node.Tunnelled ? KernelOverlay.Tunnel : node.Vtep);
 
-    private static bool HasTunnel(HostState state) => state.Mesh.Nodes.Any(node => node.Tunnelled || node.Inbound is not ("" or "open"));
+    private static bool HasTunnel(HostState state) => state.Mesh.Nodes.Any(node => node.Vtep.Length > 0 && (node.Tunnelled || node.Inbound is not ("" or "open")));
 
     /// <param name="locals">Null where all packets take the bridge.</param>
     private static IEnumerable<string> FastPath(KernelOverlay overlay, IEnumerable<MeshEndpoint>? locals, List<MeshEndpoint> remotes)
