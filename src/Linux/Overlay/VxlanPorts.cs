@@ -31,7 +31,7 @@ internal sealed class VxlanPorts(RoutingNetlink netlink, int plain, int? tunnel)
     {
         Program((device, isTunnel) => OverlayDiff.Full(Read(netlink, device), plan, isTunnel), result, (first, second) =>
         {
-            if (plan.Direct is null && (_tunnel is not null || plan.TunnelSource is not null))
+            if (PinsRemotes(plan))
             {
                 Steer(plan, direct: null, result);
             }
@@ -52,7 +52,7 @@ internal sealed class VxlanPorts(RoutingNetlink netlink, int plain, int? tunnel)
     public void Change(OverlayPlan plan, OverlayChange change, KernelResult result, Action<OverlayEdits, OverlayEdits> redirect) =>
         Program((_, isTunnel) => OverlayDiff.Incremental(plan, change, isTunnel), result, (first, second) =>
         {
-            if (plan.Direct is null && (_tunnel is not null || plan.TunnelSource is not null))
+            if (PinsRemotes(plan))
             {
                 PortMac[] added = Pins(plan, change.Added, direct: null);
                 Report(netlink.Fdb.Pin(added), result);
@@ -79,6 +79,9 @@ internal sealed class VxlanPorts(RoutingNetlink netlink, int plain, int? tunnel)
     private static OverlayTables Read(RoutingNetlink netlink, int device) => new(netlink.Neighbours.List(device), netlink.Fdb.List(device));
 
     private static void Report(IEnumerable<BatchFailure<PortMac>> failures, KernelResult result) => result.Faults.AddRange(failures.Select(failure => failure.ToFault()));
+
+    /// <summary>In direct mode, the direct path calls <see cref="Steer"/> itself.</summary>
+    private bool PinsRemotes(OverlayPlan plan) => plan.Direct is null && (_tunnel is not null || plan.TunnelSource is not null);
 
     private PortMac[] Pins(OverlayPlan plan, IEnumerable<RemoteEndpoint> remotes, int? direct)
     {
