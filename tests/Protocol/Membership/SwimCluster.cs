@@ -7,6 +7,7 @@ internal sealed class SwimCluster
 {
     private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _events = new();
     private readonly Dictionary<IPEndPoint, SwimNode> _atAddress = [];
+    private readonly Dictionary<UInt128, (byte[] Row, RememberedPeer Peer)> _lastRows = [];
     private readonly SplitMix64 _links;
     private readonly SplitMix64 _seeds;
     private long _order;
@@ -31,6 +32,9 @@ internal sealed class SwimCluster
 
     /// <summary>How long a node needs to send or to handle a message, one after the other; null where that takes no time.</summary>
     public Func<IWireMessage, TimeSpan>? Cost { get; set; }
+
+    /// <summary>Messages pass as objects, so that thousands of nodes share one copy of each member. No bytes are counted.</summary>
+    public bool SkipsCodec { get; init; }
 
     /// <summary>True for a pair between which nothing passes.</summary>
     public Func<SwimNode, SwimNode, bool> Cut { get; set; } = (_, _) => false;
@@ -71,6 +75,18 @@ internal sealed class SwimCluster
     }
 
     public ulong NextSeed() => _seeds.NextUInt64();
+
+    /// <summary>All nodes write the same row for a member, and share what it decodes to.</summary>
+    public RememberedPeer Read(StoreWrite row)
+    {
+        UInt128 key = new WireReader(row.Key).UInt128();
+        if (!_lastRows.TryGetValue(key, out (byte[] Row, RememberedPeer Peer) last) || !last.Row.AsSpan().SequenceEqual(row.Value))
+        {
+            _lastRows[key] = last = (row.Value!, RememberedPeer.FromRow(row.Key, row.Value));
+        }
+
+        return last.Peer;
+    }
 
     public void At(TimeSpan at, Action action) => _events.Enqueue(action, (at, _order++));
 
@@ -114,7 +130,7 @@ internal sealed class SwimCluster
         }
     }
 
-    public void Deliver(SwimNode from, IPEndPoint to, byte[] bytes)
+    public void Deliver(SwimNode from, IPEndPoint to, IWireMessage message)
     {
         if (_links.NextFraction() < Loss)
         {
@@ -128,7 +144,7 @@ internal sealed class SwimCluster
         {
             if (_atAddress.TryGetValue(to, out SwimNode? node) && !Cut(from, node))
             {
-                At(Now + node.InboundDelay, () => node.Receive(id, nonce, source, bytes));
+                At(Now + node.InboundDelay, () => node.Receive(id, nonce, source, message));
             }
         });
     }

@@ -5,12 +5,13 @@ namespace MeshNet.Protocol.Tests.Membership;
 /// <summary>One machine of a <see cref="SwimCluster"/>: a disk that outlives its starts, and the Swim of the present one.</summary>
 internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEndPoint address)
 {
-    private readonly SortedDictionary<UInt128, StoreWrite> _disk = [];
+    private readonly Dictionary<NodeId, RememberedPeer> _disk = [];
     private Swim? _swim;
     private uint _epoch;
     private TimeSpan _stalledUntil;
     private Queue<(IWireMessage Message, Action Work)> _backlog = new();
     private int _start;
+    private (int Start, TimeSpan At)? _armed;
 
     public NodeId Id { get; } = id;
 
@@ -55,7 +56,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
     public SwimNode Clone(IPEndPoint at)
     {
         SwimNode clone = new(cluster, Id, name, at) { _epoch = _epoch };
-        foreach ((UInt128 key, StoreWrite row) in _disk)
+        foreach ((NodeId key, RememberedPeer row) in _disk)
         {
             clone._disk[key] = row;
         }
@@ -77,7 +78,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
         _epoch++;
         _start++;
         StartNonce = cluster.NextSeed();
-        IEnumerable<RememberedPeer> peers = _disk.Values.Select(row => RememberedPeer.FromRow(row.Key, row.Value!)).ToList();
+        IEnumerable<RememberedPeer> peers = _disk.Values.OrderBy(peer => peer.Id);
         SwimIdentity identity = new(Id, name, Address, _epoch, StartNonce) { IsJoining = IsJoining };
         _swim = new Swim(Options, identity, peers, new SplitMix64(cluster.NextSeed()));
         cluster.Bind(this);
@@ -101,12 +102,13 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
             Carry(effect);
         }
 
-        int start = _start;
-        TimeSpan wakeUp = Swim.NextWakeUp;
-        cluster.At(wakeUp > cluster.Now ? wakeUp : cluster.Now, () => Wake(start, wakeUp));
+        if (_armed != (_start, Swim.NextWakeUp))
+        {
+            Arm(_start, Swim.NextWakeUp);
+        }
     }
 
-    public void Receive(NodeId from, ulong nonce, IPEndPoint source, byte[] bytes)
+    public void Receive(NodeId from, ulong nonce, IPEndPoint source, IWireMessage message)
     {
         if (!IsRunning)
         {
@@ -115,11 +117,10 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
 
         if (IsStalled)
         {
-            cluster.At(_stalledUntil, () => Receive(from, nonce, source, bytes));
+            cluster.At(_stalledUntil, () => Receive(from, nonce, source, message));
             return;
         }
 
-        IWireMessage message = MessageCodec.Decode(bytes);
         TimeSpan arrivedAt = cluster.Now - (SeesDelay ? InboundDelay : default);
         Queue(message, () => Do(swim => swim.Receive(cluster.Now, from, nonce, source, message, cluster.Now - arrivedAt)));
     }
@@ -153,6 +154,12 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
         }
     });
 
+    private void Arm(int start, TimeSpan wakeUp)
+    {
+        _armed = (start, wakeUp);
+        cluster.At(wakeUp > cluster.Now ? wakeUp : cluster.Now, () => Wake(start, wakeUp));
+    }
+
     private void Wake(int start, TimeSpan wakeUp)
     {
         if (!IsRunning || start != _start || Swim.NextWakeUp != wakeUp)
@@ -166,6 +173,7 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
             return;
         }
 
+        _armed = null;
         Do(swim => swim.Advance(cluster.Now));
     }
 
@@ -174,11 +182,9 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
         switch (effect)
         {
             case SwimEffect.Send send:
-                byte[] bytes = MessageCodec.Encode(send.Message);
-                BytesSent += bytes.Length;
+                IWireMessage message = cluster.SkipsCodec ? send.Message : PassAsBytes(send.Message);
                 DatagramsSent++;
-                LargestDatagram = send.Message is MemberSync or JoinAccept ? LargestDatagram : Math.Max(LargestDatagram, bytes.Length);
-                Queue(send.Message, () => cluster.Deliver(this, send.To, bytes));
+                Queue(message, () => cluster.Deliver(this, send.To, message));
                 break;
             case SwimEffect.Remember remember:
                 Write(remember.Row);
@@ -199,7 +205,19 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
         }
     }
 
-    private void Write(StoreWrite row) => _disk[new WireReader(row.Key).UInt128()] = row;
+    private IWireMessage PassAsBytes(IWireMessage message)
+    {
+        byte[] bytes = MessageCodec.Encode(message);
+        BytesSent += bytes.Length;
+        LargestDatagram = message is MemberSync or JoinAccept ? LargestDatagram : Math.Max(LargestDatagram, bytes.Length);
+        return MessageCodec.Decode(bytes);
+    }
+
+    private void Write(StoreWrite row)
+    {
+        RememberedPeer peer = cluster.Read(row);
+        _disk[peer.Id] = peer;
+    }
 
     public override string ToString() => name;
 }

@@ -18,7 +18,7 @@ internal static class MembershipOverload
     public static void Play(int nodes, ulong seed, TextWriter output)
     {
         Cost cost = new();
-        SwimCluster cluster = new(seed) { Cost = message => MessageCosts.Of(message) / Share };
+        SwimCluster cluster = new(seed) { SkipsCodec = true, Cost = message => MessageCosts.Of(message) / Share };
         Form(cluster, nodes - Joiners);
         Survive(cluster, output, $"{Joiners} joins, eight at a time", () => Join(cluster));
         Survive(cluster, output, "a third stand still for 8 s", () =>
