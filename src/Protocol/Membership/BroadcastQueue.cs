@@ -6,14 +6,20 @@ internal sealed class BroadcastQueue(SwimOptions options)
     /// <summary>Ends the search for an update that fits the last bytes, which would otherwise read the whole queue for most datagrams.</summary>
     private const int SkippedMax = 4;
 
-    private readonly SortedDictionary<NodeId, Update> _updates = [];
-    private readonly SortedSet<Update> _order = new(Comparer<Update>.Create(Compare));
+    /// <summary>How many newer updates one is sorted behind. This bounds the cost of each transmission, and the order of a longer queue matters little.</summary>
+    private const int SortedMax = SmallMesh.MembersMax;
+
+    private readonly Dictionary<NodeId, LinkedListNode<Update>> _updates = [];
+
+    /// <summary>The index is the number of transmissions.</summary>
+    private readonly List<LinkedList<Update>> _bySent = [];
+    private readonly List<LinkedListNode<Update>> _taken = [];
     private ulong _sequence;
 
     public int Count => _updates.Count;
 
     /// <summary>How often the least transmitted update has been sent; null without one.</summary>
-    public int? LeastSent => _order.Min?.Sent;
+    public int? LeastSent => Count == 0 ? null : _bySent.FindIndex(updates => updates.Count > 0);
 
     /// <summary>Updates dropped early because the queue was full.</summary>
     public long Overflowed { get; private set; }
@@ -23,67 +29,93 @@ internal sealed class BroadcastQueue(SwimOptions options)
         Remove(claim.Member.Id);
         if (_updates.Count >= options.NewsQueueMax)
         {
-            Remove(_order.Max!.Claim.Member.Id);
+            Remove(_bySent.FindLast(updates => updates.Count > 0)!.Last!.Value.Claim.Member.Id);
             Overflowed++;
         }
 
-        Insert(new Update(claim, claim.WireLength, 0, ++_sequence));
+        Insert(_updates[claim.Member.Id] = new(new Update(claim, claim.WireLength, 0, ++_sequence)));
     }
 
     public void Remove(NodeId id)
     {
-        if (_updates.Remove(id, out Update? update))
+        if (_updates.Remove(id, out LinkedListNode<Update>? update))
         {
-            _order.Remove(update);
+            update.List?.Remove(update);
         }
     }
 
     /// <summary>Takes the updates that fit into this many bytes, for this many receivers, in a mesh of this size.</summary>
     public List<MemberClaim> Take(int bytes, int receivers, int members)
     {
-        List<Update> taken = [];
-        int skipped = 0;
-        foreach (Update update in _order)
+        Unlink(bytes);
+        List<MemberClaim> claims = _taken.ConvertAll(update => update.Value.Claim);
+        int limit = TransmitLimit(members);
+        for (int i = _taken.Count - 1; i >= 0; i--)
         {
-            if (bytes < MemberClaim.WireBytesMin || skipped == SkippedMax)
+            LinkedListNode<Update> update = _taken[i];
+            update.Value = update.Value with { Sent = update.Value.Sent + receivers };
+            if (update.Value.Sent < limit)
             {
-                break;
-            }
-
-            if (update.Bytes <= bytes)
-            {
-                taken.Add(update);
-                bytes -= update.Bytes;
+                Insert(update);
             }
             else
             {
-                skipped++;
+                Remove(update.Value.Claim.Member.Id);
             }
         }
 
-        int limit = TransmitLimit(members);
-        foreach (Update update in taken)
-        {
-            Remove(update.Claim.Member.Id);
-            if (update.Sent + receivers < limit)
-            {
-                Insert(update with { Sent = update.Sent + receivers });
-            }
-        }
-
-        return taken.ConvertAll(update => update.Claim);
+        _taken.Clear();
+        return claims;
     }
 
     public int TransmitLimit(int members) => options.RetransmitMultiplier * (int)Math.Ceiling(Math.Log10(members + 1));
 
-    private void Insert(Update update)
+    /// <summary>Moves the first updates that fit from their lists to <see cref="_taken"/>.</summary>
+    private void Unlink(int bytes)
     {
-        _updates[update.Claim.Member.Id] = update;
-        _order.Add(update);
+        int skipped = 0;
+        foreach (LinkedList<Update> updates in _bySent)
+        {
+            for (LinkedListNode<Update>? next = updates.First; next is { } update && bytes >= MemberClaim.WireBytesMin && skipped < SkippedMax;)
+            {
+                next = update.Next;
+                if (update.Value.Bytes <= bytes)
+                {
+                    updates.Remove(update);
+                    _taken.Add(update);
+                    bytes -= update.Value.Bytes;
+                }
+                else
+                {
+                    skipped++;
+                }
+            }
+        }
     }
 
-    private static int Compare(Update left, Update right) =>
-        left.Sent != right.Sent ? left.Sent.CompareTo(right.Sent) : right.Sequence.CompareTo(left.Sequence);
+    private void Insert(LinkedListNode<Update> update)
+    {
+        while (_bySent.Count <= update.Value.Sent)
+        {
+            _bySent.Add([]);
+        }
 
-    private sealed record Update(MemberClaim Claim, int Bytes, int Sent, ulong Sequence);
+        LinkedList<Update> updates = _bySent[update.Value.Sent];
+        LinkedListNode<Update>? next = updates.First;
+        for (int passed = 0; passed < SortedMax && next?.Value.Sequence > update.Value.Sequence; passed++)
+        {
+            next = next.Next;
+        }
+
+        if (next is null)
+        {
+            updates.AddLast(update);
+        }
+        else
+        {
+            updates.AddBefore(next, update);
+        }
+    }
+
+    private readonly record struct Update(MemberClaim Claim, int Bytes, int Sent, ulong Sequence);
 }

@@ -25,7 +25,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
 
     public IdentityState State
     {
-        get => context.Table.View.Identity;
+        get => context.Table.Annotations.Identity;
         private set => context.Table.Annotate(view => view with { Identity = value });
     }
 

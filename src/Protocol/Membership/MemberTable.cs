@@ -1,27 +1,42 @@
+using System.Runtime.InteropServices;
+
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>All members, this node included, with the indexes that the rest of membership asks for. Holds no rules.</summary>
 internal sealed class MemberTable
 {
-    private static readonly Comparer<Member> ById = Comparer<Member>.Create((left, right) => left.Id.CompareTo(right.Id));
+    // Looked up only, never iterated, so their order cannot matter.
+    private readonly Dictionary<NodeId, MemberEntry> _entries = [];
+    private readonly HashSet<NodeId> _removed = [];
+    private readonly Dictionary<IPEndPoint, int> _openAtAddress = [];
 
-    private readonly SortedDictionary<NodeId, MemberEntry> _entries = [];
-    private readonly SortedSet<NodeId> _removed = [];
-    // Looked up only, never iterated, so its order cannot matter.
-    private readonly Dictionary<IPEndPoint, SortedSet<NodeId>> _atAddress = [];
     private readonly List<Member> _reachable = [];
     private readonly List<Member> _lost = [];
+
+    /// <summary>The rows that <see cref="Annotations"/> does not have yet, oldest first.</summary>
+    private readonly List<Member> _changed = [];
 
     public MemberTable(Member self)
     {
         Self = self;
-        View = new MembershipView(self.Id, ImmutableSortedDictionary<NodeId, Member>.Empty);
+        Annotations = new MembershipView(self.Id, ImmutableSortedDictionary<NodeId, Member>.Empty);
         Put(self, remembered: false, TimeSpan.Zero);
     }
 
     public Member Self { get; private set; }
 
-    public MembershipView View { get; private set; }
+    /// <summary>Built when it is asked for, so that many changes share one copy.</summary>
+    public MembershipView View
+    {
+        get
+        {
+            UpdateView();
+            return Annotations;
+        }
+    }
+
+    /// <summary>The view for its fields other than the members, which may be out of date here.</summary>
+    public MembershipView Annotations { get; private set; }
 
     /// <summary>Equal tables have equal hashes: see <see cref="TableHash"/>.</summary>
     public ulong Hash { get; private set; }
@@ -30,7 +45,7 @@ internal sealed class MemberTable
 
     public int Count => _entries.Count;
 
-    public IEnumerable<MemberEntry> Entries => _entries.Values;
+    public IEnumerable<MemberEntry> Entries => View.Members.Keys.Select(id => _entries[id]);
 
     /// <summary>Alive or suspect members other than this node, sorted by id. Like <see cref="Lost"/>, it changes in place.</summary>
     public IReadOnlyList<Member> Reachable => _reachable;
@@ -44,32 +59,30 @@ internal sealed class MemberTable
     /// <summary>There is another member that has not left.</summary>
     public bool KnowsOthers => Reachable.Count + Lost.Count > 0;
 
-    public bool TryGet(NodeId id, out MemberEntry entry) => _entries.TryGetValue(id, out entry!);
+    public bool TryGet(NodeId id, out MemberEntry entry) => _entries.TryGetValue(id, out entry);
 
     public bool IsReachable(NodeId id) => TryGet(id, out MemberEntry entry) && entry.IsReachable;
 
     public bool IsRemoved(NodeId id) => _removed.Contains(id);
 
+    /// <summary>Nothing has changed since this view was taken.</summary>
+    public bool IsCurrent(MembershipView view) => _changed.Count == 0 && ReferenceEquals(view, Annotations);
+
     public void Put(Member member, bool remembered, TimeSpan now)
     {
-        if (_entries.TryGetValue(member.Id, out MemberEntry? former))
+        MemberEntry entry = new(member, remembered);
+        if (_entries.TryGetValue(member.Id, out MemberEntry former))
         {
             Hash -= TableHash.Of(former.Member);
+            CountAddress(former.Member, -1);
             if (!former.Member.Address.Equals(member.Address) || member.IsOutboundOnly)
             {
-                ReleaseAddress(former.Member);
-                View = View with { Displaced = View.Displaced.Remove(member.Id) };
+                Annotations = Annotations with { Displaced = Annotations.Displaced.Remove(member.Id) };
             }
         }
 
-        MemberEntry entry = new(member, remembered);
         _entries[member.Id] = entry;
-        if (!_atAddress.TryGetValue(member.Address, out SortedSet<NodeId>? ids))
-        {
-            _atAddress[member.Address] = ids = [];
-        }
-
-        ids.Add(member.Id);
+        CountAddress(member, 1);
         Hash += TableHash.Of(member);
         if (member.Id == Self.Id)
         {
@@ -81,22 +94,22 @@ internal sealed class MemberTable
             Index(_lost, member, entry.IsLost);
         }
 
-        View = View with { Members = View.Members.SetItem(member.Id, member) };
+        _changed.Add(member);
         ChangedAt = now;
     }
 
     /// <summary>Updates the view's fields other than its members.</summary>
-    public void Annotate(Func<MembershipView, MembershipView> change) => View = change(View);
+    public void Annotate(Func<MembershipView, MembershipView> change) => Annotations = change(Annotations);
 
     /// <summary>Removes a member permanently.</summary>
     public void Remove(NodeId id, TimeSpan now)
     {
         _removed.Add(id);
-        if (_entries.Remove(id, out MemberEntry? former))
+        if (_entries.Remove(id, out MemberEntry former))
         {
             Hash -= TableHash.Of(former.Member);
-            ReleaseAddress(former.Member);
-            View = View with { Members = View.Members.Remove(id), Displaced = View.Displaced.Remove(id) };
+            CountAddress(former.Member, -1);
+            Annotations = View with { Members = View.Members.Remove(id), Displaced = View.Displaced.Remove(id) };
             Index(_reachable, former.Member, belongs: false);
             Index(_lost, former.Member, belongs: false);
             ChangedAt = now;
@@ -104,35 +117,52 @@ internal sealed class MemberTable
     }
 
     /// <summary>True when the table has another member at the same address that is not known to have lost it.</summary>
-    public bool IsContested(Member holder) => !holder.IsOutboundOnly && (View.Displaced.Contains(holder.Id) || RivalsOf(holder).Any());
+    public bool IsContested(Member holder) => !holder.IsOutboundOnly && (Annotations.Displaced.Contains(holder.Id) || RivalsOf(holder).Length > 0);
 
     /// <summary>The holder has proved that it answers at its address: every other member listed there is displaced.</summary>
     /// <returns>The newly displaced.</returns>
-    public List<Member> Displace(Member holder, TimeSpan now)
+    public Member[] Displace(Member holder, TimeSpan now)
     {
-        List<Member> displaced = [.. RivalsOf(holder)];
-        View = View with { Displaced = View.Displaced.Remove(holder.Id).Union(displaced.ConvertAll(member => member.Id)) };
+        Member[] displaced = RivalsOf(holder);
+        Annotations = Annotations with { Displaced = Annotations.Displaced.Remove(holder.Id).Union(displaced.Select(member => member.Id)) };
         ChangedAt = now;
         return displaced;
     }
 
-    /// <summary>A member behind NAT is none: different sites use the same private addresses.</summary>
-    private IEnumerable<Member> RivalsOf(Member holder) =>
-        _atAddress[holder.Address].Where(id => id != holder.Id && !View.Displaced.Contains(id)).Select(id => _entries[id].Member).Where(member => !member.IsOutboundOnly);
+    /// <summary>Of a holder that is not behind NAT. A member behind NAT is no rival: different sites use the same private addresses.</summary>
+    private Member[] RivalsOf(Member holder) => _openAtAddress[holder.Address] == 1 ? [] : FindRivals(holder);
 
-    private void ReleaseAddress(Member member)
+    private Member[] FindRivals(Member holder) =>
+        [.. View.Members.Values.Where(member => member.Address.Equals(holder.Address) && member.Id != holder.Id && !member.IsOutboundOnly && !View.Displaced.Contains(member.Id))];
+
+    private void CountAddress(Member member, int change)
     {
-        SortedSet<NodeId> ids = _atAddress[member.Address];
-        ids.Remove(member.Id);
-        if (ids.Count == 0)
+        if (!member.IsOutboundOnly && (_openAtAddress[member.Address] = _openAtAddress.GetValueOrDefault(member.Address) + change) == 0)
         {
-            _atAddress.Remove(member.Address);
+            _openAtAddress.Remove(member.Address);
         }
+    }
+
+    private void UpdateView()
+    {
+        if (_changed.Count == 0)
+        {
+            return;
+        }
+
+        ImmutableSortedDictionary<NodeId, Member>.Builder members = Annotations.Members.ToBuilder();
+        foreach (Member member in _changed)
+        {
+            members[member.Id] = member;
+        }
+
+        _changed.Clear();
+        Annotations = Annotations with { Members = members.ToImmutable() };
     }
 
     private static void Index(List<Member> sorted, Member member, bool belongs)
     {
-        int place = sorted.BinarySearch(member, ById);
+        int place = CollectionsMarshal.AsSpan(sorted).BinarySearch(new ById(member.Id));
         if (place >= 0 && belongs)
         {
             sorted[place] = member;
@@ -146,10 +176,15 @@ internal sealed class MemberTable
             sorted.Insert(~place, member);
         }
     }
+
+    private readonly struct ById(NodeId id) : IComparable<Member>
+    {
+        public int CompareTo(Member? other) => id.CompareTo(other!.Id);
+    }
 }
 
 /// <summary>One row of the member table. <paramref name="Remembered"/>: known only from a disk, with no update since this node started.</summary>
-internal sealed record MemberEntry(Member Member, bool Remembered)
+internal readonly record struct MemberEntry(Member Member, bool Remembered)
 {
     public NodeId Id => Member.Id;
 

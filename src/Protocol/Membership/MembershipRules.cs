@@ -19,11 +19,11 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
 
     public TimeSpan? NextDue => _suspicions.NextDue + context.Lag.Grace;
 
-    public void Apply(IEnumerable<MemberClaim> claims, ClaimChannel channel, NodeId sender)
+    public void Apply(IReadOnlyList<MemberClaim> claims, ClaimChannel channel, NodeId sender)
     {
-        foreach (MemberClaim claim in claims)
+        for (int i = 0; i < claims.Count; i++)
         {
-            Apply(claim, channel, sender);
+            Apply(claims[i], channel, sender);
         }
     }
 
@@ -160,24 +160,22 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
         else if (claimed.Status == MemberStatus.Suspect
             && held.Member.Status == MemberStatus.Suspect
             && claimed.Incarnation == held.Member.Incarnation
-            && _suspicions.Find(claimed.Id) is { IsConfirmed: false })
+            && _suspicions.Find(claimed.Id)?.IsNews(claim.Accuser) == true)
         {
-            _suspicions.Change(claimed.Id, suspicion => Confirm(suspicion, claim, channel));
+            Confirm(claim, channel);
         }
     }
 
-    private void Confirm(Suspicion suspicion, MemberClaim claim, ClaimChannel channel)
+    private void Confirm(MemberClaim claim, ClaimChannel channel)
     {
-        if (!suspicion.Confirm(claim.Accuser))
+        _suspicions.Change(claim.Member.Id, suspicion =>
         {
-            return;
-        }
-
-        if (channel == ClaimChannel.Made)
-        {
-            suspicion.Witness(context.Now);
-        }
-
+            suspicion.Confirm(claim.Accuser);
+            if (channel == ClaimChannel.Made)
+            {
+                suspicion.Witness(context.Now);
+            }
+        });
         Spread(claim, channel);
     }
 
@@ -188,7 +186,8 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
         Member member = claim.Member.Incarnation == former.Incarnation && !held.Remembered
             ? former with { Status = claim.Member.Status }
             : claim.Member;
-        context.Table.Put(member, remembered: false, context.Now);
+        MemberClaim adopted = member == claim.Member ? claim : claim with { Member = member };
+        context.Table.Put(adopted.Member, remembered: false, context.Now);
         if (former.Incarnation.Epoch != member.Incarnation.Epoch
             || !former.Address.Equals(member.Address)
             || former.Reach?.Inbound != member.Reach?.Inbound
@@ -202,8 +201,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
             context.FreshAddresses.Add(member.Id);
         }
 
-        RaiseChange(member, former, claim.Accuser);
-        MemberClaim adopted = claim with { Member = member };
+        RaiseChange(adopted.Member, former, claim.Accuser);
         Follow(adopted);
         PassOn(adopted, channel);
     }

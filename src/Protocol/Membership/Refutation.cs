@@ -35,7 +35,7 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
 
     public void Quarantine(string reason)
     {
-        if (context.Table.View.Quarantine is null)
+        if (context.Table.Annotations.Quarantine is null)
         {
             context.Table.Annotate(view => view with { Quarantine = reason });
             context.Raise(new MembershipEvent.Quarantined(reason));

@@ -12,7 +12,7 @@ internal sealed class Suspicion
     private readonly int _needed;
     private readonly double _stretch;
     private readonly TimeSpan _inquiryInterval;
-    private readonly SortedSet<NodeId> _accusers = [];
+    private readonly List<NodeId> _accusers = [];
     private int _inquiriesLeft;
 
     /// <param name="stretch">
@@ -72,7 +72,9 @@ internal sealed class Suspicion
     public void Inquired(TimeSpan now) => NextInquiry = --_inquiriesLeft > 0 ? now + _inquiryInterval : null;
 
     /// <summary>False if this accuser is known or enough have confirmed: the claim need not be gossiped.</summary>
-    public bool Confirm(NodeId accuser) => !IsConfirmed && _accusers.Add(accuser);
+    public bool IsNews(NodeId accuser) => !IsConfirmed && !_accusers.Contains(accuser);
+
+    public void Confirm(NodeId accuser) => _accusers.Add(accuser);
 
     public void Postpone(TimeSpan by) => _startedAt += by;
 }

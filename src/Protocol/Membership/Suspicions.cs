@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Membership;
 /// <summary>The open suspicions, by member and by due time, because a rack that fails opens hundreds and every input asks which is next.</summary>
 internal sealed class Suspicions
 {
-    private readonly SortedDictionary<NodeId, Suspicion> _open = [];
+    private readonly Dictionary<NodeId, Suspicion> _open = [];
     private readonly SortedSet<(TimeSpan Due, NodeId Id)> _byDue = [];
 
     public TimeSpan? NextDue => _byDue.Count == 0 ? null : _byDue.Min.Due;
@@ -38,7 +38,7 @@ internal sealed class Suspicions
 
     public void Postpone(TimeSpan by)
     {
-        foreach (NodeId id in _open.Keys)
+        foreach ((_, NodeId id) in _byDue.ToList())
         {
             Change(id, suspicion => suspicion.Postpone(by));
         }

@@ -365,13 +365,15 @@ public sealed class Swim
     /// <summary>Changes of members may wait to share a view. The other fields stop allocations and traffic (R9, R22), and never wait.</summary>
     private TimeSpan? ViewDue()
     {
-        if (ReferenceEquals(_published, View))
+        if (_context.Table.IsCurrent(_published))
         {
             return null;
         }
 
         TimeSpan interval = (ViewIntervalPerMember * _context.Table.Count) + _context.Lag.Grace;
-        bool mayWait = _context.Table.Count > SmallMesh.MembersMax && !_context.IgnoresOverload && _published with { Members = View.Members } == View;
+        MembershipView latest = _context.Table.Annotations;
+        bool onlyMembersDiffer = ReferenceEquals(_published, latest) || _published with { Members = latest.Members } == latest;
+        bool mayWait = _context.Table.Count > SmallMesh.MembersMax && !_context.IgnoresOverload && onlyMembersDiffer;
         return mayWait ? _publishedAt + (interval < ViewIntervalMax ? interval : ViewIntervalMax) : _context.Now;
     }
 

@@ -18,7 +18,7 @@ public sealed class LaterClaimTests
         news.Varint(1);
         news.Bytes([.. claim.ToArray()[1..], .. Appended]);
 
-        cluster.Nodes[0].Receive(Later, 5, address, news.ToArray());
+        cluster.Nodes[0].Receive(Later, 5, address, MessageCodec.Decode(news.ToArray()));
 
         Assert.True(cluster.RunUntil(
             () => cluster.Nodes.All(node => node.View.Members.TryGetValue(Later, out Member? member) && member.Later.Bytes.SequenceEqual(Appended)),

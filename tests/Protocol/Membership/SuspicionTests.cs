@@ -34,13 +34,14 @@ public sealed class SuspicionTests
         Suspicion suspicion = new(Options, members: 50, now: TimeSpan.Zero, Node(1), stretch: 1);
         suspicion.Witness(TimeSpan.Zero);
         TimeSpan alone = suspicion.Deadline;
-        Assert.False(suspicion.Confirm(Node(1)));
-        Assert.Equal(alone, suspicion.Deadline);
-        Assert.True(suspicion.Confirm(Node(2)));
+        Assert.False(suspicion.IsNews(Node(1)));
+        Assert.True(suspicion.IsNews(Node(2)));
+        suspicion.Confirm(Node(2));
         Assert.InRange(suspicion.Deadline, TimeSpan.FromSeconds(3.1), alone - TimeSpan.FromSeconds(1));
-        Assert.True(suspicion.Confirm(Node(3)));
+        Assert.True(suspicion.IsNews(Node(3)));
+        suspicion.Confirm(Node(3));
         Assert.Equal(TimeSpan.FromSeconds(3), suspicion.Deadline);
-        Assert.False(suspicion.Confirm(Node(4)));
+        Assert.False(suspicion.IsNews(Node(4)));
     }
 
     [Theory]
