@@ -5,12 +5,10 @@ namespace MeshNet.Simulation.Scenarios;
 /// <summary>The faults of <see cref="Overload"/> for membership without actors, which has room for more hosts. Each host has its own CPU.</summary>
 internal static class MembershipOverload
 {
-    private const double Share = 0.1;
+    public const double Share = 0.1;
 
     /// <summary>Less than membership needs at rest.</summary>
     private const double ShareBesideHog = 0.0005;
-
-    private const int Joiners = 32;
 
     /// <summary>At rest a host sends four datagrams a second.</summary>
     private const double RestDatagramsMax = 6;
@@ -19,8 +17,7 @@ internal static class MembershipOverload
     {
         Cost cost = new();
         SwimCluster cluster = new(seed) { SkipsCodec = true, Cost = message => MessageCosts.Of(message) / Share };
-        Form(cluster, nodes - Joiners);
-        Survive(cluster, output, $"{Joiners} joins, eight at a time", () => Join(cluster));
+        Survive(cluster, output, "joins, eight at a time", () => JoinAll(cluster, nodes));
         Survive(cluster, output, "a third stand still for 8 s", () =>
         {
             cluster.Nodes.Where((_, index) => index % 3 == 2).ToList().ForEach(node => node.Stall(Overload.PauseTime));
@@ -40,24 +37,12 @@ internal static class MembershipOverload
         output.WriteLine(cost.Describe());
     }
 
-    /// <summary>Hands every host the whole table, as the answer to a join does.</summary>
-    private static void Form(SwimCluster cluster, int nodes)
+    private static void JoinAll(SwimCluster cluster, int nodes)
     {
-        for (int i = 0; i < nodes; i++)
+        cluster.Add().Start();
+        while (cluster.Nodes.Count < nodes)
         {
-            cluster.Add().Start();
-        }
-
-        JoinAccept table = new([.. cluster.Nodes.Select(node => new MemberClaim(node.View.Members[node.Id]))]);
-        SwimNode first = cluster.Nodes[0];
-        cluster.Nodes.ForEach(node => node.Do(swim => swim.Receive(cluster.Now, first.Id, first.StartNonce, first.Address, table)));
-    }
-
-    private static void Join(SwimCluster cluster)
-    {
-        for (int joined = 0; joined < Joiners; joined += Overload.JoinsAtOnce)
-        {
-            List<SwimNode> joiners = [.. Enumerable.Range(0, Overload.JoinsAtOnce).Select(_ => cluster.Add())];
+            List<SwimNode> joiners = [.. Enumerable.Range(0, Math.Min(Overload.JoinsAtOnce, nodes - cluster.Nodes.Count)).Select(_ => cluster.Add())];
             joiners.ForEach(node => node.Start());
             joiners.ForEach(node => node.Do(swim => swim.Join(cluster.Now, cluster.Nodes[0].Address)));
             bool HaveJoined() => joiners.All(node => node.Events.OfType<MembershipEvent.JoinSucceeded>().Any());
@@ -68,7 +53,7 @@ internal static class MembershipOverload
     private static void Survive(SwimCluster cluster, TextWriter output, string name, Action fault)
     {
         cluster.Nodes.ForEach(node => node.Events.Clear());
-        long before = cluster.Nodes.Sum(node => node.DatagramsSent);
+        (TimeSpan begin, long before) = (cluster.Now, cluster.Nodes.Sum(node => node.DatagramsSent));
         fault();
         TimeSpan end = cluster.Now;
         while (FindUnrest(cluster) is { } unrest)
@@ -78,7 +63,7 @@ internal static class MembershipOverload
 
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{name}: whole and at rest {(cluster.Now - end).TotalSeconds:F0} s later, "
+            $"{name}: took {(end - begin).TotalSeconds:F0} s, whole and at rest {(cluster.Now - end).TotalSeconds:F0} s later, "
             + $"for {(cluster.Nodes.Sum(node => node.DatagramsSent) - before) / cluster.Nodes.Count} datagrams from each host"));
     }
 

@@ -5,8 +5,8 @@ using MeshNet.Deterministic;
 namespace MeshNet.Simulation.Scenarios;
 
 /// <summary>
-/// All daemons share one machine, on which each has as much CPU as one of 150 on two cores. Slowness causes suspicions and retries, and those must not keep the
-/// machine full once the fault is over.
+/// All daemons share one machine, on which each has as much CPU as one of 150 on two cores, or more in a large mesh. Slowness causes suspicions and retries,
+/// and those must not keep the machine full once the fault is over.
 /// </summary>
 internal sealed class Overload
 {
@@ -22,6 +22,9 @@ internal sealed class Overload
     private const int Cores = 2;
     private const double DaemonsOnFullMachine = 150;
 
+    /// <summary>A fault costs each host work for every member. Above this size a host has as much CPU as in <see cref="MembershipOverload"/>.</summary>
+    private const int CrowdedHostsMax = 200;
+
     /// <summary>What a CPU hog leaves: less than the daemons need at rest.</summary>
     private const double ShareBesideHog = 0.1;
 
@@ -34,12 +37,16 @@ internal sealed class Overload
     private readonly World _world;
     private readonly Processor _processor;
     private readonly double _share;
+
+    /// <summary>The share at 150 daemons on two cores. The hog and the load at rest are measured by it at every size.</summary>
+    private readonly double _crowdedShare;
     private readonly TextWriter _output;
     private int _failedJoins;
 
     private Overload(World world, TextWriter output)
     {
-        (_world, _output, _share) = (world, output, world.Hosts.Count / DaemonsOnFullMachine);
+        (_world, _output, _crowdedShare) = (world, output, world.Hosts.Count / DaemonsOnFullMachine);
+        _share = world.Hosts.Count <= CrowdedHostsMax ? _crowdedShare : world.Hosts.Count * MembershipOverload.Share / Cores;
         _processor = new Processor(world.Loop, Cores, MessageCosts.Of) { Share = _share };
         foreach (Host host in world.Hosts)
         {
@@ -122,7 +129,7 @@ internal sealed class Overload
 
     private void RunHog()
     {
-        _processor.Share = _share * ShareBesideHog;
+        _processor.Share = _crowdedShare * ShareBesideHog;
         _world.Pass(HogTime);
         _processor.Share = _share;
     }
@@ -135,7 +142,7 @@ internal sealed class Overload
     {
         TimeSpan used = _processor.Used;
         _world.Pass(Look);
-        double load = (_processor.Used - used) / (Look * Cores * _share);
+        double load = (_processor.Used - used) / (Look * Cores * _crowdedShare);
         if (load > RestLoadMax)
         {
             return string.Create(CultureInfo.InvariantCulture, $"the cores are {100 * load:F0} % busy");
