@@ -9,6 +9,9 @@ internal sealed class BroadcastQueue(SwimOptions options)
     /// <summary>How many newer updates one is sorted behind. This bounds the cost of each transmission, and the order of a longer queue matters little.</summary>
     private const int SortedMax = SmallMesh.MembersMax;
 
+    /// <summary>More updates than this are a flood, which takes seconds for each transmission of all.</summary>
+    private const int FloodAbove = 256;
+
     private readonly Dictionary<NodeId, LinkedListNode<Update>> _updates = [];
 
     /// <summary>The index is the number of transmissions.</summary>
@@ -68,7 +71,8 @@ internal sealed class BroadcastQueue(SwimOptions options)
         return claims;
     }
 
-    public int TransmitLimit(int members) => options.RetransmitMultiplier * (int)Math.Ceiling(Math.Log10(members + 1));
+    /// <summary>In a flood, a few transmissions reach nearly all members, and table sync reaches the rest sooner than further ones would.</summary>
+    public int TransmitLimit(int members) => options.RetransmitMultiplier * (Count > FloodAbove ? 1 : (int)Math.Ceiling(Math.Log10(members + 1)));
 
     /// <summary>Moves the first updates that fit from their lists to <see cref="_taken"/>.</summary>
     private void Unlink(int bytes)

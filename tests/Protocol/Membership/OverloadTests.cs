@@ -90,6 +90,28 @@ public sealed class OverloadTests
         Assert.InRange(news / 2, 61, 62 * datagramsPerMemberMax);
     }
 
+    [Fact]
+    public void A_flood_of_updates_is_forwarded_few_times_and_still_reaches_all()
+    {
+        SwimCluster cluster = SwimCluster.Formed(6, 20, SwimOptions.Default with { PushToAllUpTo = 2 });
+        (SwimNode hearer, SwimNode teller) = (cluster.Nodes[0], cluster.Nodes[1]);
+        Member gone = teller.View.Members[teller.Id] with { Status = MemberStatus.Left };
+        MemberNews flood = new([.. Enumerable.Range(1, 1000).Select(id => new MemberClaim(gone with { Id = new NodeId((UInt128)id), Address = new(id, 7947) }))]);
+        int forwarded = 0;
+        cluster.Cost = message =>
+        {
+            forwarded += message is MemberNews news ? news.Claims.Count : 0;
+            return TimeSpan.Zero;
+        };
+
+        hearer.Do(swim => swim.Receive(cluster.Now, teller.Id, teller.StartNonce, teller.Address, flood));
+        cluster.RunFor(20 * Second);
+
+        Assert.All(cluster.Nodes, node => Assert.Equal(1020, node.View.Members.Count));
+        // Each is counted when it is sent and when it is received. A single update is forwarded eight times.
+        Assert.InRange(forwarded / 2, 1, 20 * 1000 * 6);
+    }
+
     /// <summary>Above 64 members an earlier version tells a few and counts on each of them to forward.</summary>
     [Fact]
     public void Hosts_that_rely_on_forwarding_are_heard_in_time_by_those_that_do_not_forward()
