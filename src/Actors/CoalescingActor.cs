@@ -3,7 +3,7 @@ namespace MeshNet.Actors;
 /// <summary>
 /// An actor that does one piece of work for all the messages in its mailbox that ask for it. Its load then falls when it is behind, and it adds no delay when it is not.
 /// </summary>
-public abstract class CoalescingActor : ReceiveActor
+public abstract class CoalescingActor : MatchingActor
 {
     private readonly HashSet<object> _queued = [];
 

@@ -8,6 +8,9 @@ public static class Dispatchers
 
     /// <summary>One thread for the replicated state, which blocks only on the store. All Docker calls and all gossip are serialized on it.</summary>
     public const string State = "meshnet.state-dispatcher";
+
+    /// <summary>One thread for the transport and membership, so that a probe is answered without waking a second one.</summary>
+    public const string Packets = "meshnet.packet-dispatcher";
 }
 
 /// <summary>An adapter whose calls block on the disk or the kernel. Only an <see cref="IBlocks"/> actor may hold one.</summary>
@@ -18,3 +21,6 @@ public interface IBlocks;
 
 /// <summary>The actor of the replicated state. It runs on <see cref="Dispatchers.State"/>.</summary>
 public interface IHoldsState : IBlocks;
+
+/// <summary>An actor that every probe passes, and that never blocks. It runs on <see cref="Dispatchers.Packets"/>.</summary>
+public interface IAnswersProbes;

@@ -6,13 +6,14 @@ namespace MeshNet.Actors;
 /// </summary>
 public static class PropsFactory
 {
-    /// <summary>The actor's type selects its dispatcher: see <see cref="IBlocks"/> and <see cref="IHoldsState"/>.</summary>
+    /// <summary>The actor's type selects its dispatcher: see <see cref="IBlocks"/>, <see cref="IHoldsState"/> and <see cref="IAnswersProbes"/>.</summary>
     public static Props Create<TActor>(Func<TActor> make)
         where TActor : ActorBase
     {
         Props props = Props.CreateBy(new Producer<TActor>(make));
         return typeof(TActor).IsAssignableTo(typeof(IHoldsState)) ? props.WithDispatcher(Dispatchers.State)
             : typeof(TActor).IsAssignableTo(typeof(IBlocks)) ? props.WithDispatcher(Dispatchers.Blocking)
+            : typeof(TActor).IsAssignableTo(typeof(IAnswersProbes)) ? props.WithDispatcher(Dispatchers.Packets)
             : props;
     }
 

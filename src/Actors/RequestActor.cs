@@ -5,7 +5,7 @@ namespace MeshNet.Actors;
 /// address, so a late reply is never mistaken for the next one.
 /// </summary>
 /// <param name="defaultTimeout">The timeout of each request.</param>
-public abstract class RequestActor(TimeSpan defaultTimeout) : ReceiveActor, IWithTimers
+public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWithTimers
 {
     private const string TimeoutTimer = "timeout";
 

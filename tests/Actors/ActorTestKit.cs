@@ -9,7 +9,7 @@ public abstract class ActorTestKit : DeterministicTestKit
     private readonly TestProbe _unhandled;
 
     protected ActorTestKit()
-        : base(Dispatchers.Blocking, Dispatchers.State)
+        : base(Dispatchers.Blocking, Dispatchers.State, Dispatchers.Packets)
     {
         _unhandled = CreateTestProbe();
         Sys.EventStream.Subscribe<UnhandledMessage>(_unhandled.Ref);

@@ -6,7 +6,7 @@ namespace MeshNet.Actors.AdminCluster;
 /// Publishes this host's new events through DistributedPubSub for as long as some host's <see cref="EventSubscriberActor"/> renews its subscription. Otherwise it does
 /// nothing, and has no timer.
 /// </summary>
-public sealed class EventPublisherActor : ReceiveActor
+public sealed class EventPublisherActor : MatchingActor
 {
     public const string Name = "event-publisher";
 

@@ -9,7 +9,7 @@ namespace MeshNet.Actors.AdminCluster;
 /// Registers with DistributedPubSub while somebody on this host watches, and passes on what the hosts publish. The mediator's own gossip is off, because it would wake an
 /// idle mesh and take many rounds to spread a registration. Instead this actor sends the mediator's registry to every host's <see cref="EventPublisherActor"/>.
 /// </summary>
-public sealed class EventSubscriberActor : ReceiveActor, IWithTimers
+public sealed class EventSubscriberActor : MatchingActor, IWithTimers
 {
     public const string Name = "event-subscriber";
 

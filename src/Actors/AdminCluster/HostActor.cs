@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.AdminCluster;
 
 /// <summary><c>/user/host</c> of each admin system: serves other hosts' requests to this one.</summary>
-public sealed class HostActor : ReceiveActor
+public sealed class HostActor : MatchingActor
 {
     public const string Name = "host";
 

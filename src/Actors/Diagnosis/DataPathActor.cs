@@ -11,11 +11,8 @@ namespace MeshNet.Actors.Diagnosis;
 /// says that it listens; the sender sends packets along the data path and says so; the receiver tells whether they arrived. So both learn the result, and the receiver
 /// captures packets only for a round trip, which keeps the cost off the containers' traffic.
 /// </summary>
-public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
+public sealed class DataPathActor : MatchingActor, IWithTimers, IBlocks
 {
-    /// <summary>The state is polled, because it changes with every container start in the mesh.</summary>
-    private const int RefreshTicks = 5;
-
     /// <summary>Bounds the work of a host that shares networks with very many.</summary>
     private const int AcceptedPerTickMax = 16;
 
@@ -23,6 +20,9 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
     private const int ListenTicksMax = 3;
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The state is polled, because it changes with every container start in the mesh.</summary>
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>How much slower than gossip the data path may be. WireGuard may have to shake hands first.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
@@ -49,6 +49,7 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
         _health = new(setup.Self);
         _lastProbeId = setup.FirstProbeId;
         Receive<Tick>(_ => OnTick());
+        Receive<Refresh>(_ => _setup.Parts.Membership.Tell(new GetMembershipView()));
         Receive<Received>(received => OnMessage(received.From, (PathAsk)received.Message));
         Receive<MembershipView>(OnMembers);
         Receive<MeshView>(OnView);
@@ -63,7 +64,7 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TickInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Refresh), new Refresh(), RefreshInterval);
 
     protected override void PostStop()
     {
@@ -77,11 +78,7 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
     private void OnTick()
     {
         _accepted = 0;
-        if (++_tick % RefreshTicks == 0)
-        {
-            _setup.Parts.Membership.Tell(new GetMembershipView());
-        }
-
+        _tick++;
         foreach (((NodeId, DataPath) path, Incoming incoming) in _incoming.ToArray())
         {
             if (Now - incoming.SentAt >= Grace)
@@ -100,6 +97,10 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
         }
 
         Report();
+        if (_targets.Count == 0 && _incoming.Count == 0)
+        {
+            Timers.Cancel(nameof(Tick));
+        }
     }
 
     private void OnMembers(MembershipView members)
@@ -139,6 +140,11 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
         foreach ((NodeId, DataPath) unused in _outgoing.Keys.Where(path => !_targets.ContainsKey(path)).ToArray())
         {
             _outgoing.Remove(unused);
+        }
+
+        if (_targets.Count > 0 && !Timers.IsTimerActive(nameof(Tick)))
+        {
+            Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TickInterval);
         }
     }
 
@@ -239,6 +245,8 @@ public sealed class DataPathActor : ReceiveActor, IWithTimers, IBlocks
     private sealed record Incoming(ulong ProbeId, IProbeListener Listener, long OfferedTick, TimeSpan? SentAt = null);
 
     private sealed record Tick;
+
+    private sealed record Refresh;
 }
 
 /// <param name="FirstProbeId">Random, so that no two hosts' probes have the same id.</param>

@@ -4,7 +4,7 @@ using MeshNet.Actors.MeshNode;
 namespace MeshNet.Actors.Diagnosis;
 
 /// <summary>Reports the containers whose frames the anti-spoofing filter drops. It reads the overlays in turn, a bounded number at a time.</summary>
-public sealed class SpoofingActor : ReceiveActor, IWithTimers, IBlocks
+public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
 {
     private const int ReadsPerTickMax = 10;
 

@@ -9,7 +9,7 @@ using MeshNet.Actors.MeshNode;
 namespace MeshNet.Actors.Docker;
 
 /// <summary>Keeps a connection to the local Docker Engine, reconnecting indefinitely, and passes its events and listings to the child actors.</summary>
-public sealed class DockerActor : ReceiveActor, IWithTimers
+public sealed class DockerActor : MatchingActor, IWithTimers
 {
     private const string ConnectTimer = "connect";
     private const string ListTimer = "list";

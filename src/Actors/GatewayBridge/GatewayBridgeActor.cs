@@ -7,7 +7,7 @@ namespace MeshNet.Actors.GatewayBridge;
 /// Container egress: Docker's gateway bridge for plugin containers, and MeshNet's for those attached by label. Each has a reconciler, and this actor answers while they
 /// block on the kernel.
 /// </summary>
-public sealed class GatewayBridgeActor : ReceiveActor
+public sealed class GatewayBridgeActor : MatchingActor
 {
     private readonly IActorRef _own;
     private readonly IActorRef _mesh;

@@ -12,7 +12,7 @@ namespace MeshNet.Actors.Membership;
 /// Runs <see cref="Swim"/>: feeds it messages and the time, and executes its effects. Publishes each <see cref="MembershipView"/>, each <see cref="MembershipEvent"/> and
 /// the peers to persist on the event stream, so it never blocks on the disk after its start.
 /// </summary>
-public sealed class MembershipActor : TransportReceiver, IWithTimers
+public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersProbes
 {
     private const string WakeUpKey = "wake-up";
 
@@ -53,6 +53,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
             Execute(_swim.Advance(Now));
         });
         Receive<RejectReceived>(reject => Execute(_swim.Rejected(Now, reject.Source)));
+        Receive<ContactReached>(reached => Execute(_swim.Reached(Now, reached.Contact)));
         Receive<JoinCluster>(join =>
         {
             _joining.Add(Sender);
@@ -157,11 +158,11 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers
         waiting.Clear();
     }
 
-    /// <summary>Only moves the timer earlier: most inputs postpone the next wake-up, and an early one is harmless.</summary>
+    /// <summary>Also moves the timer later, or each probe's timeout would wake this actor after its ack.</summary>
     private void Arm()
     {
         TimeSpan due = _swim.NextWakeUp;
-        if (_armedFor is { } armed && armed <= due)
+        if (_armedFor == due || _armedFor <= Now)
         {
             return;
         }

@@ -17,7 +17,7 @@ namespace MeshNet.Actors.MeshNode;
 /// The root actor of a host in a mesh: creates the other actors in dependency order, and restarts a failed one without touching the rest. Stopping it ends gossip but
 /// leaves the data path intact (I3).
 /// </summary>
-public sealed class MeshNodeActor : ReceiveActor
+public sealed class MeshNodeActor : MatchingActor
 {
     private readonly MeshNodeParts _parts;
 

@@ -41,7 +41,7 @@ internal sealed class RestartWithBackOff() : OneForOneStrategy(_ => Directive.Re
 }
 
 /// <summary>Supervises one actor in place of Akka's guardian, which restarts at once and for ever: restarts it with back-off.</summary>
-internal sealed class BackOffSupervisor : ReceiveActor
+internal sealed class BackOffSupervisor : MatchingActor
 {
     private BackOffSupervisor(Props child) => ReceiveAny(Context.ActorOf(child, "supervised").Forward);
 

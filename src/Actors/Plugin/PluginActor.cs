@@ -7,7 +7,7 @@ namespace MeshNet.Actors.Plugin;
 /// Dispatches Docker's plugin calls: those about replicated state go to the mesh, and each join gets a request actor. It runs from the daemon's start, and stashes calls
 /// until it is known whether this host is in a mesh.
 /// </summary>
-public sealed class PluginActor : ReceiveActor, IWithStash, IWithTimers
+public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
 {
     public const string NotInMesh = "this host is not in a mesh: run 'meshnet init' or 'meshnet join'";
 

@@ -45,7 +45,7 @@ internal sealed class Inbox(IActorRef receiver)
 }
 
 /// <summary>An actor that the transport delivers to. A message holds its inbox slot until the handler returns or throws.</summary>
-public abstract class TransportReceiver : ReceiveActor
+public abstract class TransportReceiver : MatchingActor
 {
     protected override bool AroundReceive(Receive receive, object message)
     {

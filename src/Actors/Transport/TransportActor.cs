@@ -7,7 +7,7 @@ namespace MeshNet.Actors.Transport;
 /// Carries messages between hosts, encrypted: small ones by UDP, the rest by TCP, and both in envelopes where a host is behind NAT. It runs <see cref="GossipPaths"/>, and
 /// tells membership and the tunnel what that finds. State that must survive an actor restart is in <see cref="TransportSession"/>.
 /// </summary>
-public sealed class TransportActor : ReceiveActor, IWithTimers
+public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
 {
     /// <summary>How often the streams that have ended are looked for.</summary>
     private static readonly TimeSpan ExpiryInterval = TimeSpan.FromSeconds(5);
@@ -32,7 +32,14 @@ public sealed class TransportActor : ReceiveActor, IWithTimers
 
         Receive<InboundPacket>(_receiver.Open);
         Receive<SendTo>(Send);
-        Receive<SendToAddress>(Send);
+        Receive<SendToAddress>(send =>
+        {
+            Send(send);
+            if (send.Message is JoinRequest && Paths.HasContactAnswered)
+            {
+                Sender.Tell(new ContactReached(send.To));
+            }
+        });
         Receive<SendPadded>(_sender.Send);
         Receive<WakeUp>(_ => OnWakeUp());
         Receive<UseKeys>(Use);

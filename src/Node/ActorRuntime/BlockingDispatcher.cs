@@ -3,7 +3,7 @@ using Akka.Dispatch;
 
 namespace MeshNet.Node.ActorRuntime;
 
-/// <summary>Akka creates this by type name from akka.conf, for <see cref="MeshNet.Actors.Dispatchers.Blocking"/>.</summary>
+/// <summary>Akka creates this by type name from akka.conf, for each of <see cref="MeshNet.Actors.Dispatchers"/>.</summary>
 public sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly BlockingDispatcher _dispatcher;

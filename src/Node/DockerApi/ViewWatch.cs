@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
+using MeshNet.Actors;
 
 namespace MeshNet.Node.DockerApi;
 
 /// <summary>Passes the current and every later mesh view to a callback, and null once it stops, which it does with the mesh's actors.</summary>
-internal sealed class ViewWatch : ReceiveActor
+internal sealed class ViewWatch : MatchingActor
 {
     private readonly Action<MeshView?> _changed;
     private ulong? _revision;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using MeshNet.Actors;
 using MeshNet.Actors.Events;
 using MeshNet.Node.Daemon;
 
@@ -8,7 +9,7 @@ namespace MeshNet.Node.Health;
 /// Pings the systemd watchdog each time all parts of the daemon have responded: first those polled for <see cref="HostSnapshot"/>, then the plugin, which dockerd depends
 /// on. A daemon with a stuck part is thus restarted, which does not affect containers.
 /// </summary>
-internal sealed class WatchdogActor : ReceiveActor
+internal sealed class WatchdogActor : MatchingActor
 {
     public WatchdogActor(ServiceManager manager, IActorRef plugin)
     {

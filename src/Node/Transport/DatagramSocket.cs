@@ -74,29 +74,36 @@ internal sealed class DatagramSocket : IDisposable
         }
     }
 
-    public async Task RunAsync(IPacketHandler handler, CancellationToken stop)
+    /// <summary>Receives on a thread of its own until disposed. Asynchronous I/O would wake three threads for each datagram, and wait behind the thread pool's queue.</summary>
+    public Task RunAsync(IPacketHandler handler, CancellationToken stop) =>
+        Task.Factory.StartNew(() => Receive(handler, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    public void Dispose() => _socket.Dispose();
+
+    private void Receive(IPacketHandler handler, CancellationToken stop)
     {
-        byte[] buffer = GC.AllocateArray<byte>(DatagramBytesMax, pinned: true);
+        byte[] buffer = GC.AllocateUninitializedArray<byte>(DatagramBytesMax, pinned: true);
         IPEndPoint any = new(_socket.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0);
         while (!stop.IsCancellationRequested)
         {
             try
             {
-                SocketReceiveFromResult result = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, any, stop).ConfigureAwait(false);
-                handler.Receive(PacketKind.Datagram, (IPEndPoint)result.RemoteEndPoint, buffer.AsSpan(0, result.ReceivedBytes));
+                // Disposing of the socket shuts it down, which ends this wait.
+                _socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+                EndPoint source = any;
+                int length = _socket.ReceiveFrom(buffer, ref source);
+                handler.Receive(PacketKind.Datagram, (IPEndPoint)source, buffer.AsSpan(0, length));
             }
             catch (SocketException)
             {
                 // An ICMP "port unreachable" for an earlier datagram surfaces here. Detecting dead peers is left to membership.
             }
-            catch (Exception stopped) when (stop.IsCancellationRequested && stopped is OperationCanceledException or ObjectDisposedException)
+            catch (ObjectDisposedException) when (stop.IsCancellationRequested)
             {
                 return;
             }
         }
     }
-
-    public void Dispose() => _socket.Dispose();
 
     private void SetBuffer(int forced, SocketOptionName limited, int bytes)
     {

@@ -3,9 +3,13 @@ namespace MeshNet.Protocol.Membership;
 /// <summary>Sends join requests to one address until it answers or the attempt times out.</summary>
 internal sealed class JoinAttempt(SwimContext context)
 {
+    /// <summary>A contact that has answered at all is most likely overloaded. A joiner that gave up and came back under a new id would add to its load.</summary>
+    private static readonly TimeSpan SlowContactTimeout = TimeSpan.FromSeconds(15);
+
     private IPEndPoint? _contact;
     private TimeSpan _nextAt;
-    private TimeSpan _deadline;
+    private TimeSpan _began;
+    private bool _isReached;
     private bool _rejected;
     private string? _refusal;
 
@@ -16,20 +20,27 @@ internal sealed class JoinAttempt(SwimContext context)
 
     public TimeSpan? NextDue => _contact is null ? null : _nextAt < Deadline ? _nextAt : Deadline;
 
-    private TimeSpan Deadline => _deadline + context.Lag.Grace;
+    /// <summary>A contact also answers the link probes of a joiner that it refuses, or whose key is retired.</summary>
+    private bool IsContactSlow => _isReached && !_rejected && _refusal is null;
+
+    private TimeSpan Timeout => IsContactSlow && context.Options.JoinTimeout < SlowContactTimeout ? SlowContactTimeout : context.Options.JoinTimeout;
+
+    private TimeSpan Deadline => _began + Timeout + context.Lag.Grace;
 
     public void Begin(IPEndPoint contact)
     {
         (_contact, Asked) = (contact, contact);
-        (_rejected, _refusal) = (false, null);
-        _nextAt = context.Now;
-        _deadline = context.Now + context.Options.JoinTimeout;
+        (_isReached, _rejected, _refusal) = (false, false, null);
+        _nextAt = _began = context.Now;
     }
+
+    /// <summary>The transport has had an authenticated answer from this address.</summary>
+    public void Reached(IPEndPoint contact) => _isReached |= contact.Equals(_contact);
 
     /// <summary>This node's claim has changed, so the request is sent again at once.</summary>
     public void Repeat() => _nextAt = context.Now;
 
-    /// <summary>The contact cannot decrypt our request. The reject is unauthenticated, so it only affects the error message.</summary>
+    /// <summary>The contact cannot decrypt our request. The reject is unauthenticated, so it does not end the attempt.</summary>
     public void Rejected(IPEndPoint source) => _rejected |= _contact is not null && _contact.Equals(source);
 
     /// <summary>Keeps retrying after a refusal: the contact's own join may be about to finish.</summary>
@@ -70,7 +81,7 @@ internal sealed class JoinAttempt(SwimContext context)
 
         if (context.Now >= Deadline)
         {
-            Fail(_refusal is not null ? $"{_contact} {_refusal}" : _rejected ? RejectedReason(_contact) : SilentReason(_contact));
+            Fail(_refusal is not null ? $"{_contact} {_refusal}" : _rejected ? RejectedReason(_contact) : _isReached ? SlowReason(_contact) : SilentReason(_contact));
         }
         else if (context.Now >= _nextAt)
         {
@@ -87,6 +98,9 @@ internal sealed class JoinAttempt(SwimContext context)
 
     private static string RejectedReason(IPEndPoint contact) =>
         $"{contact} answers, but the token belongs to another mesh or is no longer valid: run 'meshnet token' on a host of the mesh you want, and paste what it prints";
+
+    private string SlowReason(IPEndPoint contact) =>
+        $"{contact} answers, but its list of members did not arrive within {Timeout.TotalSeconds:0} s: run 'meshnet doctor' there, and join again or through another host";
 
     private string SilentReason(IPEndPoint contact) =>
         $"no answer from {contact} within {context.Options.JoinTimeout.TotalSeconds:0} s: check the address, that 'meshnet node' runs there, that UDP and TCP port "

@@ -6,9 +6,12 @@ namespace MeshNet.Protocol.Membership;
 /// </summary>
 internal sealed class ProbeSchedule(SwimContext context)
 {
+    private const int SkipsMax = 3;
+
     private readonly List<NodeId> _round = [];
     private bool _ringIsNext;
     private int _ringStep;
+    private int _skips;
 
     public Member? Next()
     {
@@ -20,6 +23,19 @@ internal sealed class ProbeSchedule(SwimContext context)
 
         _ringIsNext = !_ringIsNext;
         return _ringIsNext && context.Options.RingSuccessors > 0 ? NextInRing(reachable) : NextInRound(reachable);
+    }
+
+    /// <summary>Leaves out the next turn if it is the round-robin's, three times in four. The ring's bound still holds.</summary>
+    public bool TrySkipRound()
+    {
+        if (!_ringIsNext || context.Options.RingSuccessors == 0)
+        {
+            return false;
+        }
+
+        _skips = (_skips + 1) % (SkipsMax + 1);
+        _ringIsNext = _skips == 0;
+        return _skips > 0;
     }
 
     private Member NextInRing(IReadOnlyList<Member> reachable)

@@ -6,9 +6,13 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
     /// <summary>The limit on concurrent unscheduled probes.</summary>
     private const int InFlightMax = 64;
 
+    /// <summary>How long a probe without a direct ack keeps the full probe rate: other members may have failed too.</summary>
+    private static readonly TimeSpan AlertTime = TimeSpan.FromSeconds(10);
+
     private readonly ProbeSchedule _schedule = new(context);
     private readonly SortedDictionary<uint, ProbeInFlight> _inFlight = [];
     private TimeSpan _nextProbeAt;
+    private TimeSpan _alertUntil;
 
     public ProbeRoundTrips RoundTrips { get; } = new(context);
 
@@ -46,11 +50,13 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
         if (_nextProbeAt <= context.Now)
         {
-            _nextProbeAt = context.Now + context.Health.Stretch(context.Options.ProbeInterval);
             if (!context.IsLeaving && _schedule.Next() is { } target)
             {
                 Probe(target);
             }
+
+            bool isCalm = !context.IsSmall && (context.Now >= _alertUntil || context.Lag.IsBehind);
+            _nextProbeAt = context.Now + context.Health.Stretch(context.Options.ProbeInterval * (isCalm && _schedule.TrySkipRound() ? 2 : 1));
         }
     }
 
@@ -134,6 +140,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
         if (!probe.AskedHelpers)
         {
+            _alertUntil = context.Now + AlertTime;
             AskHelpers(sequence, probe, entry.Member);
         }
 

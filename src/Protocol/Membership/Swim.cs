@@ -8,7 +8,7 @@ namespace MeshNet.Protocol.Membership;
 public sealed class Swim
 {
     /// <summary>Several actors read each view whole, so the time between two views grows with the members.</summary>
-    private static readonly TimeSpan ViewIntervalPerMember = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ViewIntervalPerMember = TimeSpan.FromMilliseconds(8);
     private static readonly TimeSpan ViewIntervalMax = TimeSpan.FromSeconds(2);
 
     private readonly SwimContext _context;
@@ -81,6 +81,9 @@ public sealed class Swim
 
     /// <summary>Joins through the member at this address. A JoinSucceeded or JoinFailed event follows.</summary>
     public IReadOnlyList<SwimEffect> Join(TimeSpan now, IPEndPoint contact) => Run(now, () => _join.Begin(contact));
+
+    /// <inheritdoc cref="JoinAttempt.Reached"/>
+    public IReadOnlyList<SwimEffect> Reached(TimeSpan now, IPEndPoint contact) => Run(now, () => _join.Reached(contact));
 
     /// <summary>The source rejected a packet that it could not decrypt.</summary>
     public IReadOnlyList<SwimEffect> Rejected(TimeSpan now, IPEndPoint source) => Run(now, () => _join.Rejected(source));
@@ -370,7 +373,7 @@ public sealed class Swim
             return null;
         }
 
-        TimeSpan interval = (ViewIntervalPerMember * _context.Table.Count) + _context.Lag.Grace;
+        TimeSpan interval = (ViewIntervalPerMember * _published.Members.Count) + _context.Lag.Grace;
         MembershipView latest = _context.Table.Annotations;
         bool onlyMembersDiffer = ReferenceEquals(_published, latest) || _published with { Members = latest.Members } == latest;
         bool mayWait = _context.Table.Count > SmallMesh.MembersMax && !_context.IgnoresOverload && onlyMembersDiffer;

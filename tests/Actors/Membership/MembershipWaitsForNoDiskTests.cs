@@ -1,4 +1,3 @@
-using Akka.TestKit.Xunit2;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.Tests.Support;
@@ -10,8 +9,7 @@ using MeshNet.Protocol.Random;
 namespace MeshNet.Actors.Tests.Membership;
 
 /// <summary>On threads, as in the daemon: a disk that hangs in a commit holds up the brain, and membership answers all the same.</summary>
-public sealed class MembershipWaitsForNoDiskTests() : TestKit(
-    $"{Dispatchers.State} {{ type = PinnedDispatcher, executor = fork-join-executor }}")
+public sealed class MembershipWaitsForNoDiskTests : ThreadedTestKit
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly NodeId Self = new(1);

@@ -1,4 +1,3 @@
-using Akka.TestKit.Xunit2;
 using MeshNet.Actors.Transport;
 using MeshNet.Actors.Transport.Sealing;
 using MeshNet.Protocol.Keys;
@@ -6,7 +5,7 @@ using MeshNet.Protocol.Keys;
 namespace MeshNet.Actors.Tests.Transport;
 
 /// <summary>A virtual machine that is reverted with its memory: a second transport with the same start nonce, and its counters where they were.</summary>
-public sealed class SnapshotRevertTests : TestKit
+public sealed class SnapshotRevertTests : ThreadedTestKit
 {
     private static readonly IPEndPoint Address = IPEndPoint.Parse("192.0.2.2:7946");
     private static readonly ClusterSecret Secret = new(new byte[ClusterSecret.Length]);

@@ -1,4 +1,3 @@
-using Akka.TestKit.Xunit2;
 using MeshNet.Actors.Transport;
 using MeshNet.Actors.Transport.Sealing;
 using MeshNet.Protocol.Keys;
@@ -6,7 +5,7 @@ using MeshNet.Protocol.Keys;
 namespace MeshNet.Actors.Tests.Transport;
 
 /// <summary>What the transport keeps when its actor fails and is started anew, and what it does with what cannot be read.</summary>
-public sealed class TransportActorTests : TestKit
+public sealed class TransportActorTests : ThreadedTestKit
 {
     private static readonly NodeId Self = new(1);
     private static readonly NodeId Peer = new(2);

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Membership;
 using MeshNet.Testing;
 using Xunit.Abstractions;
 
@@ -57,6 +58,22 @@ public sealed class DeathDetectionTests(ITestOutputHelper output)
         double total = messages + (datagramsPerSecond * (SwimCluster.SealBytes + 28));
         output.WriteLine($"idle, 100 nodes: {datagramsPerSecond:0.0} datagrams/s, {messages:0} B/s of messages, {total:0} B/s with seal, UDP and IP");
         Assert.True(total <= 1000, $"{total} B/s");
+    }
+
+    [Theory]
+    [InlineData(16, 0, 2)]
+    [InlineData(40, 0, 1.25)]
+    [InlineData(40, 0.3, 2)]
+    public void A_large_mesh_sends_fewer_probes_while_all_are_answered(int nodes, double loss, double perSecond)
+    {
+        SwimCluster cluster = SwimCluster.Formed(7, nodes, SwimOptions.Default with { LocalHealthMax = 0, ConfirmersExpected = 1, SuspicionInquiries = 1 });
+        cluster.Loss = loss;
+        cluster.RunFor(TimeSpan.FromSeconds(10));
+        long before = cluster.Nodes.Sum(node => node.Swim.Status.ProbesSent);
+
+        cluster.RunFor(TimeSpan.FromSeconds(8));
+
+        Assert.InRange((cluster.Nodes.Sum(node => node.Swim.Status.ProbesSent) - before) / 8.0 / nodes, perSecond - 0.1, perSecond + (loss > 0 ? 1 : 0.1));
     }
 
     [Fact]

@@ -60,6 +60,23 @@ public sealed class MembershipLifeTests
     }
 
     [Fact]
+    public void A_join_waits_longer_for_a_contact_that_has_answered_and_does_not_blame_the_address()
+    {
+        SwimCluster cluster = new(3);
+        SwimNode alone = cluster.Add();
+        alone.Start();
+        IPEndPoint contact = IPEndPoint.Parse("10.9.9.9:7947");
+        alone.Do(swim => swim.Join(cluster.Now, contact));
+        alone.Do(swim => swim.Reached(cluster.Now, contact));
+
+        cluster.RunFor(TimeSpan.FromSeconds(14));
+        Assert.Empty(alone.Events.OfType<MembershipEvent.JoinFailed>());
+
+        cluster.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Contains("answers, but its list of members did not arrive within 15 s", alone.Events.OfType<MembershipEvent.JoinFailed>().Single().Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_join_that_the_contact_rejects_blames_the_token()
     {
         SwimCluster cluster = new(3);
@@ -67,6 +84,7 @@ public sealed class MembershipLifeTests
         alone.Start();
         IPEndPoint contact = IPEndPoint.Parse("10.9.9.9:7947");
         alone.Do(swim => swim.Join(cluster.Now, contact));
+        alone.Do(swim => swim.Reached(cluster.Now, contact));
         alone.Do(swim => swim.Rejected(cluster.Now, IPEndPoint.Parse("10.6.6.6:7947")));
         alone.Do(swim => swim.Rejected(cluster.Now, contact));
 

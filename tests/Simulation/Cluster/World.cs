@@ -24,7 +24,7 @@ internal sealed class World
             // Log lines are messages too: with others of them a traced history would be another one.
             LogLevel = LogLevel.InfoLevel,
             Log = Failures.Take,
-            DispatcherIds = [Dispatchers.Blocking, Dispatchers.State],
+            DispatcherIds = [Dispatchers.Blocking, Dispatchers.State, Dispatchers.Packets],
         });
         Underlay = new Underlay(Loop, Random.Child("underlay"));
         if (trace is not null)
