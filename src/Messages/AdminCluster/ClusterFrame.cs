@@ -10,8 +10,11 @@ public sealed record ClusterFrame(ulong Link, ClusterFrameKind Kind, ReadOnlyMem
 
     public WireType Type => WireType.ClusterFrame;
 
-    /// <summary>Akka.Remote requires in-order delivery.</summary>
-    public bool NeedsStream => true;
+    /// <summary>Akka.Remote requires in-order delivery, except for a link's heartbeat, which would otherwise cost a TCP connection. If it is lost, the link is opened again.</summary>
+    public bool NeedsStream => !Bytes.Span.SequenceEqual(Heartbeat);
+
+    /// <summary>As Akka.Remote encodes it.</summary>
+    private static ReadOnlySpan<byte> Heartbeat => [0x12, 0x02, 0x08, 0x03];
 
     public void Write(WireWriter writer)
     {

@@ -31,7 +31,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     private readonly HoldDownClock _clock = new();
     private readonly SortedSet<(NodeId Host, uint Start)> _downed = [];
     private SortedDictionary<(NodeId Host, uint Start), TimeSpan> _arrivals = [];
-    private SortedDictionary<NodeId, AdminPosition> _others = [];
+    private SortedList<NodeId, AdminPosition> _others = [];
     private SortedSet<NodeId> _suspects = [];
     private SortedSet<NodeId> _dead = [];
     private IReadOnlyList<AdminMember> _members = [];
@@ -72,21 +72,31 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     /// <summary>Takes the SWIM membership view, on every change.</summary>
     public IReadOnlyList<AdminSupervisorEffect> See(TimeSpan now, MembershipView view) => Run(now, () =>
     {
-        SortedDictionary<NodeId, AdminPosition> others = new(view.Members.Values
-            .Where(member => member.Id != self && member.Status is MemberStatus.Alive or MemberStatus.Suspect)
-            .ToDictionary(member => member.Id, member => member.Admin));
-        SortedSet<NodeId> suspects = [.. HostsThatAre(MemberStatus.Suspect)];
-        _dead = [.. HostsThatAre(MemberStatus.Dead)];
+        SortedList<NodeId, AdminPosition> others = new(view.Members.Count);
+        SortedSet<NodeId> suspects = [];
+        _dead = [];
+        foreach (Member member in view.Members.Values.Where(member => member.Id != self && member.Status != MemberStatus.Left))
+        {
+            if (member.Status == MemberStatus.Dead)
+            {
+                _dead.Add(member.Id);
+                continue;
+            }
+
+            others.Add(member.Id, member.Admin);
+            if (member.Status == MemberStatus.Suspect)
+            {
+                suspects.Add(member.Id);
+            }
+        }
 
         // The dead count, because an overloaded host takes most of the mesh for dead.
         _timing = options.For(1 + others.Count + _dead.Count);
         bool isSameHosts = others.Keys.SequenceEqual(_others.Keys);
         _clock.Hold(isSameHosts ? HoldPerSuspicion * suspects.Except(_suspects).Count() : _timing.HoldDown, _timing.HoldDown);
         _deadSince = isSameHosts ? _deadSince : null;
-        _stableSince = others.SequenceEqual(_others) ? _stableSince : null;
+        _stableSince = isSameHosts && others.Values.SequenceEqual(_others.Values) ? _stableSince : null;
         (_others, _suspects) = (others, suspects);
-
-        IEnumerable<NodeId> HostsThatAre(MemberStatus status) => view.Members.Values.Where(member => member.Status == status).Select(member => member.Id);
     });
 
     /// <summary>Takes Akka.Cluster's state of this host's cluster, on every change.</summary>
