@@ -7,7 +7,9 @@ internal sealed class NameTables
 {
     private readonly SortedDictionary<NetworkId, (NetworkView View, HostLabels Hosts, NetworkNames Names)> _networks = [];
     private MeshView? _view;
-    private HostLabels _hosts = HostLabels.None;
+
+    /// <summary>Null until a table needs the labels of the last view's hosts.</summary>
+    private HostLabels? _hosts;
 
     /// <summary>False until the first view.</summary>
     public bool AreKnown => _view is not null;
@@ -26,7 +28,7 @@ internal sealed class NameTables
         _view = view;
         if (!ReferenceEquals(last?.Nodes, view.Nodes))
         {
-            _hosts = HostLabels.Of(view);
+            _hosts = null;
             changed.UnionWith(_networks.Keys);
         }
 
@@ -65,6 +67,7 @@ internal sealed class NameTables
             return null;
         }
 
+        _hosts ??= HostLabels.Of(_view);
         if (!_networks.TryGetValue(network, out (NetworkView View, HostLabels Hosts, NetworkNames Names) known) || !HaveSameNames(known.View, view) || known.Hosts != _hosts)
         {
             _networks[network] = known = (view, _hosts, new(view, known.Names, _hosts));

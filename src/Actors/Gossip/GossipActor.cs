@@ -33,7 +33,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private TimeSpan _nextLazyCommit;
     private long _lastRequest;
     private int _uncommitted;
-    private bool _peersWait;
+    private bool _isLazyCommitDue;
     private bool _ticksFast;
 
     public GossipActor(GossipSetup setup)
@@ -139,6 +139,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void OnTick()
     {
+        // Only a tick commits other hosts' records, so that no view and no relayed push waits for the disk.
+        _isLazyCommitDue |= Now >= _nextLazyCommit && _machine.Outbox.Writes.Count > 0;
         Process(() => _machine.Tick(Now));
         if (!Pace.IsBusy(Now))
         {
@@ -202,7 +204,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             _machine.Outbox.WriteLater(row.Bucket, row.Key, row.Value);
         }
 
-        _peersWait |= peers.Rows.Count > 0 && !Pace.IsChurning(Now);
+        _isLazyCommitDue |= peers.Rows.Count > 0 && !Pace.IsChurning(Now);
     }
 
     /// <summary>Group commit: queues a Commit message so that inputs already in the mailbox share one fsync.</summary>
@@ -210,7 +212,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         input();
         SpeedUp();
-        if (!_machine.Outbox.MustWrite && !_peersWait)
+        if (!_machine.Outbox.MustWrite && !_isLazyCommitDue)
         {
             Flush();
         }
@@ -242,9 +244,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void Flush()
     {
         _uncommitted = 0;
-
-        // This host's own changes, and the view that goes with a reply, are published at once. Any other view can wait for a later tick.
-        bool holdsView = Pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.MustWrite && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply);
+        bool holdsView = MayHoldView();
         if (!TryCommit())
         {
             return;
@@ -265,6 +265,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
     }
 
+    /// <summary>This host's own changes are published at once, and so are the networks that go with a reply. Any other view can wait for a later tick.</summary>
+    private bool MayHoldView() => !_machine.Outbox.MustWrite
+        && ((Pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply))
+            || (Pace.HoldsViewOfHosts(Now) && _published is { IsSynced: true } && ReferenceEquals(_machine.View.Networks, _published.Networks)));
+
     /// <summary>Every host logs the same network id, so that the logs can be correlated.</summary>
     private void LogNetworks(MeshView? before, MeshView after)
     {
@@ -278,13 +283,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private bool TryCommit()
     {
         Outbox outbox = _machine.Outbox;
-        if (outbox.Writes.Count == 0 || (!outbox.MustWrite && !_peersWait && Now < _nextLazyCommit))
+        if (outbox.Writes.Count == 0 || (!outbox.MustWrite && !_isLazyCommitDue))
         {
             return true;
         }
 
         _nextLazyCommit = Now + Pace.LazyInterval(Now);
-        _peersWait = false;
+        _isLazyCommitDue = false;
         try
         {
             Persist(outbox);

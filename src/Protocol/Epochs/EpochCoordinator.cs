@@ -6,11 +6,15 @@ public sealed class EpochCoordinator
     /// <summary>After this many checks find an accepted but undecided epoch, a voter completes it: its proposer may have crashed.</summary>
     private const int OpenChecksMax = 3;
 
+    /// <summary>An epoch costs every voter two synced writes, so during churn the joiners of this long share one.</summary>
+    private static readonly TimeSpan AdmissionDelayMax = TimeSpan.FromSeconds(30);
+
     private readonly MeshContext _context;
     private readonly EpochAcceptor _acceptor;
     private readonly EpochProposer _proposer;
     private readonly List<PendingRemoval> _wanted = [];
     private TimeSpan _nextCheck;
+    private TimeSpan _lastAdmission;
     private int _openChecks;
 
     public EpochCoordinator(MeshContext context, uint start, EpochAcceptor acceptor)
@@ -126,13 +130,15 @@ public sealed class EpochCoordinator
         else if (_context.Now >= _nextCheck + _context.Lag.Grace)
         {
             _nextCheck = _context.Now + _context.Settings.EpochInterval;
+            bool admits = !_context.Pace.IsChurning(_context.Now) || _context.Now - _lastAdmission >= AdmissionDelayMax;
+            _lastAdmission = admits ? _context.Now : _lastAdmission;
             if (IsLeftOpen())
             {
                 _proposer.Begin(History.Current, _acceptor.AcceptedFor(History.Number + 1)!, Quorum, _context.Now);
             }
             else if (IsSmallestReachableVoter())
             {
-                Begin([], admit: true, Quorum);
+                Begin([], admits, Quorum);
             }
         }
     }

@@ -23,8 +23,9 @@ internal sealed class ChangeFollower(MeshContext context)
 
         TimeSpan since = context.Now;
         TimeSpan interval = IntervalPerPeer * peers;
+        bool isStarting = _next == TimeSpan.Zero && peers > SmallMesh.MembersMax;
         _next = since + (interval > IntervalMin ? interval : IntervalMin);
-        if (context.Settings.Sabotage != Sabotage.IgnoreOverload && !SmallMesh.Draws(context.Random, peers))
+        if (context.Settings.Sabotage != Sabotage.IgnoreOverload && (isStarting || context.Pace.IsChurning(since) || !SmallMesh.Draws(context.Random, peers)))
         {
             // Hosts that start together write together, and must not all query all.
             return;

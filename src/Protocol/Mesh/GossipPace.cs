@@ -13,14 +13,21 @@ public sealed class GossipPace
 
     private static readonly TimeSpan ViewHoldMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Changes of the peers within this time are churn, which lasts as long after the last one.</summary>
-    private static readonly TimeSpan ChurnTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ChurnTimeMin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ChurnTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ChurnTimePerPeer = TimeSpan.FromMilliseconds(100);
 
     private TimeSpan _busyUntil;
     private ImmutableArray<NodeId> _peers = [];
-    private TimeSpan _lastChange = -ChurnTime;
+    private TimeSpan _lastChange = -ChurnTimeMax;
     private TimeSpan _churnUntil;
     private TimeSpan _lastView = -ViewHoldMax;
+
+    /// <summary>
+    /// Changes of the peers within this time are churn, which lasts as long after the last one. It grows with the mesh, whose joins come more slowly under load: the
+    /// postponed work must not start between them.
+    /// </summary>
+    private TimeSpan ChurnTime => TimeSpan.FromTicks(Math.Clamp(ChurnTimePerPeer.Ticks * _peers.Length, ChurnTimeMin.Ticks, ChurnTimeMax.Ticks));
 
     /// <summary>One tick for each round of anti-entropy: a wake-up costs more than an idle tick's work.</summary>
     public static TimeSpan IdleTickInterval(MeshSettings settings) =>
@@ -36,7 +43,7 @@ public sealed class GossipPace
 
     public void NoteWork(TimeSpan now) => _busyUntil = now + BusyTime;
 
-    /// <summary>Takes the reachable peers. A change is work, and in a large mesh a second one soon after it is churn.</summary>
+    /// <summary>Takes the reachable peers. A change is work, unless it follows another in a large mesh: that is churn.</summary>
     public void NotePeers(TimeSpan now, ImmutableArray<NodeId> peers)
     {
         if (peers.SequenceEqual(_peers))
@@ -44,10 +51,13 @@ public sealed class GossipPace
             return;
         }
 
-        NoteWork(now);
         if (Math.Min(peers.Length, _peers.Length) > SmallMesh.MembersMax && now - _lastChange < ChurnTime)
         {
             _churnUntil = now + ChurnTime;
+        }
+        else
+        {
+            NoteWork(now);
         }
 
         (_peers, _lastChange) = (peers, now);
@@ -58,4 +68,7 @@ public sealed class GossipPace
 
     /// <summary>A dozen actors work through each view. So during churn, and on a host that is behind, several changes share one.</summary>
     public bool HoldsView(TimeSpan now, TimeSpan behind) => now - _lastView < (IsChurning(now) || behind > ViewHoldMax ? ViewHoldMax : behind);
+
+    /// <summary>A view that changes no network waits longer during churn: a host that has just joined has no containers yet.</summary>
+    public bool HoldsViewOfHosts(TimeSpan now) => IsChurning(now) && now - _lastView < ChurnTime;
 }

@@ -42,6 +42,8 @@ public sealed class MeshContext
 
     public Lag Lag { get; } = new();
 
+    public GossipPace Pace { get; } = new();
+
     /// <summary>Who votes, and who was removed.</summary>
     public EpochHistory Epochs { get; }
 

@@ -81,7 +81,7 @@ public sealed class MeshStateMachine
 
     public Outbox Outbox { get; } = new();
 
-    public GossipPace Pace { get; } = new();
+    public GossipPace Pace => _context.Pace;
 
     public NodeId Self => _context.Self;
 
@@ -97,9 +97,10 @@ public sealed class MeshStateMachine
     /// <inheritdoc cref="Lag"/>
     public TimeSpan Behind => _context.Lag.Value;
 
-    /// <summary>The outbox holds more than replies and anti-entropy's routine question, or the node is joining or behind.</summary>
-    public bool IsBusy =>
-        IsJoining || _context.Lag.IsBehind || Outbox.Writes.Count > 0 || !Outbox.Effects.TrueForAll(effect => effect is Effect.Reply or Effect.Send { Message: RootHash });
+    /// <summary>The node is joining, or the outbox holds more than replies and anti-entropy's routine question. In a large mesh, only its own changes count.</summary>
+    public bool IsBusy => IsJoining || (_replicator.Peers.Count > SmallMesh.MembersMax
+        ? Outbox.MustWrite
+        : _context.Lag.IsBehind || Outbox.Writes.Count > 0 || !Outbox.Effects.TrueForAll(effect => effect is Effect.Reply or Effect.Send { Message: RootHash }));
 
     public ReplicaSet Replicas => _context.Replicas;
 
@@ -169,7 +170,7 @@ public sealed class MeshStateMachine
         _replicator.Peers = peers;
         _context.Acknowledgements.Peers = peers;
         _context.Requester.Peers = [.. peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
-        _replicator.Meet(fresh);
+        _replicator.Meet(fresh, Pace.IsChurning(now));
         Finish();
     }
 

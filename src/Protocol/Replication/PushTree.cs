@@ -21,7 +21,8 @@ public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox
     /// <summary>Sends this node's own change to <paramref name="members"/>, all reachable members but itself.</summary>
     /// <param name="delta">The change.</param>
     /// <param name="own">The log that it is of.</param>
-    public void Start(LogDelta delta, NodeLog own, IReadOnlyList<NodeId> members)
+    /// <param name="isRoutine">Anti-entropy is soon enough for the members that one tree misses.</param>
+    public void Start(LogDelta delta, NodeLog own, IReadOnlyList<NodeId> members, bool isRoutine = false)
     {
         LogDelta? last = _last;
         _last = delta;
@@ -37,7 +38,7 @@ public sealed class PushTree(MeshSettings settings, IRandomSource random, Outbox
 
         // Two changes take different trees, and a host that gets the later one first could pull only from hosts that also lack the earlier one.
         LogDelta repeating = (last is null ? null : Join(last, delta, own)) ?? delta;
-        for (int tree = 0; tree < (_isOneTree ? 1 : settings.PushRedundancy); tree++)
+        for (int tree = 0; tree < (_isOneTree || isRoutine ? 1 : settings.PushRedundancy); tree++)
         {
             Spread(new Push(repeating, _isOneTree ? 0 : random.NextUInt64(), 0, ulong.MaxValue), members);
         }

@@ -15,8 +15,13 @@ public sealed class Replicator(
     /// <summary>How long a new node waits for the next piece of its initial sync before it asks another peer.</summary>
     private static readonly TimeSpan InitialSyncTimeout = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan RoutineDelay = TimeSpan.FromSeconds(1);
+
     /// <summary>The watermark of this node's own log at start.</summary>
     private readonly LogVersion _ownAtStart = replicas.Own.Watermark;
+
+    /// <summary>Until then a host at its first start counts as new. A join takes no longer.</summary>
+    private readonly TimeSpan _newUntil = now + TimeSpan.FromSeconds(30);
 
     /// <summary>Nodes that hold less of their own log than we do: their disk was rolled back, so they cannot repair the rest.</summary>
     private readonly SortedSet<NodeId> _lostByOwner = [];
@@ -50,7 +55,7 @@ public sealed class Replicator(
     public void Tick(TimeSpan now)
     {
         _now = now;
-        if (_held is not null && now >= _heldSince + lag.Value)
+        if (_held is not null && now >= _heldSince + lag.Value + (IsRoutine(_held) ? RoutineDelay : TimeSpan.Zero))
         {
             PushHeld();
         }
@@ -77,13 +82,14 @@ public sealed class Replicator(
 
     /// <summary>
     /// Syncs with one of these new or returning peers at once: waiting for a round would leave the two different for seconds. Every member meets such a peer, so in a
-    /// large mesh a sample is enough.
+    /// large mesh a sample is enough, and during churn the rounds are.
     /// </summary>
-    public void Meet(IReadOnlyList<NodeId> fresh)
+    public void Meet(IReadOnlyList<NodeId> fresh, bool isChurning)
     {
         bool isFirst = _isNewcomer is null;
         if (fresh.Count > 0
-            && (isFirst || settings.Sabotage == Sabotage.IgnoreOverload || (!lag.IsBehind && (!IsSynced || SmallMesh.Draws(random, Peers.Count, fresh.Count)))))
+            && (isFirst || settings.Sabotage == Sabotage.IgnoreOverload
+                || (!lag.IsBehind && (!IsSynced || (!isChurning && SmallMesh.Draws(random, Peers.Count, fresh.Count))))))
         {
             SyncWith(fresh[random.Next(fresh.Count)]);
         }
@@ -107,7 +113,7 @@ public sealed class Replicator(
         outbox.Send(peer, IsSynced ? new RootHash(replicas.RootHash) : replicas.Digest(AllBuckets, reply: false));
     }
 
-    /// <summary>A push costs every member a message. A node of a larger mesh that is behind holds its changes for as long as it lags, and pushes them as one.</summary>
+    /// <summary>A push costs every member a message. A node of a larger mesh holds its changes for as long as it lags, or a second if they are routine, and pushes them as one.</summary>
     public void PushOwn(LogDelta delta)
     {
         replicas.Touch(replicas.Own);
@@ -121,17 +127,25 @@ public sealed class Replicator(
             (_held, _heldSince) = (delta, _now);
         }
 
-        if (!lag.IsBehind || Peers.Count < SmallMesh.MembersMax)
+        if ((!lag.IsBehind && !IsRoutine(_held)) || Peers.Count < SmallMesh.MembersMax)
         {
             PushHeld();
         }
     }
 
+    /// <summary>No container waits for a new host's first records, nor for the blocks and grants of a share: the host that asked gets its grant in the answer.</summary>
+    private bool IsRoutine(LogDelta delta) => settings.Sabotage != Sabotage.IgnoreOverload && delta.Entries.All(entry => entry.Key.Kind switch
+    {
+        RecordKind.Block or RecordKind.Grant or RecordKind.GrantTaken => true,
+        RecordKind.Node or RecordKind.Key or RecordKind.HostSubnets or RecordKind.Tunnel or RecordKind.Paths => _ownAtStart == LogVersion.Zero && _now < _newUntil,
+        _ => false,
+    });
+
     private void PushHeld()
     {
         if (_held is not null)
         {
-            pushTree.Start(_held, replicas.Own, Peers);
+            pushTree.Start(_held, replicas.Own, Peers, IsRoutine(_held));
             _held = null;
         }
     }

@@ -33,8 +33,22 @@ public sealed class GossipPaceTests
 
         _pace.NotePeers(At(10.5), Peers(peers + 1));
         Assert.Equal(holds, _pace.HoldsView(At(10.9), TimeSpan.Zero));
-        Assert.Equal((holds, false), (_pace.IsChurning(At(13.4)), _pace.IsChurning(At(13.5))));
+        Assert.Equal((holds, false), (_pace.IsChurning(At(14.4)), _pace.IsChurning(At(14.5))));
         Assert.False(_pace.HoldsView(At(11), TimeSpan.Zero));
+    }
+
+    [Theory]
+    [InlineData(20, 3)]
+    [InlineData(60, 6)]
+    [InlineData(2000, 10)]
+    public void Churn_lasts_longer_in_a_larger_mesh_and_starts_no_fast_ticks(int peers, double seconds)
+    {
+        _pace.NotePeers(At(10), Peers(peers));
+        _pace.NotePeers(At(12), Peers(peers + 1));
+        _pace.NoteView(At(12));
+
+        Assert.False(_pace.IsBusy(At(13)));
+        Assert.Equal((true, false), (_pace.HoldsViewOfHosts(At(11.9 + seconds)), _pace.HoldsViewOfHosts(At(12 + seconds))));
     }
 
     [Theory]

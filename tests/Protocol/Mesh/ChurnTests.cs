@@ -1,0 +1,72 @@
+namespace MeshNet.Protocol.Tests.Mesh;
+
+/// <summary>What a large mesh postpones while hosts join, and what it does not.</summary>
+public sealed class ChurnTests
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly StateMachineCluster _mesh = new(18);
+
+    private EpochReport Epoch => _mesh.Ask<EpochReport>(0, GetEpoch.Instance);
+
+    [Fact]
+    public void Joiners_share_one_epoch_when_the_joins_end()
+    {
+        _mesh.Pass(5 * Second);
+        ulong before = Epoch.Number;
+
+        JoinEach(2 * Second, hosts: 5, atFirst: 2);
+        Assert.Equal(before, Epoch.Number);
+
+        _mesh.Pass(5 * Second);
+        Assert.Equal((before + 1, 24), (Epoch.Number, Epoch.Voters.Count));
+    }
+
+    [Fact]
+    public void Churn_without_an_end_admits_voters_twice_a_minute()
+    {
+        _mesh.Pass(5 * Second);
+
+        JoinEach(2.5 * Second, hosts: 13, atFirst: 2);
+
+        Assert.InRange(Epoch.Voters.Count, 30, 32);
+    }
+
+    [Fact]
+    public void A_host_leaves_during_churn_without_waiting_for_its_end()
+    {
+        _mesh.Pass(5 * Second);
+        JoinEach(Second, hosts: 1, atFirst: 2);
+
+        long leave = _mesh.Send(5, LeaveMesh.Instance);
+        JoinEach(2 * Second, hosts: 3, atFirst: 1);
+
+        Assert.IsType<Acknowledged>(_mesh.Answer(leave));
+    }
+
+    [Theory]
+    [InlineData(10, false, 1)]
+    [InlineData(10, true, 18)]
+    [InlineData(30, false, 18)]
+    public void A_new_host_pushes_its_records_within_a_second_and_at_once_with_a_network(int age, bool createsNetwork, int atOnce)
+    {
+        _mesh.Pass(age * Second);
+        _mesh.Machine(5).Describe(new NodeRecord("renamed", new([192, 168, 205, 6]), 1500, "1"), _mesh.Now);
+        _mesh.Ask(5, createsNetwork ? new CreateNetwork("demo", "", false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions) : GetEpoch.Instance);
+        Assert.Equal(atOnce, HostsThatKnow());
+
+        _mesh.Pass(1.1 * Second);
+        Assert.Equal(18, HostsThatKnow());
+
+        int HostsThatKnow() => Enumerable.Range(0, 18).Count(host => _mesh.Machine(host).View.Nodes[_mesh.Nodes[5]].Name == "renamed");
+    }
+
+    private void JoinEach(TimeSpan interval, int hosts, int atFirst)
+    {
+        for (int host = 1; host < atFirst + hosts; host++)
+        {
+            _mesh.Join();
+            _mesh.Pass(host < atFirst ? TimeSpan.Zero : interval);
+        }
+    }
+}
