@@ -139,6 +139,7 @@ internal enum BpfFunction
     Hash = 34,
     SetHash = 48,
     AdjustRoom = 50,
+    IPsecState = 66,
     ChecksumLevel = 135,
 
     /// <summary>Redirects to a veth's peer in another namespace, bypassing the backlog queue.</summary>

@@ -13,9 +13,20 @@ namespace MeshNet.Linux.FastPath;
 /// On the underlay interface, decapsulates VXLAN packets that match a <see cref="FlowCacheEntry"/> and redirects them to their overlay. On the overlays' veths,
 /// redirects the output of <see cref="Encapsulation"/> to that interface and drops the rest.
 /// </summary>
+/// <remarks>
+/// A packet without a valid entry goes to the kernel with its sender's tag as its priority, which survives the VXLAN device where a mark does not. If it
+/// reaches the overlay, <see cref="Encapsulation.NoteArrival"/> renews the entry for that tag.
+/// </remarks>
 internal static class DecapsulationProgram
 {
     private const int Flags = BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_NO_CSUM_RESET;
+
+    /// <summary>The size of struct bpf_xfrm_state, and its stack offset.</summary>
+    private const int IPsecStateBytes = 28;
+    private const short IPsecState = Peer - IPsecStateBytes;
+
+    /// <summary>Stack offsets of what identifies a sender, four bytes each: the outer source MAC with the EtherType, and both IP addresses.</summary>
+    private static readonly ImmutableArray<short> s_sender = [Outer + 6, Outer + 10, OuterIP + 12, OuterIP + 16];
 
     /// <param name="port">The VXLAN UDP port.</param>
     /// <param name="underlay">The index of the host's interface.</param>
@@ -27,8 +38,11 @@ internal static class DecapsulationProgram
         LoadVxlan(code, port, "kernel");
         Expect(code, Bits32, R6, PacketType, 0, "kernel");
         FindCacheEntry(code, cache, Inner + 6, "kernel");
-        CheckCacheEntry(code, "kernel", FlowCacheEntry.SendsUntil, FlowCacheEntry.ReceivesUntil);
+        RefuseDecrypted(code);
         CheckSender(code);
+        CheckCacheEntry(code, "probe", FlowCacheEntry.ReceivesUntil);
+        code.Load(Bits32, R0, R8, FlowCacheEntry.PassedTag);
+        code.JumpIf(R0, IsOther, R9, "probe");
         CheckHeaders(code);
         Unwrap(code);
         code.Mark("leave");
@@ -37,30 +51,69 @@ internal static class DecapsulationProgram
         code.Store(Bits32, R1, PacketMark, R0);
         code.Set(R1, underlay);
         Redirect(code, BpfFunction.Redirect);
+        code.Mark("other sender");
+        ReplaceSender(code);
         // Expire the entry, so that later packets do not overtake this one.
         code.Mark("device");
         code.Store(Bits64, R8, FlowCacheEntry.ReceivesUntil, 0);
+        code.Mark("probe");
+        // A priority that is already set may matter to the firewall.
+        Expect(code, Bits32, R6, PacketPriority, 0, "kernel");
+        code.Store(Bits32, R6, PacketPriority, R9);
         End(code, "kernel", Continue);
         End(code, "drop", Drop);
         return code.Finish();
     }
 
-    /// <summary>Checks that the outer source MAC and IP addresses mirror those that the kernel sends that container's packets with.</summary>
+    /// <summary>IPsec hands a decrypted packet to the interface again. That it passes says nothing about one in clear with the same headers.</summary>
+    private static void RefuseDecrypted(BpfAssembler code)
+    {
+        code.Copy(R1, R6);
+        code.Set(R2, 0);
+        code.PointAtStack(R3, IPsecState);
+        code.Set(R4, IPsecStateBytes);
+        code.Set(R5, 0);
+        code.Call(BpfFunction.IPsecState);
+        code.JumpIf(R0, IsEqual, 0, "kernel");
+    }
+
+    /// <summary>Falls through, with the tag in R9, if the packet is from the entry's sender.</summary>
     private static void CheckSender(BpfAssembler code)
     {
-        ReadOnlySpan<(BpfSize, short, short)> fields =
-        [
-            (Bits16, Outer + 6, FlowCacheEntry.Ethernet),
-            (Bits16, Outer + 8, FlowCacheEntry.Ethernet + 2),
-            (Bits16, Outer + 10, FlowCacheEntry.Ethernet + 4),
-            (Bits32, OuterIP + 12, FlowCacheEntry.IP + 16),
-            (Bits32, OuterIP + 16, FlowCacheEntry.IP + 12),
-        ];
-        foreach ((BpfSize size, short arrived, short sent) in fields)
+        code.Load(Bits32, R9, R8, FlowCacheEntry.Sender + sizeof(uint));
+        ForEachSenderWord(code, word =>
         {
-            code.Load(size, R0, R10, arrived);
-            code.Load(size, R1, R8, sent);
-            code.JumpIf(R0, IsOther, R1, "kernel");
+            code.Load(Bits64, R1, R8, word);
+            code.JumpIf(R0, IsOther, R1, "other sender");
+        });
+    }
+
+    /// <summary>Gives an expired entry this packet's sender and a new tag. A valid entry is kept, so that two senders do not displace each other constantly.</summary>
+    private static void ReplaceSender(BpfAssembler code)
+    {
+        CheckCacheEntry(code, "expired", FlowCacheEntry.ReceivesUntil);
+        code.Jump("kernel");
+        code.Mark("expired");
+        code.Call(BpfFunction.Random);
+        code.Copy(R9, R0);
+        code.Keep32(R9);
+        // 0 means no tag.
+        code.Compute(R9, Or, 1);
+        ForEachSenderWord(code, word => code.Store(Bits64, R8, word, R0));
+        code.Jump("probe");
+    }
+
+    /// <summary>Leaves in R0, in turn, each word of <see cref="FlowCacheEntry.Sender"/> for this packet and the tag in R9.</summary>
+    /// <param name="use">Gets the word's offset in the entry.</param>
+    private static void ForEachSenderWord(BpfAssembler code, Action<short> use)
+    {
+        code.Copy(R2, R9);
+        code.Compute(R2, ShiftLeft, 32);
+        foreach ((int index, short field) in s_sender.Index())
+        {
+            code.Load(Bits32, R0, R10, field);
+            code.Compute(R0, Or, R2);
+            use((short)(FlowCacheEntry.Sender + (index * sizeof(ulong))));
         }
     }
 

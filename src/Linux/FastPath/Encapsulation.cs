@@ -48,13 +48,30 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
         code.Mark("at the bridge");
     }
 
-    /// <summary>Renews the cache entry for receiving: a packet from the VXLAN device has passed the host's firewall.</summary>
+    /// <summary>
+    /// A packet from the VXLAN device has passed the host's firewall. The first creates the cache entry, so a stranger cannot fill the map. One with a tag of
+    /// <see cref="DecapsulationProgram"/> renews the entry for its sender.
+    /// </summary>
     public void NoteArrival(int vxlan)
     {
         Expect(code, Bits32, R6, LinkIndex, vxlan, "noted");
         code.Store(Bits32, R10, Vxlan + 4, Vni);
-        FindCacheEntry(code, cache, SourceMac, "noted");
+        FindCacheEntry(code, cache, SourceMac, "first arrival");
+        code.Load(Bits32, R9, R6, PacketPriority);
+        code.JumpIf(R9, IsEqual, 0, "noted");
+        code.Set(R0, 0);
+        code.Store(Bits32, R6, PacketPriority, R0);
+        CheckCacheEntry(code, "try", FlowCacheEntry.LinkReceivesUntil);
+        code.Jump("tried");
+        code.Mark("try");
+        TryLink(FlowCacheEntry.LinkReceivesUntil, "noted");
+        code.Mark("tried");
+        code.Store(Bits32, R8, FlowCacheEntry.HostEnd, link.HostEnd);
+        code.Store(Bits32, R8, FlowCacheEntry.PassedTag, R9);
         RenewCacheEntry(code, FlowCacheEntry.ReceivesUntil);
+        code.Jump("noted");
+        code.Mark("first arrival");
+        AddCacheEntry();
         code.Mark("noted");
     }
 
@@ -94,8 +111,14 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
         Wrap();
         code.Mark("unknown");
         AddCacheEntry();
+        FindCacheEntry(code, cache, Inner, "device");
         code.Mark("probe");
-        TryLink();
+        CheckCacheEntry(code, "try", FlowCacheEntry.LinkSendsUntil);
+        code.Jump("tried");
+        code.Mark("try");
+        code.Store(Bits64, R8, FlowCacheEntry.ProbePacket, 0);
+        TryLink(FlowCacheEntry.LinkSendsUntil, "device");
+        code.Mark("tried");
         ProbePacket();
         code.Mark("device");
     }
@@ -194,29 +217,22 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
         code.PointAtStack(R3, NewEntry);
         code.Set(R4, BPF_NOEXIST);
         code.Call(BpfFunction.Update);
-        FindCacheEntry(code, cache, Inner, "device");
     }
 
     /// <summary>Tests the veth with a clone: a redirect to a down or deleted link fails silently, a clone does not. On failure no entry is renewed.</summary>
-    private void TryLink()
+    private void TryLink(short worksUntil, string otherwise)
     {
-        CheckCacheEntry(code, "try", FlowCacheEntry.LinkWorksUntil);
-        code.Jump("tried");
-        code.Mark("try");
-        code.Store(Bits64, R8, FlowCacheEntry.ProbePacket, 0);
         code.Copy(R1, R6);
         code.Set(R2, link.Port);
         code.Set(R3, 0);
         code.Call(BpfFunction.SendCopy);
-        code.JumpIf32(R0, IsOther, 0, "device");
-        RenewCacheEntry(code, FlowCacheEntry.LinkWorksUntil);
-        code.Mark("tried");
+        code.JumpIf32(R0, IsOther, 0, otherwise);
+        RenewCacheEntry(code, worksUntil);
     }
 
     /// <summary>Records which packet <see cref="LearningProgram"/> is to match. The VXLAN device keeps the hash that <see cref="RoundHash"/> set.</summary>
     private void ProbePacket()
     {
-        code.Store(Bits32, R8, FlowCacheEntry.HostEnd, link.HostEnd);
         code.Load(Bits32, R0, R6, PacketHash);
         code.Load(Bits32, R1, R6, Length);
         code.Compute(R1, Add, R0);

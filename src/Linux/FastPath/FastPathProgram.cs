@@ -24,9 +24,10 @@ internal static class FastPathProgram
 
     private const int Icmp6 = 58;
 
-    /// <summary>The offset of the flags in a TCP header, and the SYN flag (RFC 9293).</summary>
+    /// <summary>The offset of the flags in a TCP header, and the SYN and ACK flags (RFC 9293).</summary>
     private const int TcpFlags = 13;
     private const int Syn = 0x02;
+    private const int Ack = 0x10;
 
     /// <summary>The source and destination ports of DHCP server replies, as a little-endian load reads them.</summary>
     private const int DhcpOffer = 0x4400_4300;
@@ -65,8 +66,7 @@ internal static class FastPathProgram
         code.Mark("UDP");
         RefuseDhcp(code);
         code.Mark("source");
-        code.Load(Bits8, R0, R10, IsTargetClosed);
-        CheckPolicy(code, "target");
+        CheckTargetPolicy(code);
         CheckSource(code, uplinks, sources);
         Send(code, uplinks, flowCache);
         code.Mark("bridge");
@@ -135,32 +135,32 @@ internal static class FastPathProgram
         code.Load(Bits64, R0, R10, SourceMac);
         code.Store(Bits64, R10, EndpointMac, R0);
         LookUp(code, sources, Source, "bridge");
-        code.Load(Bits8, R0, R0, 0);
-        CheckPolicy(code, "sender");
+        // A sender's policy rules record its other protocols, to know which replies to allow.
+        code.JumpIf(R9, IsEqual, Tcp, "sender agrees");
+        Expect(code, Bits8, R0, 0, 0, "bridge");
+        code.Mark("sender agrees");
     }
 
-    /// <summary>
-    /// Leaves in R0 whether the container has a network policy. Its rules check only a TCP connection's SYN and pass the rest. They must see all other packets,
-    /// including those that the container sends, to know which replies to allow.
-    /// </summary>
-    private static void CheckPolicy(BpfAssembler code, string whose)
+    /// <summary>The rules of a container with a network policy judge all packets to it, except that of TCP they check only a SYN without ACK.</summary>
+    private static void CheckTargetPolicy(BpfAssembler code)
     {
-        code.JumpIf(R0, IsEqual, 0, $"{whose} agrees");
+        code.Load(Bits8, R0, R10, IsTargetClosed);
+        code.JumpIf(R0, IsEqual, 0, "target agrees");
         code.JumpIf(R9, IsOther, Tcp, "bridge");
         code.Set(R2, EthernetBytes + IPv6Bytes + TcpFlags);
-        Expect(code, Bits16, R10, EtherType, IPv4, $"flags for {whose}");
+        Expect(code, Bits16, R10, EtherType, IPv4, "flags");
         // With options, or in a fragment, the flags may be elsewhere.
         Expect(code, Bits8, R10, Header, 0x45, "bridge");
         code.Load(Bits16, R0, R10, Header + 6);
         code.Compute(R0, And, 0xff3f);
         code.JumpIf(R0, IsOther, 0, "bridge");
         code.Set(R2, EthernetBytes + IPv4Bytes + TcpFlags);
-        code.Mark($"flags for {whose}");
+        code.Mark("flags");
         LoadBytes(code, null, Transport, 1, "bridge");
         code.Load(Bits8, R0, R10, Transport);
-        code.Compute(R0, And, Syn);
-        code.JumpIf(R0, IsOther, 0, "bridge");
-        code.Mark($"{whose} agrees");
+        code.Compute(R0, And, Syn | Ack);
+        code.JumpIf(R0, IsEqual, Syn, "bridge");
+        code.Mark("target agrees");
     }
 
     /// <summary>Redirects to the link in R7. For a veth this skips the backlog queue, and sets the packet type to PACKET_HOST, or the container would drop it.</summary>

@@ -63,15 +63,12 @@ internal static class FlowCacheCode
         code.Copy(R8, R0);
     }
 
-    /// <summary>Falls through unless one of these deadlines of the cache entry has passed.</summary>
-    public static void CheckCacheEntry(BpfAssembler code, string otherwise, params ReadOnlySpan<short> times)
+    /// <summary>Falls through unless this deadline of the cache entry has passed.</summary>
+    public static void CheckCacheEntry(BpfAssembler code, string otherwise, short until)
     {
         code.Call(BpfFunction.CoarseTime);
-        foreach (short until in times)
-        {
-            code.Load(Bits64, R1, R8, until);
-            code.JumpIf(R0, IsAbove, R1, otherwise);
-        }
+        code.Load(Bits64, R1, R8, until);
+        code.JumpIf(R0, IsAbove, R1, otherwise);
     }
 
     public static void RenewCacheEntry(BpfAssembler code, short until)

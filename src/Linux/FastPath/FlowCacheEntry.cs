@@ -35,13 +35,23 @@ internal readonly struct FlowCacheEntry
     public const short IP = Ethernet + FrameCode.EthernetBytes;
     public const int HeadersBytes = 40;
 
-    /// <summary>Another deadline: until then the veth to the host's namespace is assumed to work.</summary>
-    public const short LinkWorksUntil = 72;
+    /// <summary>Two more deadlines: until then the veth to the host's namespace is assumed to work. Each direction tests it itself.</summary>
+    public const short LinkSendsUntil = 72;
+    public const short LinkReceivesUntil = 80;
 
-    public const int Bytes = 80;
+    /// <summary>
+    /// Four words with the outer source MAC and IP addresses of an arriving packet in their lower halves, and a random tag in each upper half. A word is
+    /// written atomically, so a mix of two senders, written by two CPUs at once, has different tags and matches no packet.
+    /// </summary>
+    public const short Sender = 88;
+
+    /// <summary>32 bits: the tag of the last packet that came out of the VXLAN device. <see cref="ReceivesUntil"/> holds for that sender only.</summary>
+    public const short PassedTag = 120;
+
+    public const int Bytes = 128;
 
     /// <summary>Probe packets were sent when the veth was last tested, and none has left the host as plain VXLAN since.</summary>
-    public bool IsRefused => TimeAt(SendsUntil) < TimeAt(LinkWorksUntil);
+    public bool IsRefused => TimeAt(SendsUntil) < TimeAt(LinkSendsUntil);
 
     private long TimeAt(short offset) => MemoryMarshal.Read<long>(MemoryMarshal.AsBytes(new ReadOnlySpan<FlowCacheEntry>(in this))[offset..]);
 }

@@ -30,6 +30,7 @@ internal static class FrameCode
     public const short PacketType = 4;
     public const short PacketMark = 8;
     public const short VlanPresent = 20;
+    public const short PacketPriority = 32;
     public const short ArrivalLinkIndex = 36;
     public const short LinkIndex = 40;
     public const short PacketHash = 68;

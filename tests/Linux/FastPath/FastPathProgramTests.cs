@@ -39,8 +39,8 @@ public sealed class FastPathProgramTests
             byte[] frame = Draw(trial);
             int from = trial.Pick(here, here, vxlan, direct);
             int verdict = BpfRun.Try(tables.Program, frame, from);
-            bool hasPolicy = IsClosed(new(frame.AsSpan(0, 6))) || (from == here && isClosed);
-            int expected = IsFast(frame, isFromAfar: from != here) && (!hasPolicy || IsEstablishedTcp(frame)) ? FrameTrial.Redirected : FrameTrial.Left;
+            bool isJudged = (IsClosed(new(frame.AsSpan(0, 6))) && !IsTcpPastItsSyn(frame)) || (from == here && isClosed && !IsTcp(frame));
+            int expected = IsFast(frame, isFromAfar: from != here) && !isJudged ? FrameTrial.Redirected : FrameTrial.Left;
             Assert.True(expected == verdict, $"seed {trial.Seed}: {verdict}, not {expected}, for {Convert.ToHexString(frame)} from link {from}");
             seen.Add((verdict, from));
         });
@@ -95,9 +95,11 @@ public sealed class FastPathProgramTests
         };
     }
 
-    private static bool IsEstablishedTcp(ReadOnlySpan<byte> frame) => Word(frame, 12) == 0x0800
-        ? frame[23] == 6 && frame[14] == 0x45 && (Word(frame, 20) & 0x3fff) == 0 && frame.Length > 47 && (frame[47] & 2) == 0
-        : frame[20] == 6 && frame.Length > 67 && (frame[67] & 2) == 0;
+    private static bool IsTcp(ReadOnlySpan<byte> frame) => frame.Length >= 34 && frame[Word(frame, 12) == 0x0800 ? 23 : 20] == 6;
+
+    private static bool IsTcpPastItsSyn(ReadOnlySpan<byte> frame) => IsTcp(frame) && (Word(frame, 12) == 0x0800
+        ? frame[14] == 0x45 && (Word(frame, 20) & 0x3fff) == 0 && frame.Length > 47 && (frame[47] & 0x12) != 2
+        : frame.Length > 67 && (frame[67] & 0x12) != 2);
 
     private static bool IsOwn(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> address)
     {

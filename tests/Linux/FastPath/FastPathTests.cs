@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Host;
@@ -185,6 +186,32 @@ public sealed class FastPathTests : IDisposable
         Assert.Equal(FastPackets.EstablishedTcp, _lab.Networks[1].TakesFastPath(closed, TwoHosts.Local(1), TwoHosts.Local(0).Mac));
         Assert.Empty(_lab.Networks[1].ApplyPolicy(Plan(1)).Faults);
         Assert.Equal(0, PacketsOverBridge());
+    }
+
+    [PrivilegedFact]
+    public async Task Of_a_connection_between_containers_with_policies_only_the_arriving_SYN_takes_the_bridge()
+    {
+        Attach();
+        for (int side = 0; side < 2; side++)
+        {
+            OverlayLink closed = TwoHosts.Local(side) with { AllowEntries = side == 0 ? [] : [new(TwoHosts.Local(0).Mac, "tcp", 80)] };
+            Assert.Empty(_lab.Networks[side].ApplyPolicy(Plan(side) with { Locals = [closed] }).Faults);
+            _lab.ExecuteHidden(side, "nft", "table bridge meshnet_count { chain seen { type filter hook forward priority -300; meta l4proto tcp counter; }; }");
+        }
+
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(60));
+        using Socket listener = _lab.Containers[1].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+        using Socket client = _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+        listener.Bind(new IPEndPoint(IPAddress.IPv6Any, 80));
+        listener.Listen();
+        await client.ConnectAsync(IPAddress.Parse("10.0.0.2"), 80, timeout.Token);
+        Assert.Contains("packets 0 ", _lab.ExecuteHidden(0, "nft", "list table bridge meshnet_count"), StringComparison.Ordinal);
+        Assert.Contains("packets 1 ", _lab.ExecuteHidden(1, "nft", "list table bridge meshnet_count"), StringComparison.Ordinal);
+
+        using Socket refused = _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+        Task connecting = refused.ConnectAsync(IPAddress.Parse("10.0.0.2"), 81);
+        Assert.True(Eventually.Holds(() => _lab.Networks[1].Refusals().Any(refusal => refusal.Port == 81)));
+        Assert.False(connecting.IsCompleted);
     }
 
     private void Attach()

@@ -14,6 +14,10 @@ public sealed class FlowCacheProgramTests : IDisposable
     private const uint Vni = 0xc0ffee;
     private const int OuterBytes = 50;
     private const long Never = long.MaxValue;
+    private const long Tag = 0x1234_5679;
+
+    /// <summary>Offsets in a packet: the source MAC with the EtherType, and both IP addresses.</summary>
+    private static readonly int[] s_senderFields = [6, 10, 26, 30];
 
     private static readonly (string Mac, string Address) s_thisHost = ("02:c0:00:00:00:01", "192.0.2.1"), s_otherHost = ("02:c0:00:00:00:02", "192.0.2.2");
     private static readonly OverlayLink s_own = TwoHosts.Local(0), s_other = TwoHosts.Local(1);
@@ -56,16 +60,18 @@ public sealed class FlowCacheProgramTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void Only_a_sound_packet_from_where_both_leases_say_is_unpacked()
+    public void Only_a_sound_packet_from_the_sender_whose_tag_has_just_passed_is_unpacked()
     {
         FrameTrial.Repeat(_host.Namespace, trial =>
         {
             byte[] frame = Draw(trial, s_other, s_own);
             byte[] packet = Pack(frame, s_otherHost, s_thisHost);
-            (long sends, long receives) = (trial.Pick(Never, Never, Never, 1), trial.Pick(Never, Never, Never, 1));
-            Lease(sends, receives, bytesMax: 0);
+            (long receives, long passed, bool isMixed) = (trial.Pick(Never, Never, Never, 1), trial.Pick(Tag, Tag, Tag, Tag + 2), trial.Pick(false, false, false, true));
+            long[] sender = [.. s_senderFields.Select(at => (Tag << 32) + BitConverter.ToUInt32(packet, at))];
+            sender[trial.Next(0, sender.Length)] += isMixed ? 2L << 32 : 0;
+            Lease(trial.Pick(Never, 1), receives, bytesMax: 0, arrival: [.. sender, passed]);
             bool isSound = trial.Pick(true, false) || Spoil(trial, packet);
-            bool isUnpacked = isSound && sends == Never && receives == Never;
+            bool isUnpacked = isSound && receives == Never && passed == Tag && !isMixed;
             byte[] result = new byte[packet.Length];
             int verdict = BpfRun.Try(_tables.Decapsulation, packet, _link, result);
             Evaluate(trial, isUnpacked, isUnpacked ? frame : packet, result);
@@ -139,10 +145,14 @@ public sealed class FlowCacheProgramTests : IDisposable
 
     private static ushort Word(byte[] bytes, int at) => BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(at));
 
-    private byte[] Lease(long sendsUntil, long receivesUntil, int bytesMax, long probePacket = 0)
+    /// <param name="arrival">The sender's four words and the tag that passed.</param>
+    private byte[] Lease(long sendsUntil, long receivesUntil, int bytesMax, long probePacket = 0, long[]? arrival = null)
     {
         byte[] lease =
-            [.. MemoryMarshal.AsBytes<long>([sendsUntil, receivesUntil, probePacket, bytesMax]), 0, 0, .. Pack(new byte[60], s_thisHost, s_otherHost)[..38], .. new byte[8]];
+        [
+            .. MemoryMarshal.AsBytes<long>([sendsUntil, receivesUntil, probePacket, bytesMax]), 0, 0, .. Pack(new byte[60], s_thisHost, s_otherHost)[..38],
+            .. MemoryMarshal.AsBytes<long>([0, 0, .. arrival ?? new long[5]]),
+        ];
         Assert.True(_tables.Entries.TrySet(s_peer, MemoryMarshal.Read<FlowCacheEntry>(lease)));
         return lease;
     }

@@ -75,7 +75,8 @@ public sealed class FlowCacheTests : IDisposable
         foreach (string command in new[] { $"ip link set {HostEnd} down", $"ip link delete {HostEnd}" })
         {
             Apply(0);
-            Assert.Contains(" 0% packet loss", PingAfter(0, command), StringComparison.Ordinal);
+            string report = PingAfter(0, command);
+            Assert.True(report.Contains(" 0% packet loss", StringComparison.Ordinal), $"after {command}: {report}");
             Assert.False(UsesFlowCache());
         }
     }
@@ -85,7 +86,9 @@ public sealed class FlowCacheTests : IDisposable
     {
         Assert.True(UsesFlowCache());
         Assert.Contains(" 0% packet loss", PingAfter(0, "nft 'table ip t { chain c { type filter hook output priority 0; mark set 1; }; }'"), StringComparison.Ordinal);
-        Assert.InRange(ThroughDevice("10.0.0.2"), 2 * Pings, 3 * Pings);
+        long before = DeviceCount("tx");
+        ThroughDevice("10.0.0.2");
+        Assert.InRange(DeviceCount("tx") - before, Pings, 2 * Pings);
         Assert.False(UsesFlowCache());
     }
 
