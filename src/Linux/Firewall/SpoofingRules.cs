@@ -52,10 +52,12 @@ internal static class SpoofingRules
             @nh,64,128 set @th,64,128
             iifname . ip6 saddr != @{{IPv6}} goto refuse
         }
-        chain station {
+        chain dhcp {
             udp sport 67 udp dport 68 goto refuse
             udp sport 547 udp dport 546 goto refuse
-            iifname . ether saddr . ip saddr @{{IPv4}} accept
+        }
+        chain station {
+            jump dhcp
             ether type 0x8100 goto refuse
             ether type 0x88a8 goto refuse
             iifname . ether saddr != @{{Macs}} goto refuse
@@ -73,6 +75,9 @@ internal static class SpoofingRules
         }
         chain prerouting {
             type filter hook prerouting priority dstnat; policy accept;
+            # Most frames end at one of the first two rules.
+            iifname "{{OverlayNames.Vxlan}}" ether type ip accept
+            iifname . ether saddr . ip saddr @{{IPv4}} goto dhcp
             icmpv6 type nd-router-advert goto refuse
             iifname "{{OverlayNames.Vxlan}}" accept
             iifname @{{Ports}} goto station

@@ -40,9 +40,9 @@ internal static class UnderlayRules
         # A container can spoof a member's address, but then fails the reverse path check. Interfaces without a kind are network cards, and
         # are exempt: a multihomed member may reply through another.
         chain path {
-            udp dport {{port}} meta iifkind "bridge" fib saddr . iif oif missing goto refuse_container
-            udp dport {{port}} meta iifkind "veth" fib saddr . iif oif missing goto refuse_container
-            udp dport {{port}} meta iifkind "tun" fib saddr . iif oif missing goto refuse_container
+            meta iifkind "bridge" fib saddr . iif oif missing goto refuse_container
+            meta iifkind "veth" fib saddr . iif oif missing goto refuse_container
+            meta iifkind "tun" fib saddr . iif oif missing goto refuse_container
         }
         chain prerouting {
             type filter hook prerouting priority raw; policy accept;
@@ -64,10 +64,13 @@ internal static class UnderlayRules
         }
         # Peers trust this host's source address, so masqueraded packets are dropped. Our own pass, because an operator's rule may
         # masquerade everything.
+        chain masqueraded {
+            ct original ip saddr != @{{OwnIPv4}} goto refuse_container
+            ct original ip6 saddr != @{{OwnIPv6}} goto refuse_container
+        }
         chain postrouting {
             type filter hook postrouting priority 300; policy accept;
-            udp dport {{port}} ct status snat ct original ip saddr != @{{OwnIPv4}} goto refuse_container
-            udp dport {{port}} ct status snat ct original ip6 saddr != @{{OwnIPv6}} goto refuse_container
+            udp dport {{port}} ct status snat goto masqueraded
         }
         # Packets of containers in the host's network have a socket owner, and those of the kernel's VXLAN do not. A packet without
         # the VXLAN flag, such as a probe of `meshnet doctor`, is never decapsulated.
