@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using MeshNet.Lab.Tests.Compatibility;
 using MeshNet.Lab.Tests.Oracle;
 
 namespace MeshNet.Lab.Tests;
@@ -12,7 +15,11 @@ public sealed class UnderlayTests : IAsyncLifetime
 
     private const string Device = "ip -o link show dev mnvx0 | cut -d: -f1";
 
+    private const string Forget = "ip -4 route flush cache; ip -6 route flush cache";
+
     private static readonly TimeSpan Healed = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan Probed = TimeSpan.FromSeconds(30);
 
     private readonly DockerLab _lab = DockerLab.Another(hosts: 3);
 
@@ -78,43 +85,109 @@ public sealed class UnderlayTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_link_that_carries_less_is_no_black_hole()
+    public async Task A_link_or_path_that_carries_less_is_no_black_hole_and_limits_no_other_pair()
     {
-        await StartOneEach();
-        await Serve(Node2, "c2");
-        await Fetch(Node1, "c1", "c2");
-        Assert.Contains("1450 in containers", await Node1.Status(), StringComparison.Ordinal);
+        await StartOneEach("--ipv6");
+        await Task.WhenAll(_lab.Hosts.Select(Serve));
 
-        Stopwatch clock = Stopwatch.StartNew();
-        _ = (await Node2.Exec("ip", "link", "set", "eth0", "mtu", "1400")).Output;
-        await Task.WhenAll(Fetch(Node1, "c1", "c2"), Fetch(Node3, "c3", "c2"));
-        Figures.Print($"10 MB pass to both peers {Figures.Milliseconds(clock.Elapsed)} after a link's MTU fell from 1500 to 1400");
+        _ = (await Node3.Exec("ip", "link", "set", "eth0", "mtu", "1400")).Output;
+        await HasPathMtu(Node1, Node3, 1400);
+        await OnlyTheThirdIsNarrow("demo", 1450, 1350);
 
+        await SetPathMtu(Node3, 1380);
+        _ = (await Node3.Exec("ip", "link", "set", "eth0", "mtu", "1500")).Output;
+        await Task.WhenAll(HasPathMtu(Node1, Node3, 1380), HasPathMtu(Node2, Node3, 1380), HasPathMtu(Node3, Node1, 1380), HasPathMtu(Node3, Node2, 1380));
+        await OnlyTheThirdIsNarrow("demo", 1450, 1330);
         foreach (LabHost host in _lab.Hosts)
         {
-            await Eventually.Prints($"{host.Name} shows it", () => host.MeshNet("status"),
-                text => text.Contains("1350 in containers", StringComparison.Ordinal), Healed);
+            Assert.Contains("1450 in containers", await host.Status(), StringComparison.Ordinal);
         }
 
-        await Eventually.Prints("a running container's route carries less", () => Routes(Node1, "c1"),
-            text => text.Contains("mtu 1350", StringComparison.Ordinal), Healed);
-        _ = (await Node2.Exec("ip", "link", "set", "eth0", "mtu", "1500")).Output;
-        await Eventually.Prints("and then as much as before", () => Routes(Node1, "c1"),
-            text => !text.Contains("mtu", StringComparison.Ordinal), Healed);
-        await Fetch(Node1, "c1", "c2");
+        await SetPathMtu(Node3, 1500);
+        await Eventually.Prints("the rule is gone", () => Node1.Exec("ip", "rule"), text => !text.Contains("7948", StringComparison.Ordinal), Probed);
+        await Eventually.Prints("the path is as wide as before", async () => await Ping(Node1, await Node3.AddressOf("c3", "demo"), 1450), _ => true, Probed);
         await ClusterOracle.Agrees(_lab.Hosts);
     }
 
-    private async Task StartOneEach()
+    [LongFact]
+    public async Task A_narrow_host_that_was_there_first_limits_no_other_pair_on_any_network_and_needs_no_daemon()
     {
-        _ = (await Node1.CreateNetwork("demo")).Output;
+        await SetPathMtu(Node3, 1400);
+        _ = (await Node2.MeshNet("leave")).Output;
+        _ = (await Node1.CreateNetwork("demo", "--ipv6", "--subnet", "10.68.0.0/24", "--aux-address", "c3=10.68.0.200")).Output;
+        await Start(Node1, "--label", "meshnet.allow=");
+        await Start(Node3, "--label", "meshnet.allow=from:c1, from:c2");
+        await Eventually.Prints("a running container's route carries less", () => Inside(Node1, "ip", "route", "show", "dev", "eth0"),
+            text => text.Contains("mtu 1350", StringComparison.Ordinal), Probed);
+        _ = (await Node2.Join()).Output;
+        await Start(Node2);
+        await Eventually.Prints("and then as much as before", () => Inside(Node1, "ip", "route", "show", "dev", "eth0"),
+            text => !text.Contains("mtu", StringComparison.Ordinal), Probed);
+        await Task.WhenAll(_lab.Hosts.Select(Serve));
+        await ConnectEncrypted(Node1, Node2, Node3);
+        await Task.WhenAll(Reaches(Node1, "c1", "c3.secret"), Reaches(Node2, "c2", "c3.secret"));
+
+        await OnlyTheThirdIsNarrow("demo", 1450, 1350);
+        await OnlyTheThirdIsNarrow("secret", 1370, 1270);
+        foreach (LabHost host in (LabHost[])[Node1, Node3])
+        {
+            Assert.DoesNotContain("problem:", await host.Status(), StringComparison.Ordinal);
+            Assert.DoesNotContain("do not reach", (await host.MeshNet("doctor")).Stdout, StringComparison.Ordinal);
+        }
+
+        Assert.Contains("1350 bytes in", (await Node1.MeshNet("trace", "c1.demo", "c3.demo")).Output, StringComparison.Ordinal);
+        Assert.Contains("1270 bytes in", (await Node1.MeshNet("trace", "c1.secret", "c3.secret")).Output, StringComparison.Ordinal);
+        Assert.Contains("1450 bytes in", (await Node1.MeshNet("trace", "c1.demo", "c2.demo")).Output, StringComparison.Ordinal);
+
+        await Task.WhenAll(_lab.Hosts.Select(async host => (await _lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon])).Output));
+        await OnlyTheThirdIsNarrow("demo", 1450, 1350);
+        await Carries(Node1, Node3, "10.68.0.200", 1450, 1350);
+    }
+
+    [LongFact]
+    public async Task A_narrow_path_between_two_hosts_limits_only_them_until_a_host_of_the_last_release_is_there()
+    {
+        await StartOneEach();
+        await Task.WhenAll(_lab.Hosts.Select(Serve));
+        foreach ((LabHost host, LabHost peer) in new[] { (Node1, Node3), (Node3, Node1) })
+        {
+            _ = (await host.Exec("nft", "add table ip narrow; add chain ip narrow in { type filter hook prerouting priority -500; }; "
+                + $"add rule ip narrow in ip saddr {peer.Address} ip protocol udp ip length > 1400 drop")).Output;
+        }
+
+        await Task.WhenAll(HasPathMtu(Node1, Node3, 1400), HasPathMtu(Node3, Node1, 1400));
+        await Carries(Node1, Node3, await Node3.AddressOf("c3", "demo"), 1450, 1350);
+        await Carries(Node2, Node3, await Node3.AddressOf("c3", "demo"), 1450, 1450);
+
+        await LastRelease.Install(_lab);
+        _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
+        await LastRelease.Start(_lab, Node2, isRelease: true);
         foreach (LabHost host in _lab.Hosts)
         {
-            await Eventually.Becomes($"demo on {host.Name}", host.Networks, networks => networks.Contains("demo"));
-            await host.RunIdle($"c{host.Number}", "--network", "demo", "--cap-add", "NET_ADMIN");
+            await Eventually.Prints($"{host.Name} has the smallest MTU", () => Inside(host, "ip", "route", "show", "dev", "eth0"),
+                text => text.Contains("mtu 1350", StringComparison.Ordinal), Probed);
+        }
+
+        await Carries(Node1, Node3, await Node3.AddressOf("c3", "demo"), 1350, 1350);
+        await Carries(Node1, Node2, await Node2.AddressOf("c2", "demo"), 1350, 1350);
+        await Carries(Node2, Node3, await Node3.AddressOf("c3", "demo"), 1350, 1350);
+    }
+
+    private async Task StartOneEach(params string[] options)
+    {
+        _ = (await Node1.CreateNetwork("demo", options)).Output;
+        foreach (LabHost host in _lab.Hosts)
+        {
+            await Start(host);
         }
 
         await Task.WhenAll(Reaches(Node1, "c1", "c2"), Reaches(Node2, "c2", "c3"), Reaches(Node3, "c3", "c1"));
+    }
+
+    private static async Task Start(LabHost host, params string[] options)
+    {
+        await Eventually.Becomes($"demo on {host.Name}", host.Networks, networks => networks.Contains("demo"));
+        await host.RunIdle($"c{host.Number}", ["--network", "demo", "--cap-add", "NET_ADMIN", .. options]);
     }
 
     private static async Task ConnectEncrypted(params LabHost[] hosts)
@@ -132,15 +205,63 @@ public sealed class UnderlayTests : IAsyncLifetime
     private static Task<string> Reaches(LabHost host, string from, string to) =>
         Eventually.Prints($"{from} reaches {to}", () => host.In(from, "ping", "-c", "1", "-W", "1", to), _ => true, Healed);
 
-    /// <summary>By the machine's own ip, since busybox leaves out what a route carries.</summary>
-    private static async Task<CommandResult> Routes(LabHost host, string container) =>
-        await Command.Run("nsenter", [$"--net={await host.NetworkNamespaceOf(container)}", "ip", "route", "show", "dev", "eth0"]);
+    /// <summary>The switch drops larger packets without ICMP.</summary>
+    private async Task SetPathMtu(LabHost host, int mtu) =>
+        _ = (await _lab.Router("sh", "-ec", $"ip link set $(ls /sys/class/net | grep 'h{host.Number}$') mtu {mtu}")).Output;
 
-    private static async Task Serve(LabHost host, string container) =>
-        _ = (await host.In(container, "sh", "-ec", "mkdir -p /www; dd if=/dev/zero of=/www/big bs=1M count=10 2>/dev/null; httpd -h /www")).Output;
+    private static Task<string> HasPathMtu(LabHost host, LabHost peer, int mtu) => Eventually.Prints(
+        $"{host.Name} has measured the path to {peer.Name}",
+        () => host.MeshNet("node", "ls", "--json"),
+        json => JsonNode.Parse(json)!.AsArray().Any(row => $"{row!["Name"]}" == peer.Name && (int)row["PathMtu"]! == mtu),
+        Probed);
 
-    private static async Task Fetch(LabHost host, string from, string to) => await Eventually.Prints(
-        $"{from} has 10 MB from {to}", () => host.In(from, "curl", "-sf", "--max-time", "8", "-o", "/dev/null", $"http://{to}/big"), _ => true, Healed);
+    private async Task OnlyTheThirdIsNarrow(string network, int wide, int narrow)
+    {
+        foreach ((LabHost from, LabHost to, int fits) in new[] { (Node1, Node2, wide), (Node1, Node3, narrow), (Node3, Node2, narrow) })
+        {
+            string format = "{{with .NetworkSettings.Networks." + network + "}}{{.IPAddress}} {{.GlobalIPv6Address}}{{end}}";
+            string addresses = (await to.Docker("inspect", "-f", format, $"c{to.Number}")).Output;
+            foreach (string address in addresses.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            {
+                await Carries(from, to, address, wide, fits);
+            }
+        }
+    }
+
+    /// <summary>Each step starts with containers that have learned no path MTU.</summary>
+    private static async Task Carries(LabHost from, LabHost to, string address, int mtu, int fits)
+    {
+        bool isIpv6 = address.Contains(':', StringComparison.Ordinal);
+        await Eventually.Becomes($"c{from.Number} is told that {fits} of {mtu} bytes fit to {address}", () => Ping(from, address, mtu),
+            ping => fits == mtu ? ping.ExitCode == 0 : Regex.IsMatch(ping.Stdout, $@"mtu ?= ?{fits}\b"), Healed);
+
+        _ = (await Ping(from, address, fits)).Output;
+        if (!isIpv6)
+        {
+            // A datagram for a closed port is counted once it is complete.
+            string before = (await Inside(to, "awk", "/^Udp: [0-9]/ { print $3 }", "/proc/net/snmp")).Output;
+            _ = (await Inside(from, "bash", "-ec", $"{Forget}; dd if=/dev/zero bs=4000 count=1 >/dev/udp/{address}/9")).Output;
+            await Eventually.Prints(
+                $"a large datagram reaches {address}", () => Inside(to, "awk", "/^Udp: [0-9]/ { print $3 }", "/proc/net/snmp"), count => count != before, Healed);
+        }
+
+        await Task.WhenAll(new[] { from, to }.Select(async host => (await Inside(host, "sh", "-ec", Forget)).Output));
+        _ = (await from.In($"c{from.Number}", "curl", "-sSf", "--max-time", "8", "-o", "/dev/null", $"http://{(isIpv6 ? $"[{address}]" : address)}/big")).Output;
+    }
+
+    private static Task<CommandResult> Ping(LabHost from, string address, int bytes) => Inside(
+        from, "sh", "-ec", $"{Forget}; ping -n -c 1 -W 1 -M do -s {bytes - (address.Contains(':', StringComparison.Ordinal) ? 48 : 28)} {address}");
+
+    /// <summary>Runs the machine's own program in the network namespace of a host's container: busybox's have fewer options.</summary>
+    private static async Task<CommandResult> Inside(LabHost host, params string[] command) =>
+        await Command.Run("nsenter", [$"--net={await host.NetworkNamespaceOf($"c{host.Number}")}", .. command]);
+
+    /// <summary>Also has the host segment its packets, as for a wire: a veth passes those that are not yet segmented whatever its MTU.</summary>
+    private static async Task Serve(LabHost host)
+    {
+        _ = (await host.Exec("ip", "link", "set", "eth0", "gso_max_segs", "1")).Output;
+        _ = (await host.In($"c{host.Number}", "sh", "-ec", "mkdir -p /www; dd if=/dev/zero of=/www/big bs=1M count=2 2>/dev/null; httpd -h /www")).Output;
+    }
 }
 
 /// <summary>Hosts that have IPv6 only.</summary>

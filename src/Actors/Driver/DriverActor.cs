@@ -1,8 +1,8 @@
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
-/// Reconciles the VXLAN port's firewall with the members, and runs one <see cref="NetworkActor"/> per network that has a local endpoint or leftover kernel state. It does
-/// nothing before the first view, so that an empty replica cannot disconnect running containers.
+/// Reconciles the VXLAN port's firewall and routes with the members, and runs one <see cref="NetworkActor"/> per network that has a local endpoint or leftover kernel
+/// state. It does nothing before the first view, so that an empty replica cannot disconnect running containers.
 /// </summary>
 public sealed class DriverActor : Reconciler<UnderlayGuard>
 {
@@ -47,7 +47,7 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
         Receive<GetMeshView>(_ => { });
     }
 
-    protected override string Title => "the VXLAN port's firewall";
+    protected override string Title => "the VXLAN port's firewall and routes";
 
     protected override string Subject => "";
 

@@ -38,7 +38,7 @@ public interface IOverlayKernel : IBlockingAdapter
     /// <summary>Removes all of an overlay from this host: it tries everything and reports all that failed.</summary>
     KernelResult Delete(NetworkId network);
 
-    /// <summary>Atomically restricts the VXLAN port to the members. The rules stay until the host is reset.</summary>
+    /// <summary>Atomically restricts the VXLAN port to the members, and limits the packets on narrow paths. The rules stay until the host is reset.</summary>
     KernelResult Guard(UnderlayGuard guard);
 
     /// <summary>The packets dropped since the rules were created.</summary>
@@ -47,7 +47,7 @@ public interface IOverlayKernel : IBlockingAdapter
 
     /// <summary>Calls back, from any thread, when an overlay object is deleted or changed. Events may be late, duplicated or, under load, lost.</summary>
     /// <param name="deleted">In direct mode, also called when the result of <see cref="Survey"/> may have changed.</param>
-    /// <param name="unguarded">Called when the VXLAN port's rules are deleted or changed.</param>
+    /// <param name="unguarded">Called when the VXLAN port's rules are deleted or changed, and when the route of a narrow path may have changed.</param>
     IDisposable Watch(Action<NetworkId> deleted, Action unguarded);
 }
 

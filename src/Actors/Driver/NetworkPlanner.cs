@@ -58,20 +58,18 @@ public sealed class NetworkPlanner
         };
     }
 
-    /// <summary>In direct mode, the kernel answers oversized packets that fall back to VXLAN with "packet too big".</summary>
+    /// <summary>
+    /// Direct mode bypasses the routes that limit narrow paths, so it takes the smallest MTU. The kernel answers oversized packets that fall back to VXLAN with
+    /// "packet too big".
+    /// </summary>
     private static int Mtu(MeshView view, NetworkView network, DriverOptions options)
     {
-        int most = options.IsDirect ? UnderlayMtu(view) : network.IsEncrypted ? MtuOver(view) - OverlayPlan.TunnelOverhead : MtuOver(view);
+        int most = options.IsDirect ? new MeshMtus(view).Smallest : network.IsEncrypted ? MtuOver(view) - OverlayPlan.TunnelOverhead : MtuOver(view);
         return network.Record.Mtu > 0 ? Math.Min(network.Record.Mtu, most) : most;
     }
 
-    /// <summary>The MTU of the WireGuard tunnels of encrypted networks.</summary>
-    public static int TunnelMtuOver(MeshView view) => UnderlayMtu(view) - OverlayPlan.TunnelOverhead;
-
-    private static int UnderlayMtu(MeshView view) => new HostPaths(view).UnderlayMtu;
-
-    /// <summary>The smallest underlay MTU applies to all hosts: VXLAN is not fragmented in transit (RFC 7348, 4.3), so a larger MTU would lose packets.</summary>
-    public static int MtuOver(MeshView view) => UnderlayMtu(view) - OverlayPlan.Overhead(view.Nodes[view.Self].Vtep);
+    /// <summary>The containers' MTU on a network without options.</summary>
+    public static int MtuOver(MeshView view) => new MeshMtus(view).Common - OverlayPlan.Overhead(view.Nodes[view.Self].Vtep);
 
     /// <summary>The VTEPs with listeners, by multicast group.</summary>
     private static ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>> Groups(NetworkView network, ImmutableArray<ReachedHost> reached) =>

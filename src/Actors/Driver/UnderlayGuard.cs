@@ -1,12 +1,21 @@
 namespace MeshNet.Actors.Driver;
 
-/// <summary>The allowlist of the VXLAN port: the underlay addresses of the members with a plain path, as the replica has them, regardless of liveness (I2).</summary>
+/// <summary>
+/// What all overlays need of the underlay: the allowlist of the VXLAN port, and the MTUs of narrow paths. It covers the members with a plain path, as the replica has
+/// them, regardless of liveness (I2).
+/// </summary>
 /// <param name="Own">This host's underlay address.</param>
 /// <param name="Members">In the order of their bytes.</param>
 public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Members)
 {
     /// <summary>Keep existing entries until the replica is synced: they may be members whose records were lost here.</summary>
     public bool KeepsUnknown { get; init; }
+
+    /// <summary>The hosts whose path carries less than containers may send, with its MTU.</summary>
+    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
+
+    /// <inheritdoc cref="HostPaths.OtherSource"/>
+    public IPAddress? OtherSource { get; init; }
 
     /// <returns>Null until this host has announced its VTEP; no overlay uses the port before that.</returns>
     public static UnderlayGuard? Of(MeshView view) => view.Nodes.TryGetValue(view.Self, out NodeRecord? self)
@@ -17,11 +26,14 @@ public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Memb
             ])
         {
             KeepsUnknown = !view.IsSynced,
+            Narrow = new MeshMtus(view).Narrow(isEncrypted: false),
+            OtherSource = new HostPaths(view).OtherSource,
         }
         : null;
 
     public bool Equals(UnderlayGuard? other) =>
-        other is not null && Own.Equals(other.Own) && KeepsUnknown == other.KeepsUnknown && Members.AsSpan().SequenceEqual(other.Members.AsSpan());
+        other is not null && Own.Equals(other.Own) && KeepsUnknown == other.KeepsUnknown && Members.AsSpan().SequenceEqual(other.Members.AsSpan())
+            && Narrow.SequenceEqual(other.Narrow) && Equals(OtherSource, other.OtherSource);
 
     public override int GetHashCode() => HashCode.Combine(Own, Members.Length, KeepsUnknown);
 

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Actors.Tunnel;
 
 /// <summary>
@@ -36,7 +34,8 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
             return null;
         }
 
-        int mtu = NetworkPlanner.TunnelMtuOver(view);
+        MeshMtus mtus = new(view);
+        int mtu = mtus.Own - OverlayPlan.TunnelOverhead;
         NodeId[] peers = [.. view.Nodes.Keys.Where(host => host != view.Self && view.Tunnels.GetValueOrDefault(host)?.Key is not null)];
         NodeId[] addressed = isTunnelled ? [.. peers.Where(paths.Traverses)] : [];
         ILookup<NodeId, IPAddress> destinations = addressed.ToLookup(
@@ -48,7 +47,8 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
             Relays = isTunnelled && isRelay,
             Narrow =
             [
-                .. addressed.Select(peer => (paths.AddressesOf(peer).Destination, Mtu: view.Nodes[peer].UnderlayMtu - OverlayPlan.TunnelOverhead)).Where(path => path.Mtu < mtu),
+                .. mtus.Tunnelled(addressed).Select(path => (paths.AddressesOf(path.Peer).Destination, path.Mtu)).Concat(mtus.Narrow(isEncrypted: true))
+                    .Select(path => path with { Mtu = path.Mtu - OverlayPlan.TunnelOverhead }).Where(path => path.Mtu < mtu),
             ],
         };
 

@@ -44,6 +44,9 @@ internal static class NetlinkConstants
     public const ushort RTM_NEWNEIGH = 28;
     public const ushort RTM_DELNEIGH = 29;
     public const ushort RTM_GETNEIGH = 30;
+    public const ushort RTM_NEWRULE = 32;
+    public const ushort RTM_DELRULE = 33;
+    public const ushort RTM_GETRULE = 34;
     public const ushort RTM_NEWMDB = 84;
     public const ushort RTM_DELMDB = 85;
     public const ushort RTM_GETMDB = 86;
@@ -209,16 +212,32 @@ internal static class ConntrackConstants
     public const ushort CTA_PROTO_DST_PORT = 3;
 }
 
-/// <summary>linux/rtnetlink.h (routes) and linux/if_addr.h.</summary>
+/// <summary>linux/rtnetlink.h (routes), linux/fib_rules.h and linux/if_addr.h.</summary>
 internal static class RouteConstants
 {
     public const ushort RTA_DST = 1;
+    public const ushort RTA_SRC = 2;
     public const ushort RTA_OIF = 4;
     public const ushort RTA_GATEWAY = 5;
     public const ushort RTA_PRIORITY = 6;
     public const ushort RTA_PREFSRC = 7;
     public const ushort RTA_METRICS = 8;
+    public const ushort RTA_MULTIPATH = 9;
     public const ushort RTA_TABLE = 15;
+    public const ushort RTA_IP_PROTO = 27;
+    public const ushort RTA_DPORT = 29;
+    public const ushort RTA_NH_ID = 30;
+
+    public const ushort FRA_IIFNAME = 3;
+    public const ushort FRA_PRIORITY = 6;
+    public const ushort FRA_FWMARK = 10;
+    public const ushort FRA_TABLE = 15;
+    public const ushort FRA_FWMASK = 16;
+    public const ushort FRA_PROTOCOL = 21;
+    public const ushort FRA_IP_PROTO = 22;
+    public const ushort FRA_SPORT_RANGE = 23;
+    public const ushort FRA_DPORT_RANGE = 24;
+    public const byte FR_ACT_TO_TBL = 1;
 
     public const ushort RTAX_MTU = 2;
 
@@ -234,9 +253,12 @@ internal static class RouteConstants
     public const byte RTN_PROHIBIT = 8;
     public const byte RT_SCOPE_UNIVERSE = 0;
     public const byte RT_SCOPE_LINK = 253;
+    public const byte RT_SCOPE_NOWHERE = 255;
+    public const uint RTNH_F_DEAD = 1;
     public const uint RTNH_F_PERVASIVE = 2;
     public const uint RTNH_F_ONLINK = 4;
     public const uint RTM_F_CLONED = 0x200;
+    public const uint RTM_F_FIB_MATCH = 0x2000;
 
     public const ushort IFA_ADDRESS = 1;
     public const ushort IFA_LOCAL = 2;

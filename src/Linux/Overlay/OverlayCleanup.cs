@@ -6,7 +6,7 @@ namespace MeshNet.Linux.Overlay;
 /// <summary>Removes every overlay from a host without any record of what was made: by names and marks alone.</summary>
 public static class OverlayCleanup
 {
-    /// <summary>Removes all namespaces in the host's directory and all links of ours in the host's namespace. Everything is tried.</summary>
+    /// <summary>Removes all namespaces in the host's directory, and all our links and routes of narrow paths in the host's namespace. Everything is tried.</summary>
     /// <param name="prefix">What the names of the links to remove begin with.</param>
     public static KernelResult RemoveAll(OverlayHost host, string prefix = OverlayNames.LinkPrefix)
     {
@@ -26,6 +26,8 @@ public static class OverlayCleanup
         {
             Remove($"link {link.Name}", () => host.Netlink.Links.Delete(link.Index));
         }
+
+        result.Try(KernelObject.Entry, "routes", () => result.Add(new NarrowRoutes(host.Netlink).Remove()));
 
         // The flow cache's veths may have been deleted with their namespaces.
         result.Try(KernelObject.Link, "eBPF", () => FlowCache.Release(host));

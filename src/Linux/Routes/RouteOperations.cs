@@ -1,9 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using static MeshNet.Linux.Interop.NetlinkConstants;
 using static MeshNet.Linux.Interop.RouteConstants;
+using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Routes;
 
-/// <summary>Lists and edits the main routing table, and asks where a packet would go.</summary>
+/// <summary>Lists and edits the main routing table and MeshNet's own, and asks where a packet would go.</summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 public sealed class RouteOperations(NetlinkSocket socket)
 {
@@ -44,7 +46,7 @@ public sealed class RouteOperations(NetlinkSocket socket)
     public void Fit(int linkIndex, Func<int?, int?> fit)
     {
         ArgumentNullException.ThrowIfNull(fit);
-        foreach (RouteEcho route in Dump<RouteEcho>(RouteEcho.TryRead).Where(route => route.LinkIndex == linkIndex))
+        foreach (RouteEcho route in Dump<RouteEcho>(RouteEcho.TryRead).Where(route => route is { Table: RT_TABLE_MAIN, IsUnicast: true } && route.LinkIndex == linkIndex))
         {
             int? mtu = fit(route.Mtu);
             if (mtu != route.Mtu)
@@ -75,6 +77,77 @@ public sealed class RouteOperations(NetlinkSocket socket)
             request.Attribute(RTA_DST, destination);
         }
         return socket.Get<RouteLookup>(request, $"find a route to {destination}", RouteCodec.TryReadLookup);
+    }
+
+    /// <summary>The IPv4 route that a UDP datagram would take, but for a <see cref="RoutingRule"/>.</summary>
+    /// <exception cref="NetlinkException">There is no route, or one that rejects the datagram.</exception>
+    internal RouteEcho Match(IPAddress source, IPAddress destination, ushort udpPort)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(RTM_GETROUTE, 0))
+        {
+            request.Structure(new RouteHeader { Family = RoutingFamily.IPv4, DestinationLength = 32, SourceLength = 32, Flags = RTM_F_FIB_MATCH });
+            request.Attribute(RTA_DST, destination);
+            request.Attribute(RTA_SRC, source);
+            request.Attribute(RTA_IP_PROTO, (byte)IPPROTO_UDP);
+            request.AttributeBigEndian(RTA_DPORT, udpPort);
+        }
+
+        return socket.Get<RouteEcho>(request, $"find the route to {destination}", RouteEcho.TryRead);
+    }
+
+    /// <summary>MeshNet's IPv4 routes in a table.</summary>
+    internal IEnumerable<RouteEcho> ListOwn(uint table) =>
+        Dump((in NetlinkMessage message, [MaybeNullWhen(false)] out RouteEcho route) => RouteEcho.TryRead(message, out route) && route.IsOurs && route.Table == table);
+
+    internal void Replace(RouteEcho route)
+    {
+        NetlinkWriter request = new();
+        route.Write(request, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, route.Mtu);
+        socket.Execute(request, $"set the route to {route.Destination} in table {route.Table}");
+    }
+
+    internal void DeleteOwn(uint table, IPAddress destination)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(RTM_DELROUTE, 0))
+        {
+            request.Structure(new RouteHeader { Family = RoutingFamily.IPv4, DestinationLength = 32, Protocol = RTPROT_MESHNET, Scope = RT_SCOPE_NOWHERE });
+            request.Attribute(RTA_TABLE, table);
+            request.Attribute(RTA_DST, destination);
+        }
+
+        socket.Execute(request, $"delete the route to {destination} in table {table}");
+    }
+
+    /// <summary>MeshNet's rules; none on a kernel without policy routing.</summary>
+    internal IReadOnlyList<RoutingRule> ListRules()
+    {
+        NetlinkWriter request = new();
+        using (request.Message(RTM_GETRULE, 0))
+        {
+            request.Structure(new RouteHeader { Family = RoutingFamily.IPv4 });
+        }
+
+        try
+        {
+            return socket.Dump<RoutingRule>(request, "list routing rules", RoutingRule.TryRead);
+        }
+        catch (NetlinkException refusal) when (refusal.Errno == EOPNOTSUPP || refusal.Errno == EAFNOSUPPORT)
+        {
+            return [];
+        }
+    }
+
+    internal void Add(RoutingRule rule) => Execute(RTM_NEWRULE, rule, "add");
+
+    internal void Delete(RoutingRule rule) => Execute(RTM_DELRULE, rule, "delete");
+
+    private void Execute(ushort type, RoutingRule rule, string verb)
+    {
+        NetlinkWriter request = new();
+        rule.Write(request, type);
+        socket.Execute(request, $"{verb} {rule}");
     }
 
     private void Execute(ushort type, int flags, Route route, string verb)

@@ -49,14 +49,16 @@ internal sealed class TunnelRoutes(RoutingNetlink netlink, Link device, TunnelPe
             result.Edited($"set the default route to {device.Name}");
         }
 
-        Route[] wanted = plan.Addresses is null ? [] : [To(s_tunnelled, mtu: null), .. plan.Narrow.Select(path => To(TunnelEnd.Whole(path.Destination), path.Mtu))];
+        Route[] wanted = [.. plan.Narrow.Select(path => To(TunnelEnd.Whole(path.Destination), path.Mtu))];
+        wanted = plan.Addresses is null ? wanted : [To(s_tunnelled, mtu: null), .. wanted];
         foreach (Route missing in wanted.Except(present))
         {
             netlink.Routes.Replace(missing);
             result.Edited($"set the route {missing}");
         }
 
-        IEnumerable<Route> unknown = present.Where(route => s_tunnelled.Contains(route.Destination.BaseAddress)).ExceptBy(wanted.Select(KeyOf), KeyOf);
+        IEnumerable<Route> unknown =
+            present.Where(route => route.Mtu is not null || s_tunnelled.Contains(route.Destination.BaseAddress)).ExceptBy(wanted.Select(KeyOf), KeyOf);
         foreach (Route former in plan.KeepsUnknown ? [] : unknown)
         {
             netlink.Routes.Delete(former);
@@ -66,5 +68,6 @@ internal sealed class TunnelRoutes(RoutingNetlink netlink, Link device, TunnelPe
         static IPNetwork KeyOf(Route route) => route.Destination;
     }
 
-    private Route To(IPNetwork destination, int? mtu) => new(destination) { LinkIndex = device.Index, PreferredSource = plan.Addresses!.Source, Mtu = mtu };
+    private Route To(IPNetwork destination, int? mtu) =>
+        new(destination) { LinkIndex = device.Index, PreferredSource = s_tunnelled.Contains(destination.BaseAddress) ? plan.Addresses!.Source : plan.Own, Mtu = mtu };
 }

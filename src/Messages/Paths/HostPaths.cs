@@ -27,9 +27,6 @@ public sealed class HostPaths(MeshView view)
         }
     }
 
-    /// <summary>The smallest underlay MTU of this host, the open hosts and those on its LAN. The others limit only the tunnels to them.</summary>
-    public int UnderlayMtu => view.Nodes.Where(host => host.Key == view.Self || IsOpen(host.Key) || IsPlain(view.Self, host.Key)).Min(host => host.Value.UnderlayMtu);
-
     /// <summary>Whether two views give the same answers.</summary>
     public static bool AreSame(MeshView former, MeshView view) =>
         former.Self == view.Self && ReferenceEquals(former.Nodes, view.Nodes) && ReferenceEquals(former.Paths, view.Paths) && ReferenceEquals(former.Tunnels, view.Tunnels)

@@ -3,7 +3,7 @@ namespace MeshNet.Messages;
 /// <summary>What a node publishes about itself.</summary>
 /// <param name="Name">The host's name, for display.</param>
 /// <param name="Vtep">Where VXLAN packets for it go.</param>
-/// <param name="UnderlayMtu">The underlay interface's MTU, 576 … 65535.</param>
+/// <param name="UnderlayMtu">The smallest MTU of its paths to the other hosts, 576 … 65535.</param>
 /// <param name="Version">The MeshNet version that it runs.</param>
 public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, string Version)
 {
@@ -12,6 +12,9 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
 
     /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
     public ProtocolRevision Revision { get; init; } = ProtocolRevision.NatTraversal;
+
+    /// <summary>Null if an earlier version wrote the record.</summary>
+    public MeasuredMtus? PathMtus { get; init; }
 
     public byte[] Encode()
     {
@@ -29,6 +32,7 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
         if (Revision > ProtocolRevision.HostMac)
         {
             writer.Byte((byte)Revision);
+            PathMtus?.Write(writer);
         }
 
         return writer.ToArray();
@@ -42,6 +46,7 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
         {
             Mac = reader.Boolean() ? new MacAddress(reader.Raw(MacAddress.Length)) : null,
             Revision = reader.AtEnd ? ProtocolRevision.HostMac : (ProtocolRevision)reader.Byte(),
+            PathMtus = reader.AtEnd ? null : MeasuredMtus.Read(ref reader),
         };
     }
 }

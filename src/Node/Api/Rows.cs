@@ -34,6 +34,7 @@ public static class Rows
         }
 
         PathSummary path = paths.To(view, members, member);
+        bool isPlain = view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(member.Id) && new HostPaths(view).IsPlain(view.Self, member.Id);
         return row with
         {
             Path = path.Kind,
@@ -42,6 +43,7 @@ public static class Rows
             RoundTripMs = path.RoundTripMs,
             PathError = path.Error,
             PathAddress = $"{PathAnswers.PlainAddress(view, members, member)}",
+            PathMtu = isPlain ? new MeshMtus(view).To(member.Id) : 0,
         };
     }
 

@@ -39,6 +39,9 @@ public sealed record NodeRow(
     /// <summary>The address to which plain VXLAN goes, which need not be <see cref="Vtep"/>. Empty for this host, and for a pair that is not plain.</summary>
     public string PathAddress { get; init => field = value ?? ""; } = "";
 
+    /// <summary>The underlay MTU of the plain path to it, to which containers' packets are limited. 0 for this host, and for a pair that is not plain.</summary>
+    public int PathMtu { get; init; }
+
     /// <summary>"open", "translated" (behind NAT) or "filtered" (behind a firewall); empty for a host of an earlier version.</summary>
     public string Inbound { get; init => field = value ?? ""; } = "";
 

@@ -26,7 +26,7 @@ public sealed record StatusReport(
     /// <summary>The family, interface and MTU that carry this host's packets to the others; empty outside a mesh.</summary>
     public string Underlay { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The containers' MTU: the smallest underlay MTU of all hosts less the encapsulation; 0 outside a mesh.</summary>
+    /// <summary>The containers' MTU: the underlay MTU that most hosts have, less the encapsulation; 0 outside a mesh.</summary>
     public int Mtu { get; init; }
 
     /// <summary>How each direct-mode network with local containers reaches the other hosts. Earlier versions omit it.</summary>

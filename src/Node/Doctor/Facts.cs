@@ -97,7 +97,7 @@ public sealed record SubnetFacts(ImmutableArray<(string Name, Block Subnet)> Ove
 /// <summary>The results of probing the path to another host.</summary>
 /// <param name="Status">The membership status: alive, suspect or dead.</param>
 /// <param name="StreamRefusal">Why the TCP connection to its gossip port failed; null on success.</param>
-/// <param name="PacketBytesWanted">The underlay's MTU as this host has it.</param>
+/// <param name="PacketBytesWanted">The path's MTU as the daemon has it.</param>
 /// <param name="PacketBytesMax">The largest packet that came back unfragmented, in bytes; 0 when none did.</param>
 /// <param name="Paths">The two daemons' port probes; null if this host's daemon ran none.</param>
 public sealed record PeerProbe(

@@ -19,7 +19,8 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     private readonly UnderlayTable _guard = new(host, settings.UdpPort, Path.Combine(Path.GetDirectoryName(host.NamespaceDirectory)!, "vxlan-table"));
     private readonly ConcurrentDictionary<NetworkId, OverlayNetwork> _networks = new();
     private Action<NetworkId>? _changed;
-    private DirectWatch? _direct;
+    private RouteWatch? _routes;
+    private volatile bool _hasNarrowPaths;
 
     public ImmutableSortedSet<NetworkId> List() => List(host);
 
@@ -29,7 +30,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     {
         if (plan.Direct is not null)
         {
-            _direct?.Ensure();
+            _routes?.Ensure();
         }
 
         OverlayNetwork network = Open(plan.Network);
@@ -96,7 +97,8 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         _networks.TryRemove(network, out _);
     });
 
-    public KernelResult Guard(UnderlayGuard guard) => Try(KernelObject.Rules, "vxlan", result => result.Edited(_guard.Ensure(guard.Own, guard.Members, guard.KeepsUnknown)));
+    public KernelResult Guard(UnderlayGuard guard) => Try(KernelObject.Rules, "vxlan", result =>
+        result.Edited(_guard.Ensure(guard.Own, guard.Members, guard.KeepsUnknown))).Add(LimitNarrowPaths(guard));
 
     public RefusedPackets CountRefused()
     {
@@ -107,7 +109,14 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     public IDisposable Watch(Action<NetworkId> deleted, Action unguarded)
     {
         _changed = deleted;
-        _direct = new(host.Namespace, name => DirectPlans().Any(plan => plan.Direct!.LinkName == name), () => DirectPlans().ForEach(plan => deleted(plan.Network)));
+        _routes = new(host.Namespace, name => DirectPlans().Any(plan => plan.Direct!.LinkName == name), () =>
+        {
+            DirectPlans().ForEach(plan => deleted(plan.Network));
+            if (_hasNarrowPaths)
+            {
+                unguarded();
+            }
+        });
         _guard.Watch(unguarded);
         return new Subscription(this);
     }
@@ -139,6 +148,18 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         IsBehindNat = plan.Vtep.Equals(settings.External),
     };
 
+    private KernelResult LimitNarrowPaths(UnderlayGuard guard) => Try(KernelObject.Entry, "routes", result =>
+    {
+        _hasNarrowPaths = !guard.Narrow.IsEmpty;
+        if (_hasNarrowPaths)
+        {
+            _routes?.Ensure();
+        }
+
+        IPAddress source = guard.OtherSource ?? (guard.Own.Equals(settings.External) ? IPAddress.Any : guard.Own);
+        result.Add(new NarrowRoutes(host.Netlink).Ensure(source, settings.UdpPort, guard.Narrow, guard.KeepsUnknown));
+    });
+
     private List<OverlayPlan> DirectPlans() => [.. _networks.Values.Select(network => network.Plan).OfType<OverlayPlan>().Where(plan => plan.Direct is not null)];
 
     private OverlayNetwork Open(NetworkId network) => _networks.GetOrAdd(network, id => host.Open(id.ToString()));
@@ -164,7 +185,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         public void Dispose()
         {
             kernel._changed = null;
-            kernel._direct?.Dispose();
+            kernel._routes?.Dispose();
             kernel._guard.Watch(null);
         }
     }

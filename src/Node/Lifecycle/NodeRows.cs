@@ -14,6 +14,7 @@ public sealed class NodeRows(IDurableStore store)
     private static readonly byte[] UnderlayKey = "underlay"u8.ToArray();
     private static readonly byte[] JoinedKey = "underlay-joined"u8.ToArray();
     private static readonly byte[] SecondariesKey = "underlay-secondaries"u8.ToArray();
+    private static readonly byte[] PathsKey = "underlay-paths"u8.ToArray();
     private static readonly byte[] FoundsKey = "founds"u8.ToArray();
     private static readonly byte[] ErasableKey = "erasable"u8.ToArray();
 
@@ -22,7 +23,7 @@ public sealed class NodeRows(IDurableStore store)
 
     /// <summary>The last underlay address; null in rows written by an earlier version.</summary>
     public LastUnderlay? Underlay => Read(UnderlayKey) is { } text && LastUnderlay.Parse(text) is { } last
-        ? last with { Joined = ReadAddresses(JoinedKey).FirstOrDefault(), Secondaries = [.. ReadAddresses(SecondariesKey)] }
+        ? last with { Joined = ReadAddresses(JoinedKey).FirstOrDefault(), Secondaries = [.. ReadAddresses(SecondariesKey)], Paths = ReadPaths(last.Paths) }
         : null;
 
     /// <summary>This host created its mesh.</summary>
@@ -46,6 +47,7 @@ public sealed class NodeRows(IDurableStore store)
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
         new StoreWrite(Bucket, JoinedKey, Encoding.UTF8.GetBytes($"{underlay.Joined}")),
         new StoreWrite(Bucket, SecondariesKey, Encoding.UTF8.GetBytes(string.Join(' ', underlay.Secondaries))),
+        new StoreWrite(Bucket, PathsKey, underlay.Paths is { } paths ? Encode(paths) : null),
     ]);
 
     /// <summary>Commits the init or join, so that it survives a restart.</summary>
@@ -54,16 +56,38 @@ public sealed class NodeRows(IDurableStore store)
     /// <summary>Commits a leave by marking the state erasable.</summary>
     public void MarkErasable() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
 
+    private static byte[] Encode(MeasuredMtus paths)
+    {
+        WireWriter writer = new();
+        paths.Write(writer);
+        return writer.ToArray();
+    }
+
+    /// <param name="smallest">From the row that every version writes. If the two disagree, an earlier version has run since, and that row counts.</param>
+    private MeasuredMtus? ReadPaths(MeasuredMtus? smallest)
+    {
+        if (smallest is null || ReadBytes(PathsKey) is not { } bytes)
+        {
+            return smallest;
+        }
+
+        WireReader reader = new(bytes);
+        MeasuredMtus paths = MeasuredMtus.Read(ref reader);
+        return paths.Smallest == smallest.Widest ? paths : smallest;
+    }
+
     private IEnumerable<IPAddress> ReadAddresses(byte[] key) =>
         (Read(key) ?? "").Split(' ').Select(text => IPAddress.TryParse(text, out IPAddress? address) ? address : null).OfType<IPAddress>();
 
-    private string? Read(byte[] key)
+    private string? Read(byte[] key) => ReadBytes(key) is { } value ? Encoding.UTF8.GetString(value) : null;
+
+    private byte[]? ReadBytes(byte[] key)
     {
         foreach ((byte[] found, byte[] value) in store.Read(Bucket))
         {
             if (found.AsSpan().SequenceEqual(key))
             {
-                return Encoding.UTF8.GetString(value);
+                return value;
             }
         }
 

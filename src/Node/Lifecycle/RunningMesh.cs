@@ -149,9 +149,9 @@ public sealed class RunningMesh : IAsyncDisposable
             context.System.Log.Warning("this host's underlay address is now {0} on {1}; it was {2}", underlay.Address, underlay.LinkName, last.Address);
         }
 
-        if (last?.PathMtu is { } narrow)
+        if (last?.Paths is { } narrow)
         {
-            // Keep the last path MTU until the paths have been measured again.
+            // Keep the last path MTUs until the paths have been measured again.
             underlay = underlay.Narrowed(narrow);
         }
 
@@ -222,7 +222,7 @@ public sealed class RunningMesh : IAsyncDisposable
         return new MeshNodeSetup(
             new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce) { IsJoining = rows.IsErasable && !rows.Founds },
             rows.Founds,
-            new NodeRecord(node.Name, underlay.Address.Address, underlay.Mtu, ProductVersion.Text) { Mac = underlay.Mac },
+            new NodeRecord(node.Name, underlay.Address.Address, underlay.Paths.Smallest, ProductVersion.Text) { Mac = underlay.Mac, PathMtus = underlay.Paths },
             node.Secret,
             new TransportSession(new TransportSettings(node.Cluster, keys, node.Id, startNonce, settings.GossipPort)
             {

@@ -28,6 +28,9 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
     /// <summary>The MTU of the tunnel to the peer's host; null unless that pair is tunnelled.</summary>
     public int? TunnelMtu { get; init; }
 
+    /// <summary>The underlay size of the largest packets on a plain path to the peer's host.</summary>
+    public int UnderlayBytesMax { get; init; } = Plan.UnderlayBytesMax;
+
     /// <param name="isPolicyDryRun">This host does not enforce policies.</param>
     /// <exception cref="ControlException">The first container is not on this host, or not enough is known of it yet.</exception>
     public static TracePath Of(MeshView view, TracePair pair, bool isPolicyDryRun = false)
@@ -62,7 +65,8 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
             PeerTraceEndpoint = peer with { RefusesPings = !policy.AllowsAll(from, to), Error = (path as HostPath.None)?.Reason ?? peer.Error },
             PeerVtep = (path as HostPath.Plain)?.Vtep ?? (path as HostPath.Tunnelled)?.Vtep,
             OwnVtep = path is HostPath.Plain ? paths.LinkBetween(view.Self, to.Owner)?.Local : null,
-            TunnelMtu = path is HostPath.Tunnelled ? Math.Min(paths.UnderlayMtu, view.Nodes[to.Owner].UnderlayMtu) - OverlayPlan.TunnelOverhead : null,
+            TunnelMtu = path is HostPath.Tunnelled ? new MeshMtus(view).Tunnelled([to.Owner]).Single().Mtu - OverlayPlan.TunnelOverhead : null,
+            UnderlayBytesMax = path is HostPath.Plain ? Math.Min(plan.UnderlayBytesMax, new MeshMtus(view).To(to.Owner)) : plan.UnderlayBytesMax,
         };
     }
 

@@ -57,9 +57,11 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             await probe.ConfigureAwait(false));
     }
 
-    /// <summary>The containers' MTU exceeds what fits through a tunnel, and in direct mode through VXLAN; such packets get a "too big" error.</summary>
+    /// <summary>The containers' MTU exceeds what fits through a tunnel or a narrow path, and in direct mode through VXLAN; such packets get a "too big" error.</summary>
     private static int PacketBytesMax(TracePath path, bool isDirect) =>
-        path.PeerVtep is not { } vtep || isDirect ? path.Plan.Mtu : (path.TunnelMtu ?? path.Plan.UnderlayBytesMax) - OverlayPlan.Overhead(vtep);
+        path.PeerVtep is not { } vtep || isDirect
+            ? path.Plan.Mtu
+            : (path.TunnelMtu ?? (path.UnderlayBytesMax - (path.Plan.IsEncrypted ? OverlayPlan.TunnelOverhead : 0))) - OverlayPlan.Overhead(vtep);
 
     private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath path)
     {
@@ -160,7 +162,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         }
 
         RouteView routeView = RouteView.Take(host.Netlink, vtep);
-        int wanted = path.Plan.UnderlayBytesMax;
+        int wanted = path.UnderlayBytesMax;
         UnderlayTable guard = new(host, vxlanPort, noteFile: "");
         using PingWatch watch = new(host.Namespace, own, vtep);
         int? passing = routeView.Path is null

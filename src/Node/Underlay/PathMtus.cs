@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace MeshNet.Node.Underlay;
 
 /// <summary>
@@ -7,8 +5,8 @@ namespace MeshNet.Node.Underlay;
 /// with a full-size packet. A reply proves that a size fits; silence may also be loss or a rate limit, so it counts only beside replies to packets one byte smaller.
 /// </summary>
 /// <param name="passes">Whether a packet of this size to a host is answered.</param>
-/// <param name="before">The smallest path MTU before this start; null for the link MTU.</param>
-internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool>> passes, int? before)
+/// <param name="before">What was known before this start; null if every path had the link MTU.</param>
+internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool>> passes, MeasuredMtus? before)
 {
     /// <summary>The size that every path must carry: distinguishes an unresponsive host from a low path MTU.</summary>
     public const int BytesMin = 576;
@@ -31,46 +29,53 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
     /// <summary>How many of them must be answered while twice as many larger ones are not. Loss alone does that in fewer than 1 of 3^10 attempts.</summary>
     private const int ControlsMin = 10;
 
-    private readonly ConcurrentDictionary<IPAddress, int> _sizes = new();
-    private volatile int _untried = before ?? AsLink;
+    private readonly Dictionary<NodeId, int> _sizes = new(before?.Narrow ?? ImmutableSortedDictionary<NodeId, int>.Empty);
+    private readonly HashSet<NodeId> _tried = [];
+    private volatile MeasuredMtus _known = before ?? new(AsLink);
+
+    /// <summary>The MTU of the widest path, which is also assumed for those that are not measured.</summary>
+    private int _widest = before?.Widest ?? AsLink;
+
+    /// <summary>The MTU to which the last turn found a path to have shrunk; null if it found no such thing.</summary>
+    private int? _shrunkTo;
     private NodeId _last;
 
-    /// <summary>The smallest path MTU to these hosts, capped at the link MTU.</summary>
-    public int Smallest(IEnumerable<IPAddress> hosts, int link) =>
-        hosts.Select(host => _sizes.GetValueOrDefault(host, _untried)).DefaultIfEmpty(_untried).Append(link).Min();
+    /// <summary>May be read from any thread. It is not capped at the link MTU.</summary>
+    public MeasuredMtus Known => _known;
 
-    /// <summary>Probes the next host.</summary>
-    /// <param name="peers">The other hosts.</param>
+    /// <summary>Probes the next host that is alive.</summary>
+    /// <param name="peers">The other hosts. One that is not alive keeps its path MTU, because its containers may still run (I2).</param>
     /// <param name="link">The link MTU.</param>
-    /// <param name="announced">The MTU last announced to the mesh.</param>
-    /// <returns>True if a different MTU must be announced.</returns>
-    public async Task<bool> TryNextAsync(IReadOnlyList<Member> peers, int link, int announced, CancellationToken cancellation)
+    public async Task TryNextAsync(IReadOnlyList<Member> peers, int link, CancellationToken cancellation)
     {
-        if (peers.Count == 0)
+        if (Next([.. peers.Where(peer => peer.Status == MemberStatus.Alive)]) is not { } next)
         {
-            return false;
+            return;
         }
 
-        Member next = peers.FirstOrDefault(peer => peer.Id.CompareTo(_last) > 0) ?? peers[0];
-        _last = next.Id;
-        IPAddress address = next.Address.Address;
         int top = Math.Min(link, UnfragmentedPing.BytesMax);
-        int known = Math.Min(_sizes.GetValueOrDefault(address, _untried), top);
-        if (await MeasureAsync(address, top, known, cancellation).ConfigureAwait(false) is { } found)
+        int known = Math.Min(_sizes.GetValueOrDefault(next.Id, _widest), top);
+        int? found = await MeasureAsync(next.Address.Address, top, known, cancellation).ConfigureAwait(false);
+        int? shrunkTo = found < known ? found : null;
+        if (shrunkTo is { } second && _shrunkTo is { } first)
         {
-            _sizes[address] = found < top ? found : AsLink;
-        }
-        else
-        {
-            _sizes.TryAdd(address, AsLink);
-        }
-
-        if (peers.All(peer => _sizes.ContainsKey(peer.Address.Address)))
-        {
-            _untried = AsLink;
+            // Two in a row point to this host's uplink. The other paths are taken to be as narrow at once, not after a round that has a second per host.
+            _widest = Math.Min(_widest, Math.Max(first, second));
+            Forget(peer => _sizes.GetValueOrDefault(peer) > _widest);
         }
 
-        return Smallest(peers.Select(peer => peer.Address.Address), link) != announced;
+        _shrunkTo = shrunkTo;
+        _tried.Add(next.Id);
+        if (found is { } size)
+        {
+            _sizes[next.Id] = size < top ? size : AsLink;
+            _widest = Math.Max(_widest, _sizes[next.Id]);
+        }
+
+        HashSet<NodeId> hosts = [.. peers.Select(peer => peer.Id)];
+        Forget(peer => !hosts.Contains(peer));
+        _widest = _sizes.Count == hosts.Count ? _sizes.Values.Max() : _widest;
+        _known = MeasuredMtus.Of(_widest, _sizes);
     }
 
     /// <returns>Null if the host answers nothing, or too little to tell its path MTU.</returns>
@@ -91,6 +96,28 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
         }
 
         return await passes(address, BytesMin, cancellation).ConfigureAwait(false) ? await SearchAsync(address, link, cancellation).ConfigureAwait(false) : null;
+    }
+
+    /// <summary>After a path has shrunk, one that was wider, to see whether it has too. Then new hosts, and then all in turn.</summary>
+    private Member? Next(Member[] alive)
+    {
+        Member? next = alive.FirstOrDefault(peer => _sizes.GetValueOrDefault(peer.Id) > _shrunkTo) ?? alive.FirstOrDefault(peer => !_tried.Contains(peer.Id));
+        if (next is null && alive.Length > 0)
+        {
+            next = alive.FirstOrDefault(peer => peer.Id.CompareTo(_last) > 0) ?? alive[0];
+            _last = next.Id;
+        }
+
+        return next;
+    }
+
+    private void Forget(Func<NodeId, bool> isVoid)
+    {
+        foreach (NodeId peer in _tried.Union(_sizes.Keys).Where(isVoid).ToList())
+        {
+            _sizes.Remove(peer);
+            _tried.Remove(peer);
+        }
     }
 
     private async Task<int?> SearchAsync(IPAddress address, int link, CancellationToken cancellation)

@@ -15,8 +15,11 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <summary>The local address, which differs from the advertised one behind NAT.</summary>
     public IPAddress Own { get; init; } = Address.Address;
 
-    /// <summary>The smallest path MTU to any other host.</summary>
-    public int Mtu { get; init; } = LinkMtu;
+    /// <summary>The path MTUs to the other hosts.</summary>
+    public MeasuredMtus Paths { get; init; } = new(LinkMtu);
+
+    /// <summary>The MTU of the widest path.</summary>
+    public int Mtu => Paths.Widest;
 
     /// <summary>The interface's MAC; null if it is not Ethernet.</summary>
     public MacAddress? Mac { get; init; }
@@ -40,10 +43,10 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     public LocalUnderlay Local { get; init; } = new();
 
     /// <summary>The state to persist for the next start.</summary>
-    public LastUnderlay Last => new(Own, LinkName, Mtu < LinkMtu ? Mtu : null) { Joined = Joined, Secondaries = Secondaries };
+    public LastUnderlay Last => new(Own, LinkName, Paths.Smallest < LinkMtu ? Paths : null) { Joined = Joined, Secondaries = Secondaries };
 
-    /// <summary>Lowers the MTU to a measured path MTU.</summary>
-    public UnderlayLink Narrowed(int path) => IsMtuGiven ? this : this with { Mtu = Math.Min(LinkMtu, path) };
+    /// <summary>Takes over the measured path MTUs.</summary>
+    public UnderlayLink Narrowed(MeasuredMtus paths) => IsMtuGiven ? this : this with { Paths = paths.Within(LinkMtu) };
 
     /// <summary>Chooses the address for an init or join.</summary>
     /// <param name="advertise">An address with or without a port, an interface or a subnet; empty: the configured one, else the one that the routes choose.</param>
@@ -192,8 +195,8 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
 /// <summary>The underlay address last used.</summary>
 /// <param name="Address">The address.</param>
 /// <param name="LinkName">The interface that had the address.</param>
-/// <param name="PathMtu">The smallest path MTU, if it was below the link MTU; otherwise null.</param>
-public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathMtu = null)
+/// <param name="Paths">The path MTUs, if any was below the link MTU; otherwise null. The text has only the smallest, as earlier versions expect.</param>
+public sealed record LastUnderlay(IPAddress Address, string LinkName, MeasuredMtus? Paths = null)
 {
     private const char Separator = ' ';
 
@@ -204,12 +207,12 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathM
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
     public bool Equals(LastUnderlay? other) =>
-        other is not null && ToString() == other.ToString() && Equals(Joined, other.Joined) && Secondaries.SequenceEqual(other.Secondaries);
+        other is not null && ToString() == other.ToString() && Paths == other.Paths && Equals(Joined, other.Joined) && Secondaries.SequenceEqual(other.Secondaries);
 
     public override int GetHashCode() => Address.GetHashCode();
 
     public override string ToString() =>
-        $"{Address}{Separator}{LinkName}" + (PathMtu is { } mtu ? string.Create(CultureInfo.InvariantCulture, $"{Separator}{mtu}") : "");
+        $"{Address}{Separator}{LinkName}" + (Paths?.Smallest is { } mtu ? string.Create(CultureInfo.InvariantCulture, $"{Separator}{mtu}") : "");
 
     /// <summary>Null if the text is invalid.</summary>
     public static LastUnderlay? Parse(string text) =>
@@ -218,8 +221,8 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, int? PathM
             ? new(parsed, link, rest is [var path] ? ParseMtu(path) : null)
             : null;
 
-    private static int? ParseMtu(string text) =>
+    private static MeasuredMtus? ParseMtu(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort mtu) && mtu >= PathMtus.BytesMin
-            ? mtu
+            ? new(mtu)
             : null;
 }

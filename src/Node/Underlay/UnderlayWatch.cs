@@ -60,7 +60,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _log = system.Log;
         _remembered = rows.Underlay;
         _secondariesSeen = current.Secondaries;
-        _paths = new PathMtus(PassesAsync, current.Last.PathMtu);
+        _paths = new PathMtus(PassesAsync, current.Last.Paths);
         _problems = new UnderlayReport(system);
         _problems.Set(UnderlayConcern.Address, current.Problem);
         _resyncing = Task.Run(RunAsync);
@@ -152,10 +152,13 @@ public sealed class UnderlayWatch : IAsyncDisposable
         try
         {
             UnderlayLink current = _current;
-            bool differs = !current.IsMtuGiven && await IsUsedAsync().ConfigureAwait(false)
-                && await _paths.TryNextAsync(_peers, current.LinkMtu, current.Mtu, _stop.Token).ConfigureAwait(false);
+            if (!current.IsMtuGiven && await IsUsedAsync().ConfigureAwait(false))
+            {
+                await _paths.TryNextAsync(_peers, current.LinkMtu, _stop.Token).ConfigureAwait(false);
+            }
+
             _problems.Set(UnderlayConcern.Paths, null);
-            if (differs)
+            if (current.Narrowed(_paths.Known).Paths != current.Paths)
             {
                 RequestResync();
             }
@@ -171,7 +174,8 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private async Task<bool> PassesAsync(IPAddress address, int packetBytes, CancellationToken cancellation)
     {
         TaskCompletionSource answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _parts.Membership.Tell(new ProbePathMtu(_peers.First(peer => peer.Address.Address.Equals(address)), packetBytes, answered.SetResult));
+        Member target = _peers.First(peer => peer.Status == MemberStatus.Alive && peer.Address.Address.Equals(address));
+        _parts.Membership.Tell(new ProbePathMtu(target, packetBytes, answered.SetResult));
         await answered.Task.WaitAsync(ProbeTimeout, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
         return answered.Task.IsCompleted;
@@ -190,7 +194,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
             _peers =
             [
                 .. members.Members.Values.Where(member =>
-                    member.Id != members.Self && member is { Status: MemberStatus.Alive, IsOutboundOnly: false } && reach?.Relays.Contains(member.Id) != false
+                    member.Id != members.Self && member is { Status: not MemberStatus.Left, IsOutboundOnly: false } && reach?.Relays.Contains(member.Id) != false
                     && member.Address.AddressFamily == _current.Address.AddressFamily),
             ];
             OverlayCount overlays = await _parts.Actors.Driver
@@ -232,7 +236,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
 
             // A new address is often added just before the old one is deleted, so a secondary must be seen by two resyncs.
             (_secondariesSeen, now) = (now.Secondaries, now with { Secondaries = [.. now.Secondaries.Intersect(_secondariesSeen)] });
-            Announce(now.Narrowed(_paths.Smallest(_peers.Select(peer => peer.Address.Address), now.LinkMtu)));
+            Announce(now.Narrowed(_paths.Known));
         }
         catch (Exception failure)
         {
@@ -251,16 +255,20 @@ public sealed class UnderlayWatch : IAsyncDisposable
             _log.Warning("this host's underlay address {0} changed to {1} on {2}; announcing it to the other hosts", _current.Address, now.Address, now.LinkName);
         }
 
-        if (now.Mtu != _current.Mtu)
+        if (now.Paths != _current.Paths)
         {
-            _log.Warning("the path MTU on {0} changed to {1} bytes from {2}; announcing it to the other hosts", now.LinkName, now.Mtu, _current.Mtu);
+            _log.Warning("the path MTU on {0} changed to {1} from {2}; announcing it to the other hosts", now.LinkName, Describe(now.Paths), Describe(_current.Paths));
         }
 
         _current = now;
         _parts.Transport.Tell(now.Local);
         _parts.Membership.Tell(new ChangeAddress(now.Address));
-        _parts.Actors.Mesh.Tell(new DescribeHost(_record with { Vtep = now.Address.Address, UnderlayMtu = now.Mtu, Mac = now.Mac }));
+        _parts.Actors.Mesh.Tell(new DescribeHost(_record with { Vtep = now.Address.Address, UnderlayMtu = now.Paths.Smallest, PathMtus = now.Paths, Mac = now.Mac }));
     }
+
+    private string Describe(MeasuredMtus paths) => KernelResult.Summary(
+        ", ",
+        [$"{paths.Widest} bytes", .. paths.Narrow.Select(path => $"{path.Value} to {_peers.FirstOrDefault(peer => peer.Id == path.Key)?.Name ?? path.Key.ToShortString()}")]);
 
     /// <summary>Runs last: other hosts must learn of the change even if the store is unwritable.</summary>
     private void Remember()

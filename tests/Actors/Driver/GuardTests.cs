@@ -74,7 +74,7 @@ public sealed class GuardTests : ActorTestKit
         _kernel.Refuse = operation => operation == "guard" ? new(KernelObject.Rules, "vxlan", "no nftables") : null;
         _kernel.Refused = new(Strangers: 7);
         Publish(Two);
-        Assert.Equal(["the VXLAN port's firewall: no nftables"], Problems);
+        Assert.Equal(["the VXLAN port's firewall and routes: no nftables"], Problems);
         Assert.Equal(7, Status().Refused.Strangers);
 
         _kernel.Refuse = _ => null;

@@ -13,7 +13,10 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
     public static readonly RecordSample[] All =
     [
         new(RecordKind.Head, new LogHead(new LogVersion(3, 4)).Encode(), bytes => LogHead.Decode(bytes).Encode()),
-        new(RecordKind.Node, new NodeRecord("docker-node1", IPAddress.Parse("10.1.2.3"), 1500, "1").Encode(), bytes => NodeRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Node,
+            new NodeRecord("docker-node1", IPAddress.Parse("10.1.2.3"), 1400, "1") { PathMtus = MeasuredMtus.Of(1500, new Dictionary<NodeId, int> { [new(3)] = 1400 }) }.Encode(),
+            bytes => NodeRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Network,
             new NetworkRecord("demo", 5, new Block(0x0A000000, 16), 0x0A000001, 77, 1450, Internal: true, FromPool: false, Message, Message)

@@ -59,7 +59,7 @@ public sealed class MeshPresenceTests : DaemonTest
         NodeDaemon first = _world.Start();
         await first.InitAsync("", default);
         await first.DisposeAsync();
-        new NodeRows(_world.Disk).Remember(new LastUnderlay(FakeEdges.Own.Address, "eth0", 1400));
+        new NodeRows(_world.Disk).Remember(new LastUnderlay(FakeEdges.Own.Address, "eth0", new(1400)));
         _world.Adapters.Underlay = new UnderlayLink(FakeEdges.Own, "eth0", 1500) { IsMtuGiven = isGiven };
 
         NodeDaemon second = _world.Start();
@@ -68,6 +68,23 @@ public sealed class MeshPresenceTests : DaemonTest
         await _world.Node.HeardAsync<DescribeHost>();
 
         Assert.All(_world.Node.Asked.OfType<DescribeHost>(), described => Assert.Equal(told, described.Record.UnderlayMtu));
+        await second.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_start_goes_on_with_the_narrow_paths_and_tells_earlier_versions_the_smallest()
+    {
+        NodeDaemon first = _world.Start();
+        await first.InitAsync("", default);
+        await first.DisposeAsync();
+        MeasuredMtus paths = MeasuredMtus.Of(1500, new Dictionary<NodeId, int> { [new(3)] = 1400 });
+        new NodeRows(_world.Disk).Remember(new LastUnderlay(FakeEdges.Own.Address, "eth0", paths));
+
+        NodeDaemon second = _world.Start();
+        await second.ResumeAsync();
+        await _world.Node.HeardAsync<DescribeHost>();
+
+        Assert.All(_world.Node.Asked.OfType<DescribeHost>(), described => Assert.Equal((1400, paths), (described.Record.UnderlayMtu, described.Record.PathMtus)));
         await second.DisposeAsync();
     }
 

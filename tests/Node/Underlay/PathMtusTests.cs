@@ -8,47 +8,64 @@ public sealed class PathMtusTests
 {
     private readonly ConcurrentDictionary<IPAddress, int> _paths = new();
     private readonly ConcurrentBag<int> _tried = [];
-    private readonly Member[] _peers = [Peer(2), Peer(3)];
+    private Member[] _peers = [Peer(2)];
 
     [Fact]
-    public async Task After_a_restart_nothing_larger_is_told_until_every_path_has_been_tried()
+    public async Task One_narrow_path_leaves_the_others_wide_at_every_step()
     {
-        PathMtus sizes = Sizes(before: 1400, 1500, 1380);
-        Assert.Equal(1400, Smallest(sizes));
-        Assert.Equal(1400, sizes.Smallest([], 1500));
+        PathMtus sizes = Sizes(before: null, 1400, 1500, 1500);
 
-        Assert.False(await Next(sizes, told: 1400));
-        Assert.Equal(1400, Smallest(sizes));
-
-        Assert.True(await Next(sizes, told: 1400));
-        Assert.Equal(1380, Smallest(sizes));
-        Assert.False(await Next(sizes, told: 1380));
-
-        // One that comes later is not known to be narrow.
-        Assert.Equal(1380, sizes.Smallest([.. _peers.Append(Peer(4)).Select(peer => peer.Address.Address)], 1500));
+        for (int turn = 0; turn < 6; turn++)
+        {
+            Assert.Equal(Mtus(1500, (2, 1400)), await Next(sizes));
+        }
     }
 
     [Fact]
-    public async Task What_has_widened_since_the_last_start_is_told_although_nothing_had_been_measured_yet()
+    public async Task A_host_with_one_peer_has_that_paths_MTU_until_a_wider_one_is_measured()
     {
-        PathMtus sizes = Sizes(before: 1400, 1500, 1500);
+        PathMtus sizes = Sizes(before: null, 1400);
+        Assert.Equal(Mtus(1400), await Next(sizes));
 
-        Assert.False(await Next(sizes, told: 1400));
-        Assert.True(await Next(sizes, told: 1400));
+        Paths(1400, 1500);
 
-        Assert.Equal(1500, Smallest(sizes));
+        Assert.Equal(Mtus(1500, (2, 1400)), await Next(sizes));
     }
 
     [Fact]
-    public async Task A_host_that_answers_nothing_is_no_narrow_path()
+    public async Task An_uplink_that_shrinks_is_known_for_all_paths_after_two_of_them()
     {
-        PathMtus sizes = Sizes(before: 1400, 0, 1500);
+        PathMtus sizes = Sizes(before: null, [.. Enumerable.Repeat(1500, 20)]);
+        await Next(sizes, turns: 20);
 
-        await Next(sizes, told: 1400);
-        await Next(sizes, told: 1400);
+        Paths([.. Enumerable.Repeat(1400, 20)]);
 
-        Assert.Equal(1500, Smallest(sizes));
+        Assert.Equal(Mtus(1400), await Next(sizes, turns: 2));
     }
+
+    [Fact]
+    public async Task New_hosts_are_measured_first_and_two_narrow_ones_are_no_narrow_uplink()
+    {
+        PathMtus sizes = Sizes(before: null, 1500, 1500, 1500, 1500);
+        await Next(sizes, turns: 5);
+
+        Paths(1500, 1500, 1500, 1500, 1400, 1380);
+
+        Assert.Equal(Mtus(1500, (6, 1400)), await Next(sizes, turns: 2));
+        Assert.Equal(Mtus(1500, (6, 1400), (7, 1380)), await Next(sizes));
+    }
+
+    [Fact]
+    public async Task After_a_restart_each_path_keeps_its_MTU_until_it_is_measured()
+    {
+        PathMtus sizes = Sizes(Mtus(1500, (3, 1400)), 1500, 1500);
+
+        Assert.Equal(Mtus(1500, (3, 1400)), await Next(sizes));
+        Assert.Equal(Mtus(1500), await Next(sizes));
+    }
+
+    [Fact]
+    public async Task A_host_that_answers_nothing_is_no_narrow_path() => Assert.Equal(Mtus(1500), await Next(Sizes(Mtus(1400), 0, 1500), turns: 2));
 
     [Fact]
     public async Task A_host_that_comes_back_while_it_is_tried_is_no_narrow_path()
@@ -60,15 +77,17 @@ public sealed class PathMtusTests
     }
 
     [Fact]
-    public async Task A_host_that_falls_silent_keeps_what_its_path_carried()
+    public async Task A_host_that_falls_silent_or_dies_keeps_what_its_path_carried_until_it_leaves()
     {
         PathMtus sizes = Sizes(before: null, 1400, 1500);
-        await Next(sizes, told: 1500);
-        _paths[_peers[0].Address.Address] = 0;
-        await Next(sizes, told: 1400);
-        await Next(sizes, told: 1400);
+        await Next(sizes, turns: 2);
 
-        Assert.Equal(1400, Smallest(sizes));
+        Paths(0, 1500);
+        Assert.Equal(Mtus(1500, (2, 1400)), await Next(sizes, turns: 2));
+        _peers[0] = _peers[0] with { Status = MemberStatus.Dead };
+        Assert.Equal(Mtus(1500, (2, 1400)), await Next(sizes, turns: 2));
+        _peers = _peers[1..];
+        Assert.Equal(Mtus(1500), await Next(sizes));
     }
 
     [Fact]
@@ -76,10 +95,10 @@ public sealed class PathMtusTests
     {
         PathMtus sizes = Sizes(before: null, ushort.MaxValue, ushort.MaxValue);
 
-        await sizes.TryNextAsync(_peers, ushort.MaxValue, ushort.MaxValue, default);
+        await sizes.TryNextAsync(_peers, ushort.MaxValue, default);
 
         Assert.Equal([UnfragmentedPing.BytesMax], _tried);
-        Assert.Equal(ushort.MaxValue, sizes.Smallest(_peers.Select(peer => peer.Address.Address), ushort.MaxValue));
+        Assert.Equal(Mtus(ushort.MaxValue), sizes.Known.Within(ushort.MaxValue));
     }
 
     [Theory]
@@ -145,13 +164,9 @@ public sealed class PathMtusTests
         return verdicts;
     }
 
-    private PathMtus Sizes(int? before, params int[] widths)
+    private PathMtus Sizes(MeasuredMtus? before, params int[] widths)
     {
-        for (int index = 0; index < widths.Length; index++)
-        {
-            _paths[_peers[index].Address.Address] = widths[index];
-        }
-
+        Paths(widths);
         return new((address, bytes, _) =>
         {
             _tried.Add(bytes);
@@ -159,9 +174,28 @@ public sealed class PathMtusTests
         }, before);
     }
 
-    private int Smallest(PathMtus sizes) => sizes.Smallest(_peers.Select(peer => peer.Address.Address), 1500);
+    /// <summary>The peers are numbered from 2.</summary>
+    private void Paths(params int[] widths)
+    {
+        _peers = [.. widths.Select((_, index) => Peer((byte)(index + 2)))];
+        foreach ((Member peer, int width) in _peers.Zip(widths))
+        {
+            _paths[peer.Address.Address] = width;
+        }
+    }
 
-    private Task<bool> Next(PathMtus sizes, int told) => sizes.TryNextAsync(_peers, 1500, told, default);
+    private async Task<MeasuredMtus> Next(PathMtus sizes, int turns = 1)
+    {
+        for (int turn = 0; turn < turns; turn++)
+        {
+            await sizes.TryNextAsync(_peers, 1500, default);
+        }
+
+        return sizes.Known.Within(1500);
+    }
+
+    private static MeasuredMtus Mtus(int widest, params (byte Peer, int Mtu)[] narrow) =>
+        MeasuredMtus.Of(widest, narrow.ToDictionary(path => new NodeId(path.Peer), path => path.Mtu));
 
     private static Member Peer(byte number)
     {

@@ -99,7 +99,7 @@ public sealed class UnderlayChoiceTests
     [InlineData("192.0.2.10 eth0 0", null)]
     [InlineData("192.0.2.10 eth0 many", null)]
     public void What_a_path_carried_is_remembered_with_the_address(string row, int? path) =>
-        Assert.Equal(s_last with { PathMtu = path }, LastUnderlay.Parse(row));
+        Assert.Equal(s_last with { Paths = path is { } mtu ? new(mtu) : null }, LastUnderlay.Parse(row));
 
     [Theory]
     [InlineData("192.0.2.10")]
@@ -112,9 +112,9 @@ public sealed class UnderlayChoiceTests
     {
         UnderlayLink link = new(new IPEndPoint(s_last.Address, 7947), "eth0", 1500);
         Assert.Equal("192.0.2.10 eth0", link.Last.ToString());
-        Assert.Equal("192.0.2.10 eth0 1400", link.Narrowed(1400).Last.ToString());
-        Assert.Equal(link.Narrowed(1400).Last, LastUnderlay.Parse("192.0.2.10 eth0 1400"));
-        Assert.Equal(1500, (link with { IsMtuGiven = true }).Narrowed(1400).Mtu);
+        Assert.Equal("192.0.2.10 eth0 1400", link.Narrowed(new(1400)).Last.ToString());
+        Assert.Equal(link.Narrowed(new(1400)).Last, LastUnderlay.Parse("192.0.2.10 eth0 1400"));
+        Assert.Equal(1500, (link with { IsMtuGiven = true }).Narrowed(new(1400)).Mtu);
     }
 
     [Fact]

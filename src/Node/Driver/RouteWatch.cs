@@ -5,11 +5,11 @@ using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Driver;
 
-/// <summary>Watches the kernel for changes that affect the direct paths of any network: routes, interfaces and our nftables rules.</summary>
+/// <summary>Watches the kernel for changes that affect direct and narrow paths: routes, interfaces and the nftables rules of direct mode.</summary>
 /// <param name="host">The host's namespace.</param>
 /// <param name="isUnderlay">Whether direct paths use the link with that name.</param>
 /// <param name="changed">Called from any thread.</param>
-internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUnderlay, Action changed) : IDisposable
+internal sealed class RouteWatch(NetworkNamespace host, Func<string, bool> isUnderlay, Action changed) : IDisposable
 {
     private readonly Lock _gate = new();
     private NetworkMonitor? _routes;
@@ -28,7 +28,7 @@ internal sealed class DirectWatch(NetworkNamespace host, Func<string, bool> isUn
             Close();
             _rules = NftablesMonitor.Open(host, table => table.StartsWith(OverlayNames.DirectTable, StringComparison.Ordinal), changed);
             _routes = NetworkMonitor.OpenForRoutes(host, watchIPv6: true);
-            ListenAsync(_routes).ObserveLoop("the route monitor of direct networks");
+            ListenAsync(_routes).ObserveLoop("the route monitor of direct and narrow paths");
         }
     }
 
