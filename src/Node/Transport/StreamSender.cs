@@ -9,7 +9,11 @@ namespace MeshNet.Node.Transport;
 /// </summary>
 internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options, NetworkCounters counters, CancellationToken stop)
 {
+    private const int TCP_MAXSEG = 2;
     private const int TCP_USER_TIMEOUT = 18;
+
+    /// <summary>With its headers, a segment fits the smallest IPv6 MTU, 1,280 bytes. Larger ones would stall on a narrow path that drops ICMP.</summary>
+    private const int SegmentBytesMax = 1220;
 
     /// <summary>
     /// How long sent data may stay unacknowledged. After an outage, TCP's back-off would delay the next retransmission by about the length of the outage,
@@ -110,6 +114,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
     {
         Socket connection = new(peer.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         connection.SetRawSocketOption((int)SocketOptionLevel.Tcp, TCP_USER_TIMEOUT, BitConverter.GetBytes(UserTimeoutMilliseconds));
+        connection.SetRawSocketOption((int)SocketOptionLevel.Tcp, TCP_MAXSEG, BitConverter.GetBytes(SegmentBytesMax));
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         deadline.CancelAfter(options.ConnectTimeout);
         try
