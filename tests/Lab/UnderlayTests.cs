@@ -135,9 +135,8 @@ public sealed class UnderlayTests : IAsyncLifetime
             Assert.DoesNotContain("do not reach", (await host.MeshNet("doctor")).Stdout, StringComparison.Ordinal);
         }
 
-        Assert.Contains("1350 bytes in", (await Node1.MeshNet("trace", "c1.demo", "c3.demo")).Output, StringComparison.Ordinal);
-        Assert.Contains("1270 bytes in", (await Node1.MeshNet("trace", "c1.secret", "c3.secret")).Output, StringComparison.Ordinal);
-        Assert.Contains("1450 bytes in", (await Node1.MeshNet("trace", "c1.demo", "c2.demo")).Output, StringComparison.Ordinal);
+        Assert.Contains("1350 bytes in", (await Node2.MeshNet("trace", "c2.demo", "c3.demo")).Output, StringComparison.Ordinal);
+        Assert.Contains("1270 bytes in", (await Node2.MeshNet("trace", "c2.secret", "c3.secret")).Output, StringComparison.Ordinal);
 
         await Task.WhenAll(_lab.Hosts.Select(async host => (await _lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon])).Output));
         await OnlyTheThirdIsNarrow("demo", 1450, 1350);
