@@ -10,7 +10,7 @@ public sealed record ClusterFrame(ulong Link, ClusterFrameKind Kind, ReadOnlyMem
 
     public WireType Type => WireType.ClusterFrame;
 
-    /// <summary>Akka.Remote requires in-order delivery, except for a link's heartbeat, which would otherwise cost a TCP connection. If it is lost, the link is opened again.</summary>
+    /// <summary>Akka.Remote requires in-order delivery, except for a link's heartbeat, which would cost a TCP connection. A link that misses them is reopened.</summary>
     public bool NeedsStream => !Bytes.Span.SequenceEqual(Heartbeat);
 
     /// <summary>As Akka.Remote encodes it.</summary>

@@ -7,7 +7,7 @@ public sealed record MeshSettings
     public TimeSpan AntiEntropyInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Up to this many members a change is sent to each by its writer; above, down a tree.</summary>
-    public int PushDirectLimit { get; init; } = 64;
+    public int PushDirectLimit { get; init; } = 256;
 
     public int PushFanOut { get; init; } = 8;
 

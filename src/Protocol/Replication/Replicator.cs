@@ -113,7 +113,7 @@ public sealed class Replicator(
         outbox.Send(peer, IsSynced ? new RootHash(replicas.RootHash) : replicas.Digest(AllBuckets, reply: false));
     }
 
-    /// <summary>A push costs every member a message. A node of a larger mesh holds its changes for as long as it lags, or a second if they are routine, and pushes them as one.</summary>
+    /// <summary>A push costs every member a message. So in a larger mesh, changes share one for as long as this node lags, or a second if they are routine.</summary>
     public void PushOwn(LogDelta delta)
     {
         replicas.Touch(replicas.Own);
