@@ -103,7 +103,7 @@ internal static class DecapsulationProgram
         code.Jump("probe");
     }
 
-    /// <summary>Leaves in R0, in turn, each word of <see cref="FlowCacheEntry.Sender"/> for this packet and the tag in R9.</summary>
+    /// <summary>Leaves in register 0, in turn, each word of <see cref="FlowCacheEntry.Sender"/> for this packet and the tag in register 9.</summary>
     /// <param name="use">Gets the word's offset in the entry.</param>
     private static void ForEachSenderWord(BpfAssembler code, Action<short> use)
     {
