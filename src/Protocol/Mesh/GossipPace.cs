@@ -69,6 +69,6 @@ public sealed class GossipPace
     /// <summary>A dozen actors work through each view. So during churn, and on a host that is behind, several changes share one.</summary>
     public bool HoldsView(TimeSpan now, TimeSpan behind) => now - _lastView < (IsChurning(now) || behind > ViewHoldMax ? ViewHoldMax : behind);
 
-    /// <summary>A view that changes no network waits longer during churn: a host that has just joined has no containers yet.</summary>
+    /// <summary>A view that only adds hosts waits longer during churn: they have no containers yet.</summary>
     public bool HoldsViewOfHosts(TimeSpan now) => IsChurning(now) && now - _lastView < ChurnTime;
 }

@@ -61,6 +61,23 @@ public sealed class ChurnTests
         int HostsThatKnow() => Enumerable.Range(0, 18).Count(host => _mesh.Machine(host).View.Nodes[_mesh.Nodes[5]].Name == "renamed");
     }
 
+    [Fact]
+    public void Only_a_view_that_adds_hosts_and_changes_nothing_else_may_wait()
+    {
+        _mesh.Pass(30 * Second);
+        MeshView before = _mesh.Machine(0).View;
+        JoinEach(5 * Second, hosts: 1, atFirst: 1);
+        MeshView joined = _mesh.Machine(0).View;
+
+        _mesh.Machine(5).Describe(new NodeRecord("host6", new([192, 168, 9, 6]), 1500, "1"), _mesh.Now);
+        _mesh.Pass(Second);
+        MeshView moved = _mesh.Machine(0).View;
+        _mesh.MakeNetwork(5, "demo");
+
+        Assert.Equal(before.Nodes.Count + 1, joined.Nodes.Count);
+        Assert.Equal((true, false, false), (joined.OnlyAddsHostsTo(before), moved.OnlyAddsHostsTo(joined), _mesh.Machine(0).View.OnlyAddsHostsTo(moved)));
+    }
+
     private void JoinEach(TimeSpan interval, int hosts, int atFirst)
     {
         for (int host = 1; host < atFirst + hosts; host++)
