@@ -108,6 +108,7 @@ public sealed class NetlinkFuzzTests
             RouteCodec.TryRead(message, out _);
             RouteCodec.TryReadLookup(message, out _);
             RouteEcho.TryRead(message, out _);
+            RoutingRule.TryRead(message, out _);
             ClsactHook.TryRead(message, out _);
             if (message.Type is NetlinkConstants.NLMSG_ERROR or NetlinkConstants.NLMSG_DONE)
             {

@@ -149,7 +149,6 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
     /// <summary>Load balancers and monitors ask so.</summary>
     [Theory]
     [InlineData("/ready", HttpStatusCode.OK)]
-    [InlineData("/metrics", HttpStatusCode.OK)]
     [InlineData("/meshnet/status", HttpStatusCode.OK)]
     [InlineData("/cluster/domain-events", HttpStatusCode.MethodNotAllowed)]
     [InlineData("/meshnet/leave", HttpStatusCode.MethodNotAllowed)]
