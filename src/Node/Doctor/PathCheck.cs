@@ -1,5 +1,6 @@
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 
@@ -54,7 +55,7 @@ public static class PathCheck
         {
             yield return new(
                 $"packets of {peer.PacketBytesWanted} bytes do not reach {peer.Name}, but packets of {peer.PacketBytesMax} do: containers' large packets are dropped in transit",
-                $"set meshnet.driver.underlay-mtu = {peer.PacketBytesMax} in /etc/meshnet/meshnet.conf on every host and restart meshnet, or raise the MTU of the path");
+                PathMtus.Remedy($"{peer.PacketBytesMax}"));
         }
     }
 

@@ -1,5 +1,6 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Trace;
 
@@ -13,7 +14,7 @@ internal static class PingCheck
             { Small.Milliseconds: null } => Silence(half, other),
             { Full: { Milliseconds: null, PacketBytes: var bytes } } => (half.Node, new(
                 $"{half.Peer.Name} answers small pings from {half.Own.Name}, but none of {bytes} bytes",
-                "find the path MTU, and set meshnet.driver.underlay-mtu to that in /etc/meshnet/meshnet.conf on every host; then systemctl reload meshnet")),
+                PathMtus.Remedy("the path's MTU"))),
             _ => (half.Node, null),
         };
         return new(node, $"{half.Own.Name} pings {half.Peer.Name}", Describe(half.Probe!), fault);

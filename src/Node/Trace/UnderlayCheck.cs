@@ -1,5 +1,6 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Trace;
 
@@ -52,7 +53,7 @@ internal static class UnderlayCheck
                 $"check that {half.Peer.Node} is up, and the network between the two; the same 'meshnet trace' there checks its own firewall"),
             { PacketBytesMax: { } bytes } when bytes < underlay.PacketBytesWanted => new(
                 $"packets of {underlay.PacketBytesWanted} bytes do not reach {host}, but packets of {bytes} do: containers' large packets are dropped in transit",
-                $"set meshnet.driver.underlay-mtu = {bytes} in /etc/meshnet/meshnet.conf on every host and 'systemctl reload meshnet', or raise the MTU of the path"),
+                PathMtus.Remedy($"{bytes}")),
             _ => null,
         };
     }

@@ -43,6 +43,11 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
     /// <summary>May be read from any thread. It is not capped at the link MTU.</summary>
     public MeasuredMtus Known => _known;
 
+    /// <summary>What to do about a path that drops large packets. Waiting comes first, because the setting limits all paths of a host and ends its probes.</summary>
+    public static string Remedy(string mtu) =>
+        $"try again in a minute, as hosts find a narrow path by themselves. If it lasts, raise the MTU of the path, or set meshnet.driver.underlay-mtu = {mtu} "
+        + "in /etc/meshnet/meshnet.conf on the host behind it and 'systemctl reload meshnet'";
+
     /// <summary>Probes the next host that is alive.</summary>
     /// <param name="peers">The other hosts. One that is not alive keeps its path MTU, because its containers may still run (I2).</param>
     /// <param name="link">The link MTU.</param>
