@@ -45,11 +45,7 @@ public sealed class MembershipLifeTests
     [Fact]
     public void A_join_without_an_answer_fails_within_its_time_and_says_what_to_check()
     {
-        SwimCluster cluster = new(3);
-        SwimNode alone = cluster.Add();
-        alone.Start();
-        IPEndPoint nobody = IPEndPoint.Parse("10.9.9.9:7947");
-        alone.Do(swim => swim.Join(cluster.Now, nobody));
+        (SwimCluster cluster, SwimNode alone, IPEndPoint nobody) = JoiningThroughNobody();
 
         cluster.RunFor(cluster.Options.JoinTimeout + TimeSpan.FromMilliseconds(1));
 
@@ -62,11 +58,7 @@ public sealed class MembershipLifeTests
     [Fact]
     public void A_join_waits_longer_for_a_contact_that_has_answered_and_does_not_blame_the_address()
     {
-        SwimCluster cluster = new(3);
-        SwimNode alone = cluster.Add();
-        alone.Start();
-        IPEndPoint contact = IPEndPoint.Parse("10.9.9.9:7947");
-        alone.Do(swim => swim.Join(cluster.Now, contact));
+        (SwimCluster cluster, SwimNode alone, IPEndPoint contact) = JoiningThroughNobody();
         alone.Do(swim => swim.Reached(cluster.Now, contact));
 
         cluster.RunFor(TimeSpan.FromSeconds(14));
@@ -79,11 +71,7 @@ public sealed class MembershipLifeTests
     [Fact]
     public void A_join_that_the_contact_rejects_blames_the_token()
     {
-        SwimCluster cluster = new(3);
-        SwimNode alone = cluster.Add();
-        alone.Start();
-        IPEndPoint contact = IPEndPoint.Parse("10.9.9.9:7947");
-        alone.Do(swim => swim.Join(cluster.Now, contact));
+        (SwimCluster cluster, SwimNode alone, IPEndPoint contact) = JoiningThroughNobody();
         alone.Do(swim => swim.Reached(cluster.Now, contact));
         alone.Do(swim => swim.Rejected(cluster.Now, IPEndPoint.Parse("10.6.6.6:7947")));
         alone.Do(swim => swim.Rejected(cluster.Now, contact));
@@ -356,5 +344,15 @@ public sealed class MembershipLifeTests
 
         Assert.InRange(observer.Swim.Status.Suspicions, 1, 4);
         Assert.Equal(observer.Swim.Status.Suspicions, observer.Swim.Status.Refutations);
+    }
+
+    private static (SwimCluster Cluster, SwimNode Joiner, IPEndPoint Contact) JoiningThroughNobody()
+    {
+        SwimCluster cluster = new(3);
+        SwimNode joiner = cluster.Add();
+        joiner.Start();
+        IPEndPoint contact = IPEndPoint.Parse("10.9.9.9:7947");
+        joiner.Do(swim => swim.Join(cluster.Now, contact));
+        return (cluster, joiner, contact);
     }
 }
