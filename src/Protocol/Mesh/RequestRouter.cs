@@ -105,8 +105,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case CreateNetwork network: services.Networks.Create(request, network); break;
             case CloseNetwork network: services.Networks.Close(request, network); break;
             case DescribeHostSubnets host: services.Subnets.Describe(request, host); break;
-            case DescribeTunnel host: services.Encryption.Describe(request, host); break;
-            case DescribePaths host: services.Encryption.Describe(request, host); break;
+            case DescribeTunnel host: Publish(request, RecordKey.Tunnel, host.Tunnel.Encode()); break;
+            case DescribePaths host: Publish(request, RecordKey.Paths, host.Paths.Encode()); break;
             case ExportBridge bridge: services.Bridges.Export(request, bridge); break;
             case WithdrawBridge bridge: services.Bridges.Withdraw(request, bridge); break;
             case BindAddress endpoint: services.Endpoints.Create(request, endpoint); break;
@@ -130,6 +130,13 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case GetMeshView: context.Outbox.Reply(request, views.Current); break;
             default: throw new ArgumentException($"no service handles a {asked.GetType().Name}", nameof(asked));
         }
+    }
+
+    /// <summary>For a record that describes this host, and that no service needs to check.</summary>
+    private void Publish(long request, RecordKey key, byte[] record)
+    {
+        context.Journal.Put(key, record);
+        context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
     private void Reconcile(long request, ReconcileEngine listing)

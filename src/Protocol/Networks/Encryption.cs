@@ -3,18 +3,6 @@ namespace MeshNet.Protocol.Networks;
 /// <summary>Decides which networks are encrypted and whether this host may create one: never if a member would carry it unencrypted.</summary>
 public sealed class Encryption(MeshContext context)
 {
-    public void Describe(long request, DescribeTunnel asked)
-    {
-        context.Journal.Put(RecordKey.Tunnel, asked.Tunnel.Encode());
-        context.Outbox.Reply(request, Acknowledged.Instance);
-    }
-
-    public void Describe(long request, DescribePaths asked)
-    {
-        context.Journal.Put(RecordKey.Paths, asked.Paths.Encode());
-        context.Outbox.Reply(request, Acknowledged.Instance);
-    }
-
     public NetworkTraits TraitsOf(DriverOptions options) =>
         context.Settings.EncryptsAll || options.Encrypted == true ? NetworkTraits.Encrypted : NetworkTraits.None;
 
