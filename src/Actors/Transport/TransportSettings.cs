@@ -15,8 +15,8 @@ public sealed record TransportSettings(ClusterId Cluster, Keyring Keys, NodeId S
     /// <summary>This host's addresses at the start.</summary>
     public LocalUnderlay Underlay { get; init; } = new();
 
-    /// <summary>The largest encrypted datagram; longer messages go by TCP. The default leaves room for IPv6, UDP and tunnels.</summary>
-    public int DatagramBytesMax { get; init; } = 1400;
+    /// <summary>The largest encrypted datagram; longer messages go by TCP. With IPv6 and UDP headers, the default fits a path MTU of 1,280.</summary>
+    public int DatagramBytesMax { get; init; } = 1232;
 
     /// <summary>How many members the cache of senders' keys has room for.</summary>
     public int MembersMax { get; init; } = SwimOptions.Default.MembersMax;

@@ -46,15 +46,15 @@ internal static class GossipSection
         MessageTimeout = gossip.Duration("stream-message-timeout", TimeSpan.FromSeconds(1), Hour),
     };
 
-    /// <summary>The IPv6 minimum MTU less its headers at least, so that a datagram of half the size never needs a stream.</summary>
+    /// <summary>Large enough that no membership message needs a stream. The default grows instead of being refused, because earlier versions had a larger one.</summary>
     public static int ReadDatagramBytes(SettingsReader gossip, int newsBytes)
     {
         // The header, the AEAD overhead and the other fields around the updates in a membership message.
-        const int AroundNews = 200;
+        const int AroundNews = 132;
         const int LargestDatagram = 65_000;
         int bytes = gossip.Number("datagram-bytes", 512, LargestDatagram);
-        return bytes >= newsBytes + AroundNews
-            ? bytes
+        return bytes >= newsBytes + AroundNews || gossip.IsDefault("datagram-bytes")
+            ? Math.Max(bytes, newsBytes + AroundNews)
             : throw gossip.RefuseBeside("datagram-bytes", $"at least {AroundNews} more than", "membership.news-bytes");
     }
 }

@@ -44,8 +44,10 @@ internal sealed class SettingsReader
     }
 
     /// <summary>The key to read of a setting that has two names: the former one only if the user has set no other.</summary>
-    public string Renamed(string key, string former) =>
-        (SettingsLoader.IsDefault(_config.GetValue(Path(key))!), SettingsLoader.IsDefault(_config.GetValue(Path(former))!)) is (true, false) ? former : key;
+    public string Renamed(string key, string former) => (IsDefault(key), IsDefault(former)) is (true, false) ? former : key;
+
+    /// <summary>The user has not set it.</summary>
+    public bool IsDefault(string key) => SettingsLoader.IsDefault(_config.GetValue(Path(key))!);
 
     public IEnumerable<string> Texts(string key) => _config.GetStringList(Path(key));
 

@@ -61,7 +61,7 @@ public sealed record SwimOptions
     /// <summary>Rounds that may run back to back: a single update spreads at link speed, while a flood is batched.</summary>
     public int GossipBurst { get; init; } = 4;
 
-    /// <summary>Bytes of claims per datagram; with headers and AEAD overhead it must fit a 1,400 byte packet.</summary>
+    /// <summary>Bytes of claims per datagram; with headers and AEAD overhead it must fit a 1,232 byte datagram.</summary>
     public int NewsBytesMax { get; init; } = 1100;
 
     /// <summary>The broadcast queue's limit. On overflow the most transmitted update is dropped; table sync repairs the loss.</summary>

@@ -24,6 +24,11 @@ public sealed class SettingsTests : IDisposable
         Assert.Equal(("/second", TimeSpan.FromSeconds(1)), (settings.StateDirectory, settings.Membership.ProbeInterval));
     }
 
+    [Theory]
+    [InlineData("", 1232)]
+    [InlineData("meshnet.membership.news-bytes = 1200", 1332)]
+    public void Datagrams_fit_the_smallest_IPv6_path_unless_more_updates_must_fit_them(string setting, int bytes) => Assert.Equal(bytes, Load(setting).DatagramBytesMax);
+
     [Fact]
     public void The_docker_api_follows_the_run_directory() => Assert.Equal("/run/two/docker-api/docker.sock", Load("meshnet.run-dir = /run/two").DockerApi.Socket);
 
@@ -83,7 +88,7 @@ public sealed class SettingsTests : IDisposable
     [InlineData("membership.probe-timeout = 1s", 28, "membership.probe-timeout is '1s'; it must be less than probe-interval, which is 500ms")]
     [InlineData("membership.join-retry = 9s", 25, "membership.join-retry is '9s'; it must be less than join-timeout, which is 5s")]
     [InlineData("membership.sync-interval-max = 1s", 32, "membership.sync-interval-max is '1s'; it must be at least sync-interval, which is 2s")]
-    [InlineData("gossip.datagram-bytes = 1200", 25, "gossip.datagram-bytes is '1200'; it must be at least 200 more than membership.news-bytes")]
+    [InlineData("gossip.datagram-bytes = 1200", 25, "gossip.datagram-bytes is '1200'; it must be at least 132 more than membership.news-bytes, which is 1100")]
     [InlineData("address-space.automatic-pool = \"\"", 32, "address-space.automatic-pool is ''; it must be an IPv4 subnet")]
     [InlineData("address-space.automatic-pool = 10.0.0.1/8", 32, "address-space.automatic-pool is '10.0.0.1/8'; it must be an IPv4 subnet from /8 to /25")]
     [InlineData("address-space.automatic-prefix = 30", 34, "address-space.automatic-prefix is '30'; it must be 12 to 29")]
@@ -103,7 +108,6 @@ public sealed class SettingsTests : IDisposable
     [InlineData("membership = 5", 14, "membership is \"5\"; it must be a section: meshnet.membership { … }")]
     [InlineData("gossip-port = 7948", 15, "vxlan-port is '7948'; it must be different from gossip-port, which is 7948")]
     [InlineData("membership.probe-interval = 250ms", 29, "membership.probe-timeout is '300ms'; it must be less than probe-interval, which is 250ms")]
-    [InlineData("membership.news-bytes = 1300", 25, "gossip.datagram-bytes is '1400'; it must be at least 200 more than membership.news-bytes, which is 1300")]
     [InlineData("gossip-prot = 1", 15, null)]
     public void A_value_that_cannot_be_is_told_with_file_line_column_key_and_what_is_allowed(string setting, int column, string? sentence)
     {
