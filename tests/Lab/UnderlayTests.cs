@@ -103,6 +103,10 @@ public sealed class UnderlayTests : IAsyncLifetime
             Assert.Contains("1450 in containers", await host.Status(), StringComparison.Ordinal);
         }
 
+        Assert.Contains("1450 in containers; narrower path to docker-node3 (1330)\n", await Node1.Status(), StringComparison.Ordinal);
+        string[] rows = (await Node1.MeshNet("node", "ls")).Output.Split('\n');
+        Assert.Matches("docker-node3 .* lan, MTU 1330 ", Assert.Single(rows, row => row.Contains("MTU", StringComparison.Ordinal)));
+
         await SetPathMtu(Node3, 1500);
         await Eventually.Prints("the rule is gone", () => Node1.Exec("ip", "rule"), text => !text.Contains("7948", StringComparison.Ordinal), Probed);
         await Eventually.Prints("the path is as wide as before", async () => await Ping(Node1, await Node3.AddressOf("c3", "demo"), 1450), _ => true, Probed);
@@ -170,6 +174,22 @@ public sealed class UnderlayTests : IAsyncLifetime
         await Carries(Node1, Node3, await Node3.AddressOf("c3", "demo"), 1350, 1350);
         await Carries(Node1, Node2, await Node2.AddressOf("c2", "demo"), 1350, 1350);
         await Carries(Node2, Node3, await Node3.AddressOf("c3", "demo"), 1350, 1350);
+    }
+
+    /// <summary>Anti-entropy repeats a lost change at the same size, so it cannot repair a loss that the size causes.</summary>
+    [LongFact]
+    public async Task Changes_of_every_size_reach_a_host_behind_a_path_of_1280_bytes_that_drops_icmp()
+    {
+        await SetPathMtu(Node3, 1280);
+
+        for (int bytes = 800; bytes <= 1300; bytes += 100)
+        {
+            string name = $"label{bytes}";
+            _ = (await Node1.CreateNetwork(name, "--label", $"note={new string('x', bytes)}")).Output;
+            await Eventually.Becomes($"{name} on {Node3.Name}", Node3.Networks, networks => networks.Contains(name), Healed);
+        }
+
+        Assert.Contains("3 alive of 3", await Node3.Status(), StringComparison.Ordinal);
     }
 
     private async Task StartOneEach(params string[] options)

@@ -16,8 +16,11 @@ internal sealed class PathRunner(ITunnelProbe probe, ITimeProvider clock, ILoggi
     /// <summary>The latest; null before the first.</summary>
     public LinkView? Links { get; set; }
 
+    /// <summary>The latest; null before the first.</summary>
+    public MeasuredMtus? Mtus { get; set; }
+
     /// <summary>What this host should publish; null while that is not known.</summary>
-    public PathsRecord? Record => Links is null || _view is null ? null : Machine.RecordOf(Links);
+    public PathsRecord? Record => Links is null || _view is null ? null : Machine.RecordOf(Links, Mtus);
 
     public PathsStatus Status => Machine.Status(Links);
 

@@ -29,6 +29,7 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => (_announced, _announcedPaths) = (null, null));
         Receive<LinkView>(OnLinks);
+        Receive<ChangeTunnelMtus>(OnMtus);
         Receive<PathTick>(_ => _paths.Tick(() => OnDue(Pass.Change)));
         Receive<PingAnswered>(_paths.Answered);
         Receive<GetPaths>(_ => Sender.Tell(_paths.Status));
@@ -91,6 +92,12 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
         AnnouncePaths();
     }
 
+    private void OnMtus(ChangeTunnelMtus change)
+    {
+        _paths.Mtus = change.Mtus;
+        AnnouncePaths();
+    }
+
     private object Rotate()
     {
         if (Applied is not { } plan || _kernel.Key is not { } former || _error is not "")
@@ -137,6 +144,9 @@ public sealed class TunnelActor : Reconciler<TunnelPlan>
 
 /// <summary>To the tunnel actor: generate a new key pair. Reply: the new <see cref="WireGuardKey"/>, or <see cref="Refused"/>.</summary>
 public sealed record RotateTunnelKey;
+
+/// <summary>To the tunnel actor: publish these as <see cref="PathsRecord.TunnelMtus"/>.</summary>
+public sealed record ChangeTunnelMtus(MeasuredMtus Mtus);
 
 /// <summary>This host's WireGuard device, to which the VXLAN devices of encrypted networks are confined. Kernel errors are reported, not thrown.</summary>
 public interface ITunnelKernel : IBlockingAdapter

@@ -7,6 +7,9 @@ public sealed record MeasuredMtus(int Widest)
     /// <summary>Bounds the node record. A host with more narrow paths lowers <see cref="Widest"/> instead.</summary>
     public const int NarrowMax = 32;
 
+    /// <summary>No path is known to be narrower than its links.</summary>
+    public static readonly MeasuredMtus Unlimited = new(int.MaxValue);
+
     /// <summary>The paths with a lower MTU, by the host at their other end.</summary>
     public ImmutableSortedDictionary<NodeId, int> Narrow { get; private init; } = ImmutableSortedDictionary<NodeId, int>.Empty;
 

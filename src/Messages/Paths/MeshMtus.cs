@@ -3,7 +3,7 @@ using System.Net.Sockets;
 namespace MeshNet.Messages;
 
 /// <summary>The underlay MTUs from which this host derives those of its containers, routes and tunnels: a pure function of the replica (ADR 94).</summary>
-/// <param name="view">It has this host's node record.</param>
+/// <param name="view">It has this host's node record, except for <see cref="NarrowPeers"/>.</param>
 public sealed class MeshMtus(MeshView view)
 {
     private readonly HostPaths _paths = new(view);
@@ -34,11 +34,32 @@ public sealed class MeshMtus(MeshView view)
     /// <summary>The MTU of the plain path to a host: the lower of what its two ends have measured.</summary>
     public int To(NodeId peer) => Math.Min(Of(view.Self).To(peer), Of(peer).To(view.Self));
 
-    /// <summary>The MTU of the paths to tunnelled hosts. Any open host may relay them, so none is wider than <see cref="Smallest"/>.</summary>
+    /// <summary>
+    /// The MTU of the paths to tunnelled hosts: the lower of what the two ends have measured inside the tunnel. Any open host may relay them, so none is wider than
+    /// <see cref="Smallest"/>, or than either end's tunnel to an open host.
+    /// </summary>
     public IEnumerable<(NodeId Peer, int Mtu)> Tunnelled(IEnumerable<NodeId> peers)
     {
         int smallest = Smallest;
-        return peers.Select(peer => (peer, Math.Min(smallest, view.Nodes[peer].UnderlayMtu)));
+        return peers.Select(peer => (peer, Math.Min(Math.Min(smallest, view.Nodes[peer].UnderlayMtu), Math.Min(InTunnel(view.Self, peer), InTunnel(peer, view.Self)))));
+    }
+
+    /// <summary>The hosts whose path is narrower than <see cref="Common"/>, each with the largest packet of a container that fits it on an unencrypted network.</summary>
+    public ImmutableSortedDictionary<NodeId, int> NarrowPeers()
+    {
+        if (!view.Nodes.ContainsKey(view.Self))
+        {
+            return ImmutableSortedDictionary<NodeId, int>.Empty;
+        }
+
+        (int common, int overhead) = (Common, OverlayPlan.Overhead(view.Nodes[view.Self].Vtep));
+        NodeId[] peers = [.. view.Nodes.Keys.Where(peer => peer != view.Self)];
+        return peers.Where(peer => _paths.To(peer) is HostPath.Plain && To(peer) < common).Select(peer => (Peer: peer, Mtu: To(peer) - overhead))
+            .Concat(
+                from path in Tunnelled(peers.Where(peer => _paths.To(peer) is HostPath.Tunnelled))
+                where path.Mtu < common
+                select (path.Peer, Mtu: path.Mtu - OverlayPlan.TunnelOverhead - OverlayPlan.Overhead(TunnelAddresses.Sources.BaseAddress)))
+            .ToImmutableSortedDictionary(path => path.Peer, path => path.Mtu);
     }
 
     /// <summary>
@@ -62,6 +83,12 @@ public sealed class MeshMtus(MeshView view)
     }
 
     private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+
+    private int InTunnel(NodeId host, NodeId peer)
+    {
+        MeasuredMtus measured = _paths.RecordOf(host).TunnelMtus;
+        return measured.Narrow.Where(path => path.Key == peer || _paths.IsOpen(path.Key)).Select(path => path.Value).Append(measured.Widest).Min();
+    }
 
     private MeasuredMtus Of(NodeId host) => view.Nodes[host].PathMtus ?? new(view.Nodes[host].UnderlayMtu);
 }

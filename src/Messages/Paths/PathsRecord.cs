@@ -25,8 +25,11 @@ public sealed record PathsRecord(Inbound Inbound)
     /// </summary>
     public ImmutableSortedDictionary<NodeId, IPEndPoint> Tunnels { get; init; } = ImmutableSortedDictionary<NodeId, IPEndPoint>.Empty;
 
+    /// <summary>What passes its tunnels without a relay, plus WireGuard's overhead, so that the values compare with those of plain paths.</summary>
+    public MeasuredMtus TunnelMtus { get; init; } = MeasuredMtus.Unlimited;
+
     public bool Equals(PathsRecord? other) =>
-        other is not null && (Inbound, Relays, Punches) == (other.Inbound, other.Relays, other.Punches)
+        other is not null && (Inbound, Relays, Punches, TunnelMtus) == (other.Inbound, other.Relays, other.Punches, other.TunnelMtus)
             && Addresses.SequenceEqual(other.Addresses) && Links.SequenceEqual(other.Links) && Tunnels.SequenceEqual(other.Tunnels);
 
     public override int GetHashCode() => HashCode.Combine(Inbound, Links.Count, Tunnels.Count);
@@ -59,6 +62,11 @@ public sealed record PathsRecord(Inbound Inbound)
             writer.SocketAddress(seen);
         }
 
+        if (TunnelMtus != MeasuredMtus.Unlimited)
+        {
+            TunnelMtus.Write(writer);
+        }
+
         return writer.ToArray();
     }
 
@@ -84,7 +92,8 @@ public sealed record PathsRecord(Inbound Inbound)
             tunnels[reader.Node()] = reader.SocketAddress();
         }
 
-        return record with { Addresses = [.. addresses], Links = links.ToImmutable(), Tunnels = tunnels.ToImmutable() };
+        MeasuredMtus mtus = reader.AtEnd ? MeasuredMtus.Unlimited : MeasuredMtus.Read(ref reader);
+        return record with { Addresses = [.. addresses], Links = links.ToImmutable(), Tunnels = tunnels.ToImmutable(), TunnelMtus = mtus };
     }
 }
 

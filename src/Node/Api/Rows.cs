@@ -9,6 +9,10 @@ namespace MeshNet.Node.Api;
 public static class Rows
 {
     public static NodeRow[] Nodes(MembershipView members, MeshView view, EpochReport epoch, Func<NodeId, TimeSpan?> lastSeen, PathAnswers paths) =>
+        Nodes(members, view, epoch, lastSeen, paths, new MeshMtus(view).NarrowPeers());
+
+    private static NodeRow[] Nodes(
+        MembershipView members, MeshView view, EpochReport epoch, Func<NodeId, TimeSpan?> lastSeen, PathAnswers paths, ImmutableSortedDictionary<NodeId, int> narrow) =>
     [
         .. members.Members.Values.Select(member => new NodeRow(
             member.Id.ToString(),
@@ -23,6 +27,7 @@ public static class Rows
         {
             LastSeenSecondsAgo = (long?)lastSeen(member.Id)?.TotalSeconds,
             Inbound = member.Reach?.Inbound.ToString().ToLowerInvariant() ?? "",
+            NarrowMtu = narrow.GetValueOrDefault(member.Id),
         }.WithPath(members, view, member, paths)),
     ];
 

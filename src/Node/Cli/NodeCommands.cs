@@ -75,7 +75,7 @@ public static class NodeListCommand
                 node.Vitals is { } up ? Uptime(TimeSpan.FromSeconds(up.UptimeSeconds)) : "-",
                 node.Vitals is { } memory ? string.Create(CultureInfo.InvariantCulture, $"{memory.MemoryBytes / 1_000_000} MB") : "-",
                 node.Vitals is { } clock ? string.Create(CultureInfo.InvariantCulture, $"{clock.ClockAheadMilliseconds / 1000.0:+0.0;-0.0;0} s") : "-",
-                node.Path.Length > 0 ? node.ToPath().DescribeKind() : "-",
+                (node.Path.Length > 0 ? node.ToPath().DescribeKind() : "-") + (node.NarrowMtu > 0 ? $", MTU {node.NarrowMtu}" : ""),
                 node.RoundTripMs is not null ? node.ToPath().DescribeRoundTrip() : "-",
             }));
         if (error.Length > 0)

@@ -58,6 +58,9 @@ public static class StatusCommand
         }
     }
 
+    private static string Describe(ImmutableArray<NarrowPathRow> narrow) =>
+        narrow.IsEmpty ? "" : $"; narrower path to {KernelResult.Summary(", ", [.. narrow.Select(path => $"{path.Host} ({path.Mtu})")])}";
+
     private static void Print(TextWriter output, StatusReport status)
     {
         void Line(string label, string value) => output.WriteLine($"{label + ":",-12}{value}");
@@ -70,7 +73,7 @@ public static class StatusCommand
             Line("cluster", status.ClusterId);
             Line("address", status.Address);
             Line("underlay", status.Underlay);
-            Line("mtu", status.Mtu == 0 ? "not known" : string.Create(CultureInfo.InvariantCulture, $"{status.Mtu} in containers"));
+            Line("mtu", status.Mtu == 0 ? "not known" : string.Create(CultureInfo.InvariantCulture, $"{status.Mtu} in containers{Describe(status.NarrowPaths)}"));
             Line("nodes", string.Create(CultureInfo.InvariantCulture, $"{status.NodesAlive} alive of {status.NodesKnown}"));
             Line("networks", status.Networks.ToString(CultureInfo.InvariantCulture));
             Line("endpoints", status.Endpoints.ToString(CultureInfo.InvariantCulture));

@@ -42,6 +42,9 @@ public sealed record NodeRow(
     /// <summary>The underlay MTU of the plain path to it, to which containers' packets are limited. 0 for this host, and for a pair that is not plain.</summary>
     public int PathMtu { get; init; }
 
+    /// <summary>If the path to it is narrower than most: the largest packet of a container that fits it, on an unencrypted network. Otherwise 0.</summary>
+    public int NarrowMtu { get; init; }
+
     /// <summary>"open", "translated" (behind NAT) or "filtered" (behind a firewall); empty for a host of an earlier version.</summary>
     public string Inbound { get; init => field = value ?? ""; } = "";
 
@@ -52,6 +55,9 @@ public sealed record NodeRow(
     public string PublicAddress { get; init => field = value ?? ""; } = "";
 
     public bool IsOutboundOnly() => Inbound is not ("" or "open");
+
+    /// <summary>False once it has left or was removed, also while its removal is pending.</summary>
+    public bool IsMember() => Status is not ("left" or "removed");
 
     public PathSummary ToPath() => new(Path, Tunnelled, Relay, RoundTripMs, PathError);
 }

@@ -29,6 +29,9 @@ public sealed record StatusReport(
     /// <summary>The containers' MTU: the underlay MTU that most hosts have, less the encapsulation; 0 outside a mesh.</summary>
     public int Mtu { get; init; }
 
+    /// <summary>The hosts whose path is narrower than most. Earlier versions omit it.</summary>
+    public ImmutableArray<NarrowPathRow> NarrowPaths { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>How each direct-mode network with local containers reaches the other hosts. Earlier versions omit it.</summary>
     [JsonPropertyName("Ways")]
     public ImmutableArray<WayRow> Paths { get; init => field = value.IsDefault ? [] : value; } = [];
@@ -91,6 +94,10 @@ public sealed record ProblemDetail(string Code, string Severity, string Subject,
 /// <param name="Path">"direct" or "vxlan".</param>
 /// <param name="Reason">Why the direct path to the host is not used; empty if it is.</param>
 public sealed record WayRow(string Network, string Host, [property: JsonPropertyName("Way")] string Path, string Reason);
+
+/// <summary>A path that is narrower than most.</summary>
+/// <param name="Mtu">The largest packet of a container that fits it, on an unencrypted network.</param>
+public sealed record NarrowPathRow(string Host, int Mtu);
 
 /// <summary>A host port that is forwarded to a container.</summary>
 /// <param name="Host">Address and port.</param>

@@ -205,7 +205,9 @@ public sealed record OverlaySettings(ushort UdpPort, bool IsPolicyDryRun, bool H
 internal static class OverlayHosts
 {
     public static OverlayHost Open(MeshNetSettings settings) => new(
-        NetworkNamespace.OpenCurrent(), Path.Combine(settings.RunDirectory, "netns"), settings.Tunnel.UsesProgram ? new ProgramWireGuard() : null);
+        NetworkNamespace.OpenCurrent(), NamespaceDirectory(settings), settings.Tunnel.UsesProgram ? new ProgramWireGuard() : null);
+
+    public static string NamespaceDirectory(MeshNetSettings settings) => Path.Combine(settings.RunDirectory, "netns");
 }
 
 /// <summary>Asks the local engine for a container's PID.</summary>

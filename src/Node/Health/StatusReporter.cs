@@ -35,6 +35,7 @@ public static class StatusReporter
         {
             Underlay = Underlay(mesh.Underlay),
             Mtu = answers.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
+            NarrowPaths = answers.View is null ? [] : [.. NarrowPaths(answers.View)],
             Paths =
             [
                 .. from network in answers.Driver?.Networks ?? []
@@ -47,6 +48,9 @@ public static class StatusReporter
             Exposed = answers.View is null ? [] : Exposures.Of(answers.View),
         };
     }
+
+    private static IEnumerable<NarrowPathRow> NarrowPaths(MeshView view) =>
+        new MeshMtus(view).NarrowPeers().Select(path => new NarrowPathRow(view.Nodes[path.Key].Name, path.Value)).OrderBy(path => path.Host, StringComparer.Ordinal);
 
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Gateway?.Leases ?? []

@@ -6,6 +6,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Cli;
@@ -116,6 +117,12 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);
 
     public IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened) => opened.Add(new DataPathProbe(OverlayHosts.Open(_current), own, _current.VxlanPort));
+
+    public async Task<bool> PingInTunnelAsync(IPAddress source, IPAddress to, int packetBytes, CancellationToken cancellation)
+    {
+        using NetworkNamespace tunnel = NetworkNamespace.Open(Path.Combine(OverlayHosts.NamespaceDirectory(_current), TunnelEnd.Device));
+        return await new Echo(tunnel, source) { Tries = 1 }.TryAsync(to, packetBytes, cancellation).ConfigureAwait(false) is not null;
+    }
 
     public async Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation)
     {

@@ -38,6 +38,11 @@ public interface IMeshAdapters
     /// <summary>Opens the adapter of the continuous probes, and registers it for disposal.</summary>
     IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened);
 
+    /// <summary>Whether one unfragmented ping between two tunnel addresses is answered.</summary>
+    /// <param name="packetBytes">The packet size inside the tunnel, including the IP header.</param>
+    /// <exception cref="IOException">The tunnel's namespace cannot be entered.</exception>
+    Task<bool> PingInTunnelAsync(IPAddress source, IPAddress to, int packetBytes, CancellationToken cancellation);
+
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
     Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation);

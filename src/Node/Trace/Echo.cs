@@ -21,12 +21,15 @@ public sealed class Echo(NetworkNamespace from, IPAddress? source = null)
     private const int IPV6_DONTFRAG = 62;
 
     /// <summary>One packet may be lost on a good path.</summary>
-    private const int Tries = 3;
+    private const int DefaultTries = 3;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(400);
 
     /// <summary>The total duration of an unanswered probe.</summary>
-    public static readonly TimeSpan Longest = Timeout * Tries;
+    public static readonly TimeSpan Longest = Timeout * DefaultTries;
+
+    /// <summary>How many packets a probe sends until one is answered.</summary>
+    public int Tries { get; init; } = DefaultTries;
 
     /// <param name="to">The destination.</param>
     /// <param name="packetBytes">The packet size, including the IP header.</param>

@@ -48,19 +48,19 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
         $"try again in a minute, as hosts find a narrow path by themselves. If it lasts, raise the MTU of the path, or set meshnet.driver.underlay-mtu = {mtu} "
         + "in /etc/meshnet/meshnet.conf on the host behind it and 'systemctl reload meshnet'";
 
-    /// <summary>Probes the next host that is alive.</summary>
-    /// <param name="peers">The other hosts. One that is not alive keeps its path MTU, because its containers may still run (I2).</param>
+    /// <summary>Probes the next host that is reachable.</summary>
+    /// <param name="peers">The other hosts. One that is not reachable keeps its path MTU, because its containers may still run (I2).</param>
     /// <param name="link">The link MTU.</param>
-    public async Task TryNextAsync(IReadOnlyList<Member> peers, int link, CancellationToken cancellation)
+    public async Task TryNextAsync(IReadOnlyList<MtuTarget> peers, int link, CancellationToken cancellation)
     {
-        if (Next([.. peers.Where(peer => peer.Status == MemberStatus.Alive)]) is not { } next)
+        if (Next([.. peers.Where(peer => peer.IsReachable)]) is not { } next)
         {
             return;
         }
 
         int top = Math.Min(link, UnfragmentedPing.BytesMax);
         int known = Math.Min(_sizes.GetValueOrDefault(next.Id, _widest), top);
-        int? found = await MeasureAsync(next.Address.Address, top, known, cancellation).ConfigureAwait(false);
+        int? found = await MeasureAsync(next.Address, top, known, cancellation).ConfigureAwait(false);
         int? shrunkTo = found < known ? found : null;
         if (shrunkTo is { } second && _shrunkTo is { } first)
         {
@@ -104,9 +104,9 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
     }
 
     /// <summary>After a path has shrunk, one that was wider, to see whether it has too. Then new hosts, and then all in turn.</summary>
-    private Member? Next(Member[] alive)
+    private MtuTarget? Next(MtuTarget[] alive)
     {
-        Member? next = alive.FirstOrDefault(peer => _sizes.GetValueOrDefault(peer.Id) > _shrunkTo) ?? alive.FirstOrDefault(peer => !_tried.Contains(peer.Id));
+        MtuTarget? next = alive.FirstOrDefault(peer => _sizes.GetValueOrDefault(peer.Id) > _shrunkTo) ?? alive.FirstOrDefault(peer => !_tried.Contains(peer.Id));
         if (next is null && alive.Length > 0)
         {
             next = alive.FirstOrDefault(peer => peer.Id.CompareTo(_last) > 0) ?? alive[0];
@@ -166,3 +166,7 @@ internal sealed class PathMtus(Func<IPAddress, int, CancellationToken, Task<bool
     private static int[] Confirmation(int fits) =>
         [.. Enumerable.Range(0, ControlsPerRound).SelectMany(control => Enumerable.Repeat(fits + 1, 1 + (control % 3)).Append(fits))];
 }
+
+/// <summary>A host whose path is measured.</summary>
+/// <param name="Address">Where its probes go.</param>
+internal sealed record MtuTarget(NodeId Id, IPAddress Address, bool IsReachable);

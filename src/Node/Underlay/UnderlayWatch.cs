@@ -36,6 +36,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private readonly NodeRecord _record;
     private readonly ILoggingAdapter _log;
     private readonly PathMtus _paths;
+    private readonly TunnelMtus _tunnels;
     private readonly UnderlayReport _problems;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _resyncRequested = new(0, 1);
@@ -61,6 +62,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _remembered = rows.Underlay;
         _secondariesSeen = current.Secondaries;
         _paths = new PathMtus(PassesAsync, current.Last.Paths);
+        _tunnels = new TunnelMtus(adapters, parts);
         _problems = new UnderlayReport(system);
         _problems.Set(UnderlayConcern.Address, current.Problem);
         _resyncing = Task.Run(RunAsync);
@@ -154,14 +156,21 @@ public sealed class UnderlayWatch : IAsyncDisposable
             UnderlayLink current = _current;
             if (!current.IsMtuGiven && await IsUsedAsync().ConfigureAwait(false))
             {
-                await _paths.TryNextAsync(_peers, current.LinkMtu, _stop.Token).ConfigureAwait(false);
+                MtuTarget[] peers = [.. _peers.Select(peer => new MtuTarget(peer.Id, peer.Address.Address, IsReachable: peer.Status == MemberStatus.Alive))];
+                await _paths.TryNextAsync(peers, current.LinkMtu, _stop.Token).ConfigureAwait(false);
             }
 
-            _problems.Set(UnderlayConcern.Paths, null);
             if (current.Narrowed(_paths.Known).Paths != current.Paths)
             {
                 RequestResync();
             }
+
+            if (current.IsMtuGiven || _hasOverlays)
+            {
+                await _tunnels.TryNextAsync(current.IsMtuGiven, _stop.Token).ConfigureAwait(false);
+            }
+
+            _problems.Set(UnderlayConcern.Paths, null);
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {

@@ -113,7 +113,8 @@ public sealed class TunnelPaths
     }
 
     /// <summary>What this host should publish. A tunnel stays listed until it has failed, so a restart takes no relay from the others.</summary>
-    public PathsRecord RecordOf(LinkView links)
+    /// <param name="mtus">Null keeps those that were published last.</param>
+    public PathsRecord RecordOf(LinkView links, MeasuredMtus? mtus)
     {
         PathsRecord? former = _candidates?.Paths.RecordOf(_candidates.View.Self);
         return new(links.Inbound)
@@ -122,6 +123,7 @@ public sealed class TunnelPaths
             Punches = links.Underlay.Punches,
             Addresses = links.Underlay.Published,
             Links = links.Links,
+            TunnelMtus = mtus ?? former?.TunnelMtus ?? MeasuredMtus.Unlimited,
             Tunnels = _paths.Values
                 .Select(path => (path.Peer, Seen: path.Direct.IsUp ? path.Endpoint : path.Direct.HasFailed ? null : former?.Tunnels.GetValueOrDefault(path.Peer)))
                 .Where(tunnel => tunnel.Seen is not null && (links.Inbound == Inbound.Open || ShowsOtherPort(tunnel.Peer, tunnel.Seen)))

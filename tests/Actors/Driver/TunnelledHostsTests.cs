@@ -79,6 +79,28 @@ public sealed class TunnelledHostsTests
         Assert.True(encrypted.IsTunnelled(encrypted.Remotes[Mesh.Address(2)].Vtep));
     }
 
+    /// <summary>Hosts 3 and 4 are behind NAT, and host 3 has measured one narrow tunnel. Any open host may relay, so a tunnel to one limits the others too.</summary>
+    [Theory]
+    [InlineData(4, 3, "4:1230")]
+    [InlineData(4, 4, "3:1230")]
+    [InlineData(4, 1, "")]
+    [InlineData(2, 3, "1:1230 2:1230 4:1230")]
+    [InlineData(2, 4, "3:1230")]
+    public void A_narrow_tunnel_limits_both_of_its_ends_and_no_pair_of_other_hosts(int narrowTo, int self, string expected)
+    {
+        MeshView view = Mesh.OfNodes(4).WithDemo(0).View();
+        MeasuredMtus measured = MeasuredMtus.Of(int.MaxValue, new Dictionary<NodeId, int> { [Mesh.Node(narrowTo)] = 1360 });
+        view = With(With(view, 3, PathsRecord.Decode((s_translated with { TunnelMtus = measured }).Encode())), 4, s_translated) with
+        {
+            Self = Mesh.Node(self),
+            Nodes = view.Nodes.ToImmutableSortedDictionary(node => node.Key, node => node.Value with { Revision = ProtocolRevision.NatTraversal }),
+        };
+
+        ImmutableSortedDictionary<NodeId, int> narrow = new MeshMtus(view).NarrowPeers();
+
+        Assert.Equal(expected, string.Join(' ', Enumerable.Range(1, 4).Where(host => narrow.ContainsKey(Mesh.Node(host))).Select(host => $"{host}:{narrow[Mesh.Node(host)]}")));
+    }
+
     private static MeshView View(params string[] options)
     {
         MeshView view = Mesh.OfNodes(2).WithNode(3, $"{s_shared}", mtu: 1400).WithMacs().WithDemo(0, options).WithEndpoint(2, owner: 2).WithEndpoint(3, owner: 3).View();

@@ -63,6 +63,28 @@ public sealed class NatPathTests
     }
 
     [LongFact]
+    public async Task A_punched_path_that_drops_large_packets_without_icmp_is_found_and_limits_no_other_pair()
+    {
+        await using NatLab nat = new(3, "--site", "home=2", "--site", "office=3");
+        await nat.Start();
+        await nat.HasPath(2, 3, "punched");
+
+        // A veth passes packets that are not yet segmented, which the rule would take for large ones.
+        await Task.WhenAll(nat.Lab.Hosts.Select(async host => (await host.Exec("ip", "link", "set", "eth0", "gso_max_segs", "1")).Output));
+        _ = (await nat.Lab.Router("nft", "add table ip narrow; add chain ip narrow in { type filter hook prerouting priority -500; }; "
+            + "add rule ip narrow in ip saddr 198.51.100.0/24 ip daddr 198.51.100.0/24 ip length > 1340 drop")).Output;
+
+        await nat.CarriesLargePackets(2, 3);
+        await nat.CarriesLargePackets(3, 2);
+        Assert.Matches("docker-node3 .* punched, MTU 1230 ", (await nat[2].MeshNet("node", "ls")).Output);
+        Assert.Contains("1450 in containers; narrower path to docker-node3 (1230)\n", await nat[2].Status(), StringComparison.Ordinal);
+        Assert.DoesNotContain("narrower", await nat[1].Status(), StringComparison.Ordinal);
+
+        _ = (await nat.Lab.Router("nft", "delete table ip narrow")).Output;
+        await Eventually.Prints("the path is as wide as before", () => nat[2].MeshNet("status"), text => !text.Contains("narrower", StringComparison.Ordinal), NatLab.Timeout);
+    }
+
+    [LongFact]
     public async Task Hosts_behind_a_firewall_and_behind_routers_that_spoil_hole_punching_reach_all()
     {
         await using NatLab nat = new(4, "--site", "campus:firewall=2", "--site", "cafe:open=3", "--site", "hotel:open=4");

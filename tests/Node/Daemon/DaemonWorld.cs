@@ -237,6 +237,8 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
     public Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation) =>
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);
 
+    public Task<bool> PingInTunnelAsync(IPAddress source, IPAddress to, int packetBytes, CancellationToken cancellation) => Task.FromResult(true);
+
     public Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
 
     public ImmutableArray<Refusal> ReadRefusals(NetworkId network) => [];

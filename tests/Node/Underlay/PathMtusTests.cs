@@ -8,7 +8,7 @@ public sealed class PathMtusTests
 {
     private readonly ConcurrentDictionary<IPAddress, int> _paths = new();
     private readonly ConcurrentBag<int> _tried = [];
-    private Member[] _peers = [Peer(2)];
+    private MtuTarget[] _peers = [Peer(2)];
 
     [Fact]
     public async Task One_narrow_path_leaves_the_others_wide_at_every_step()
@@ -73,7 +73,7 @@ public sealed class PathMtusTests
         int asked = 0;
         PathMtus sizes = new((_, bytes, _) => Task.FromResult(++asked > 3 && bytes <= 1500), before: null);
 
-        Assert.Equal(1500, await sizes.MeasureAsync(_peers[0].Address.Address, 1500, 1500, default));
+        Assert.Equal(1500, await sizes.MeasureAsync(_peers[0].Address, 1500, 1500, default));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class PathMtusTests
 
         Paths(0, 1500);
         Assert.Equal(Mtus(1500, (2, 1400)), await Next(sizes, turns: 2));
-        _peers[0] = _peers[0] with { Status = MemberStatus.Dead };
+        _peers[0] = _peers[0] with { IsReachable = false };
         Assert.Equal(Mtus(1500, (2, 1400)), await Next(sizes, turns: 2));
         _peers = _peers[1..];
         Assert.Equal(Mtus(1500), await Next(sizes));
@@ -155,7 +155,7 @@ public sealed class PathMtusTests
         SortedSet<int> verdicts = [];
         for (int turn = 0; turn < 2000; turn++)
         {
-            if (await sizes.MeasureAsync(_peers[0].Address.Address, 1500, 1500, default) is { } found)
+            if (await sizes.MeasureAsync(_peers[0].Address, 1500, 1500, default) is { } found)
             {
                 verdicts.Add(found);
             }
@@ -178,9 +178,9 @@ public sealed class PathMtusTests
     private void Paths(params int[] widths)
     {
         _peers = [.. widths.Select((_, index) => Peer((byte)(index + 2)))];
-        foreach ((Member peer, int width) in _peers.Zip(widths))
+        foreach ((MtuTarget peer, int width) in _peers.Zip(widths))
         {
-            _paths[peer.Address.Address] = width;
+            _paths[peer.Address] = width;
         }
     }
 
@@ -197,9 +197,5 @@ public sealed class PathMtusTests
     private static MeasuredMtus Mtus(int widest, params (byte Peer, int Mtu)[] narrow) =>
         MeasuredMtus.Of(widest, narrow.ToDictionary(path => new NodeId(path.Peer), path => path.Mtu));
 
-    private static Member Peer(byte number)
-    {
-        IPEndPoint address = new(new IPAddress([192, 0, 2, number]), 7946);
-        return new(new NodeId(number), $"n{number}", address, new Incarnation(1, 0), 1, MemberStatus.Alive);
-    }
+    private static MtuTarget Peer(byte number) => new(new NodeId(number), new IPAddress([192, 0, 2, number]), IsReachable: true);
 }
