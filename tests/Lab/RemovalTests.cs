@@ -36,6 +36,9 @@ public sealed class RemovalTests : IAsyncLifetime
         Assert.Contains("withdrawal of docker-node3", (await Node2.MeshNet("node", "ls")).Output);
         Assert.Contains("withdrawal of docker-node3", await Node2.Status());
         Assert.DoesNotContain("lost", (await Node2.MeshNet("endpoint", "ls")).Output);
+        string[] doctor = (await Node2.MeshNet("doctor")).Stdout.Split('\n');
+        Assert.Contains(doctor, line => line.Contains("docker-node1 with packets", StringComparison.Ordinal));
+        Assert.All(doctor.Where(line => line.Contains("docker-node3", StringComparison.Ordinal)), line => Assert.Contains("withdrawal of docker-node3", line));
 
         Assert.Contains("has taken over", (await Node2.MeshNet("node", "rm", "docker-node3", "--assert-off")).Output);
         for (int i = 0; i < 5; i++)

@@ -28,7 +28,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         // Without an open host, other sites look dead whatever their state, and the daemon's problem says so.
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
-            .Where(node => !node.Self && node.Status != "left" && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
+            .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
             .Select(node => PathProbe.RunAsync(host, mesh, node, Math.Min(Mtu(host, mesh), node.PathMtu > 0 ? node.PathMtu : int.MaxValue), cancellation)))
             .ConfigureAwait(false);
         all.Add(await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false));

@@ -8,7 +8,8 @@ public static class NatCheck
     /// <returns>Nothing in a mesh whose hosts are all open.</returns>
     public static IEnumerable<Diagnosis> Evaluate(ImmutableArray<NodeRow> nodes, Ports ports)
     {
-        if (nodes.FirstOrDefault(node => node.Self) is not { } self || !nodes.Any(node => node.Status != "left" && node.IsOutboundOnly()))
+        nodes = [.. nodes.Where(node => node.IsMember())];
+        if (nodes.FirstOrDefault(node => node.Self) is not { } self || !nodes.Any(node => node.IsOutboundOnly()))
         {
             return [];
         }

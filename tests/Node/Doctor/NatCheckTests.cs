@@ -34,6 +34,10 @@ public sealed class NatCheckTests
     }
 
     [Fact]
+    public void It_advises_nothing_for_the_path_to_a_removed_host() =>
+        Assert.Empty(Assert.Single(NatCheck.Evaluate([.. Nodes.Select(node => node.Name == "office" ? node with { Status = "removed" } : node)], Ports)).Findings);
+
+    [Fact]
     public async Task A_tunnelled_pair_is_reported_and_not_probed()
     {
         MeshFacts mesh = new(IsWhole: true, "ready", "self", "192.0.2.10:7946", [], [.. Nodes], [], [], []);
