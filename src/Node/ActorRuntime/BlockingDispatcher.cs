@@ -27,6 +27,9 @@ internal sealed class BlockingDispatcher : MessageDispatcher
     private int _threads;
     private int _sleeping;
 
+    /// <summary>A thread has been woken or started, and has not looked at the queue yet.</summary>
+    private bool _isWaking;
+
     public BlockingDispatcher(MessageDispatcherConfigurator configurator, int threadsMax)
         : base(configurator)
     {
@@ -39,15 +42,7 @@ internal sealed class BlockingDispatcher : MessageDispatcher
         lock (_gate)
         {
             _work.Enqueue(run);
-            if (_sleeping >= _work.Count)
-            {
-                Monitor.Pulse(_gate);
-            }
-            else if (_threads < _threadsMax)
-            {
-                _threads++;
-                new Thread(Work) { IsBackground = true, Name = Id }.UnsafeStart();
-            }
+            Wake();
         }
     }
 
@@ -56,23 +51,48 @@ internal sealed class BlockingDispatcher : MessageDispatcher
     {
     }
 
+    /// <summary>
+    /// One thread at a time, which wakes the next if it leaves work in the queue. A view reaches many actors at once, and most are done with it sooner than a thread wakes.
+    /// </summary>
+    private void Wake()
+    {
+        if (_isWaking || _work.Count == 0)
+        {
+            return;
+        }
+
+        if (_sleeping > 0)
+        {
+            Monitor.Pulse(_gate);
+            _isWaking = true;
+        }
+        else if (_threads < _threadsMax)
+        {
+            new Thread(Work) { IsBackground = true, Name = Id }.UnsafeStart();
+            _threads++;
+            _isWaking = true;
+        }
+    }
+
     private void Work()
     {
-        while (Next() is { } run)
+        for (IRunnable? run = Next(isNew: true); run is not null; run = Next(isNew: false))
         {
             run.Run();
         }
     }
 
-    private IRunnable? Next()
+    private IRunnable? Next(bool isNew)
     {
         lock (_gate)
         {
+            _isWaking &= !isNew;
             while (_work.Count == 0)
             {
                 _sleeping++;
                 bool isWoken = Monitor.Wait(_gate, s_timeout);
                 _sleeping--;
+                _isWaking = false;
                 if (!isWoken && _work.Count == 0)
                 {
                     _threads--;
@@ -80,7 +100,9 @@ internal sealed class BlockingDispatcher : MessageDispatcher
                 }
             }
 
-            return _work.Dequeue();
+            IRunnable run = _work.Dequeue();
+            Wake();
+            return run;
         }
     }
 }

@@ -56,6 +56,15 @@ public sealed class ActorSystemsTests : IAsyncLifetime
     [Fact]
     public async Task As_many_actors_wait_at_once_as_there_are_threads_and_the_others_have_their_turn_later()
     {
+        // The first time starts the threads, and the others wake them.
+        for (int time = 0; time < 20; time++)
+        {
+            await BlockAllThreadsAsync();
+        }
+    }
+
+    private async Task BlockAllThreadsAsync()
+    {
         const int Threads = 8;
         using CountdownEvent waiting = new(Threads);
         using ManualResetEventSlim release = new();
