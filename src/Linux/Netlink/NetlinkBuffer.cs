@@ -12,8 +12,8 @@ internal static class NetlinkBuffer
     [ThreadStatic]
     private static byte[]? s_ofThread;
 
-    /// <summary>Holds a datagram until this thread reads the next one, from whichever socket.</summary>
-    public static Span<byte> OfThread => s_ofThread ??= GC.AllocateUninitializedArray<byte>(Bytes);
+    /// <summary>Holds a datagram until this thread reads the next one, from whichever socket. Pinned, because a compaction would copy its unused pages.</summary>
+    public static Span<byte> OfThread => s_ofThread ??= GC.AllocateUninitializedArray<byte>(Bytes, pinned: true);
 
     /// <summary>Waits until there is a datagram, and leaves it in the socket.</summary>
     public static ValueTask<int> WaitAsync(Socket socket, CancellationToken stop) => socket.ReceiveAsync(s_peek, SocketFlags.Peek, stop);
