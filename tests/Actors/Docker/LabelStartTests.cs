@@ -86,6 +86,24 @@ public sealed class LabelStartTests : EngineTestKit
         Assert.Equal("attached", Assert.Single(Status.Containers).State);
     }
 
+    /// <summary>Adopting it would wait for the inspection, which the engine answers only after the first instruction of the next run.</summary>
+    [Fact]
+    public void A_restart_is_held_although_a_list_still_shows_the_former_run()
+    {
+        Start();
+        Do(() => Engine.Begin(Web));
+        Engine.Containers[0] = Created with { Running = true };
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Engine.Hold($"inspect {Web[0]}");
+        Do(() => Events.Tell(new ListingWanted(), TestActor));
+        Advance(TimeSpan.FromSeconds(2));
+
+        Answers[typeof(ServeSandbox)] = _ => null;
+        Do(() => Engine.Begin(Web));
+
+        Assert.Equal([Web], Engine.StandStill);
+    }
+
     /// <summary>A late word of the start that it already knows must not stop a container that runs.</summary>
     [Fact]
     public void An_attached_container_is_not_held()

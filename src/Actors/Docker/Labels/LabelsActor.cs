@@ -14,6 +14,11 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
     private readonly SortedDictionary<string, LabelledContainer> _containers = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// When containers died that have not been attached since. A listing may still show them running, and adopting one would leave its next start unheld.
+    /// </summary>
+    private readonly SortedDictionary<string, TimeSpan> _died = new(StringComparer.Ordinal);
     private readonly ProblemReporter _problems = new(Context.System);
     private IDisposable? _watch;
     private EngineDescription _description = new("", "/var/lib/docker");
@@ -93,9 +98,14 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         TimeSpan cutoff = listed.Began - _options.Grace;
         Dictionary<string, EngineContainer> listing = listed.Listing.Containers.ToDictionary(container => container.Id, StringComparer.Ordinal);
         _starts.ForgetAllBut(listing.ContainsKey);
+        foreach (string id in _died.Keys.Where(id => listed.Listing.First || _died[id] < cutoff).ToArray())
+        {
+            _died.Remove(id);
+        }
+
         foreach (EngineContainer container in listed.Listing.Containers)
         {
-            if (_starts.Learn(container) is not { } target)
+            if (_starts.Learn(container) is not { } target || _died.ContainsKey(target.Id))
             {
                 continue;
             }
@@ -251,6 +261,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void Attach(LabelledContainer container, bool starting)
     {
+        _died.Remove(container.Id);
         if (container.Request.Error.Length != 0)
         {
             _starts.ResumeProcess(container.Id);
@@ -344,6 +355,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             case EngineEventKind.ContainerDied or EngineEventKind.ContainerDestroyed when _containers.TryGetValue(id, out LabelledContainer? ended):
                 // Short runs can outpace a release: the run that was waiting for it has ended too.
                 ended.Again = false;
+                _died[id] = Now;
                 _starts.ResumeProcess(id);
                 Release(ended);
                 break;
@@ -382,6 +394,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
 
     private void OnUnseen(Unseen unseen)
     {
+        _died.Remove(unseen.Id);
         _starts.ResumeProcess(unseen.Id);
         Context.Parent.Tell(new ListingWanted());
     }
