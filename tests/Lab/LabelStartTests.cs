@@ -71,14 +71,16 @@ public sealed class LabelStartTests(DockerLab lab) : LabTest(lab)
     {
         string name = $"restarted-{host.Number}";
         _ = (await host.Docker(["run", "-d", "--name", name, .. Labelled, "lab", "sh", "-c", $"{Look}; exec sleep 100000"])).Output;
-        for (int time = 0; time < times; time++)
+        for (int runs = 1; runs <= times; runs++)
         {
+            // A restart would kill a run that is still printing.
+            await Told(runs);
             _ = (await host.Docker("restart", "-t", "0", name)).Output;
         }
 
-        string log = await Eventually.Prints("the container has told what it has", () => host.Docker("logs", name),
-            text => text.Split("END").Length == times + 2);
-        return log.Split("BEGIN")[2..];
+        return (await Told(times + 1)).Split("BEGIN")[2..];
+
+        Task<string> Told(int runs) => Eventually.Prints("the container has told what it has", () => host.Docker("logs", name), text => text.Split("END").Length == runs + 1);
     }
 
     private static bool HasAll(string seen, string server) =>
