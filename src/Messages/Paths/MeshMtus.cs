@@ -47,12 +47,12 @@ public sealed class MeshMtus(MeshView view)
     /// <summary>The hosts whose path is narrower than <see cref="Common"/>, each with the largest packet of a container that fits it on an unencrypted network.</summary>
     public ImmutableSortedDictionary<NodeId, int> NarrowPeers()
     {
-        if (!view.Nodes.ContainsKey(view.Self))
+        if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self))
         {
             return ImmutableSortedDictionary<NodeId, int>.Empty;
         }
 
-        (int common, int overhead) = (Common, OverlayPlan.Overhead(view.Nodes[view.Self].Vtep));
+        (int common, int overhead) = (Common, OverlayPlan.Overhead(self.Vtep));
         NodeId[] peers = [.. view.Nodes.Keys.Where(peer => peer != view.Self)];
         return peers.Where(peer => _paths.To(peer) is HostPath.Plain && To(peer) < common).Select(peer => (Peer: peer, Mtu: To(peer) - overhead))
             .Concat(

@@ -62,11 +62,7 @@ public sealed record PathsRecord(Inbound Inbound)
             writer.SocketAddress(seen);
         }
 
-        if (TunnelMtus != MeasuredMtus.Unlimited)
-        {
-            TunnelMtus.Write(writer);
-        }
-
+        TunnelMtus.Write(writer);
         return writer.ToArray();
     }
 
