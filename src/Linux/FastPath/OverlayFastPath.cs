@@ -5,6 +5,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using Tmds.Linux;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -61,7 +62,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             tables.Targets.TrySet(FrameMac.Of(endpoint.Mac), new(port.Index, isClosed));
         }
 
-        hidden.Run(() => Hook(port).Put(port.Index, tables.Program, FastPathTables.IsOurs));
+        AttachToNew(port, tables.Program);
     });
 
     /// <summary>Called before the link is deleted, so that packets for it take the bridge.</summary>
@@ -165,7 +166,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             _tables = made;
         }
 
-        int attached = ends.Count(link => Hook(link).Put(link.Index, _tables!.Program, FastPathTables.IsOurs));
+        int attached = ends.Count(link => HookInUse(link).Put(link.Index, _tables!.Program, FastPathTables.IsOurs));
         return new KernelResult()
             .Edited(attached == 0 ? null : $"put {(attached == 1 ? "1 link" : $"{attached} links")} on the fast path")
             .Edited(changed is null or 0 ? null : $"changed {(changed == 1 ? "1 entry" : $"{changed} entries")} of the fast path");
@@ -175,12 +176,33 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     {
         _tables?.Dispose();
         _tables = null;
-        int left = Ends(hasFlowCache: false).Count(link => Hook(link).Clear(link.Index, FastPathTables.IsOurs));
+        int left = Ends(hasFlowCache: false).Count(link => HookInUse(link).Clear(link.Index, FastPathTables.IsOurs));
         return new KernelResult().Edited(left == 0 ? null : $"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path");
     }
 
     /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the overlay's namespace.</summary>
     private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink, link.Index);
+
+    /// <summary>A link keeps the hook that it got its program by. One without a program may be in use, and clsact would lose its packets.</summary>
+    private ILinkHook HookInUse(Link link)
+    {
+        using BpfProgram? filter = ((ILinkHook)netlink.Clsact).Find(link.Index, FastPathTables.IsOurs);
+        return filter is null ? Hook(link) : netlink.Clsact;
+    }
+
+    /// <summary>Prefers clsact: deleting a link with a tcx program holds the RTNL lock for an RCU grace period, in which Docker and runc can touch no link.</summary>
+    private void AttachToNew(Link port, BpfProgram program)
+    {
+        try
+        {
+            netlink.Clsact.Attach(port.Index, program);
+        }
+        catch (NetlinkException refusal) when (refusal.Errno == LibC.ENOENT || refusal.Errno == LibC.EOPNOTSUPP)
+        {
+            // The kernel lacks sch_ingress or cls_bpf.
+            hidden.Run(() => Hook(port).Put(port.Index, program, FastPathTables.IsOurs));
+        }
+    }
 
     private FastPathUplinks Uplinks(Link[] ends)
     {

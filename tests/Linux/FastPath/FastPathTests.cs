@@ -76,6 +76,26 @@ public sealed class FastPathTests : IDisposable
         Assert.Equal(Pings, PacketsOverBridge());
     }
 
+    [TcxFact]
+    public void A_new_link_gets_its_program_by_clsact_and_one_in_use_by_tcx()
+    {
+        Attach();
+        Assert.Equal((true, false), Hooks());
+        Apply(0, Plan(0) with { HasFastPath = false });
+        Assert.Equal((false, false), Hooks());
+        Apply(0, Plan(0));
+        Assert.Equal((false, true), Hooks());
+
+        (bool Clsact, bool Tcx) Hooks()
+        {
+            using NetworkNamespace hidden = Hidden(0);
+            using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
+            int port = Port(0);
+            using BpfProgram? program = hidden.Run(() => TcxHook.Ingress.Find(port, FastPathTables.IsOurs));
+            return (netlink.Clsact.HasFilters(port), program is not null);
+        }
+    }
+
     /// <summary>Older kernels derive what a veth has received from what its peer has sent.</summary>
     [PrivilegedFact]
     public void The_statistics_of_a_container_count_what_it_delivers_on_older_kernels_too()
@@ -134,7 +154,7 @@ public sealed class FastPathTests : IDisposable
         Assert.True(tables.Targets.Remove(FrameMac.Of(TwoHosts.Local(1).Mac)));
         Assert.True(tables.Targets.TrySet(FrameMac.Of(MacAddress.Parse("02:42:0a:00:00:77")), new(port)));
         Assert.Equal<string>(["changed 2 entries of the fast path"], _lab.Networks[0].Apply(Plan(0)).Edits);
-        AtHook(0, hook => hook.Detach(port, Assert.Single(hook.List(port))));
+        _lab.ExecuteHidden(0, "tc", "filter", "delete", "dev", TwoHosts.Local(0).Name, "ingress");
         Assert.Equal<string>(["put 1 link on the fast path"], _lab.Networks[0].Apply(Plan(0)).Edits);
         Assert.Equal(0, PacketsOverBridge());
         Assert.Null(_lab.Networks[0].FastPathError);
