@@ -116,8 +116,7 @@ internal sealed class SandboxRules : IDisposable
         return $$"""
             table ip {{Table}} {
             {{string.Concat(timers.Select(timer => Timer(timer.Set, timer.Life)))}}
-                chain beats {
-                    type filter hook output priority -300; policy accept;
+                chain dns {
                     ip saddr {{own}} udp sport {{datagrams.Port}} udp dport {{BeatPort}} {{renewals}} drop
                     # A closed port of ours is not reported: the client would give up, where it should ask again.
                     ip saddr {{own}} icmp type destination-unreachable drop
@@ -127,6 +126,12 @@ internal sealed class SandboxRules : IDisposable
                     ip saddr {{own}} tcp sport {{streams.Port}} ct zone set {{zone}}
                     meta protocol @alive ip daddr {{servers}} udp dport 53 ct zone set {{zone}}
                     meta protocol @alive ip daddr {{servers}} tcp dport 53 ct zone set {{zone}}
+                }
+                # Every packet of the container comes here.
+                chain beats {
+                    type filter hook output priority -300; policy accept;
+                    ip saddr {{own}} goto dns
+                    th dport 53 goto dns
                 }
                 chain queries {
                     type nat hook output priority -110; policy accept;
