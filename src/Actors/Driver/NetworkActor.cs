@@ -229,7 +229,11 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
                 Ipv6Gateway = _plan.Ipv6Gateway,
             });
             (_programmed, _missing) = (_programmed.Add(endpoint), _missing.Remove(endpoint));
-            Log.Info("endpoint {0}: its link {1} is on the overlay", endpoint.ToShortString(), link.Name);
+            if (result.Count > 0)
+            {
+                Log.Info("endpoint {0}: its link {1} is on the overlay", endpoint.ToShortString(), link.Name);
+            }
+
             if (_isReviewDue)
             {
                 Review(periodic: false);

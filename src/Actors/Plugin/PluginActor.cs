@@ -121,6 +121,8 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         Transitions();
         Receive<UnbindNetwork>(unbind => Unbind(mesh, unbind));
         Receive<RequestAddress>(request => Identify(mesh, request), request => request is { Address: null, ForGateway: false });
+        Receive<BindAddress>(bind => Bind(mesh, bind));
+        Receive<DeleteEndpoint>(delete => Delete(mesh, delete));
         Receive<IMeshRequest>(mesh.Mesh.Forward);
         Receive<JoinSandbox>(join => Join(mesh, join));
         Receive<LeaveSandbox>(leave => Leave(mesh, leave));
@@ -134,6 +136,12 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     {
         IActorRef caller = Sender;
         Context.ActorOf(PropsFactory.Create(() => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller)));
+    }
+
+    private void Bind(MeshActors mesh, BindAddress bind)
+    {
+        IActorRef caller = Sender;
+        Context.ActorOf(PropsFactory.Create(() => new BindRequestActor(mesh, _options.Timeout, bind, caller)));
     }
 
     private void Join(MeshActors mesh, JoinSandbox join)
@@ -153,21 +161,29 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         Context.ActorOf(PropsFactory.Create(() => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, unbind, caller)));
     }
 
-    /// <summary>Replies without waiting the 16 ms that removing a link takes; the next reconcile repairs a failure.</summary>
+    /// <summary>
+    /// Replies without waiting the 16 ms that removing a link takes; the next reconcile repairs a failure. Docker then needs as long to move the link out of the
+    /// sandbox, unless it is gone already, so nothing else is started now.
+    /// </summary>
     private void Leave(MeshActors mesh, LeaveSandbox leave)
     {
-        mesh.Names.Tell(new ReleaseSandbox(leave.Endpoint));
-        if (_options.OwnGateway)
-        {
-            mesh.Gateway.Tell(new DisconnectGatewayBridge(leave.Endpoint));
-        }
-
         if (_view is not null && _view.Bindings.TryGetValue(leave.EngineNetworkId, out NetworkId network))
         {
             mesh.Driver.Tell(new RemoveLink(network, leave.Endpoint));
         }
 
         Sender.Tell(Acknowledged.Instance);
+    }
+
+    /// <summary>Docker is done with the link, so deleting the gateway's veth no longer makes it wait for the kernel.</summary>
+    private void Delete(MeshActors mesh, DeleteEndpoint delete)
+    {
+        mesh.Mesh.Forward(delete);
+        mesh.Names.Tell(new ReleaseSandbox(delete.Endpoint));
+        if (_options.OwnGateway)
+        {
+            mesh.Gateway.Tell(new DisconnectGatewayBridge(delete.Endpoint));
+        }
     }
 
     private sealed record StartIsLate;

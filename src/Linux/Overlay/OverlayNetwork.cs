@@ -252,7 +252,7 @@ public sealed class OverlayNetwork : IDisposable
         if (port is not null)
         {
             hidden.FastPath.Remove(port);
-            hidden.Netlink.Links.DeleteAll([port.Index]);
+            hidden.Netlink.Links.Delete(port.Index);
         }
 
         hidden.Spoofing.Remove(name);

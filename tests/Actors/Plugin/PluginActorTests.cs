@@ -135,15 +135,25 @@ public sealed class PluginActorTests : PluginTestKit
     }
 
     [Fact]
-    public void Leaving_is_answered_at_once_and_takes_down_what_there_is()
+    public void Leaving_is_answered_at_once_and_removes_only_the_link()
     {
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo);
         MakeInside(new() { OwnGateway = true });
         Ask(new LeaveSandbox(EngineDemo, Endpoint));
         ExpectMsg(Acknowledged.Instance);
         RunUntilIdle();
-        Assert.Equivalent(
-            new object[] { new ReleaseSandbox(Endpoint), new DisconnectGatewayBridge(Endpoint), new RemoveLink(Demo, Endpoint) }, Asked, strict: true);
+        Assert.Equal([new RemoveLink(Demo, Endpoint)], Asked);
+    }
+
+    [Fact]
+    public void Deleting_an_endpoint_ends_its_names_and_its_egress_and_waits_only_for_the_mesh()
+    {
+        MakeInside(new() { OwnGateway = true });
+        Answers[typeof(ReleaseSandbox)] = Answers[typeof(DisconnectGatewayBridge)] = _ => null;
+        Ask(new DeleteEndpoint(Endpoint));
+        ExpectMsg(Acknowledged.Instance);
+        RunUntilIdle();
+        Assert.Equivalent(new object[] { new DeleteEndpoint(Endpoint), new ReleaseSandbox(Endpoint), new DisconnectGatewayBridge(Endpoint) }, Asked, strict: true);
     }
 
     [Fact]
@@ -152,8 +162,34 @@ public sealed class PluginActorTests : PluginTestKit
         MakeInside();
         Ask(new LeaveSandbox(EngineDemo, Endpoint));
         ExpectMsg(Acknowledged.Instance);
+        Ask(new DeleteEndpoint(Endpoint));
+        ExpectMsg(Acknowledged.Instance);
         RunUntilIdle();
-        Assert.Equal([new ReleaseSandbox(Endpoint)], Asked);
+        Assert.Equivalent(new object[] { new DeleteEndpoint(Endpoint), new ReleaseSandbox(Endpoint) }, Asked, strict: true);
+    }
+
+    [Fact]
+    public void A_new_endpoint_is_answered_while_its_veth_is_being_made()
+    {
+        EndpointBound bound = new(Demo, Endpoint, 0x0A320002, MacAddress.Zero);
+        MakeInside();
+        Answers[typeof(BindAddress)] = _ => bound;
+        Answers[typeof(PrepareLink)] = _ => null;
+        Ask(new BindAddress(EngineDemo, Endpoint, 0x0A320002, null));
+        ExpectMsg(bound);
+        RunUntilIdle();
+        Assert.Equal([new PrepareLink(Demo, new(Endpoint, 0x0A320002, MacAddress.Zero))], Questions<PrepareLink>());
+    }
+
+    [Fact]
+    public void A_refused_endpoint_gets_no_veth()
+    {
+        MakeInside();
+        Answers[typeof(BindAddress)] = _ => new Refused("the reservation has expired");
+        Ask(new BindAddress(EngineDemo, Endpoint, 0x0A320002, null));
+        Assert.Equal("the reservation has expired", ExpectMsg<Refused>().Reason);
+        RunUntilIdle();
+        Assert.Empty(Questions<PrepareLink>());
     }
 
     [Fact]
