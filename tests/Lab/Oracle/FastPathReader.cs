@@ -27,6 +27,11 @@ internal static unsafe partial class FastPathReader
     private const int Query = 16;
     private const ulong TcxIngress = 46;
 
+    /// <summary>RTM_GETTFILTER with the flags of a dump, the parent of ingress filters, and the type and length of TCA_BPF_ID.</summary>
+    private const uint DumpFilters = 46 | (0x301 << 16);
+    private const uint ClsactIngress = 0xffff_fff2;
+    private const uint ProgramIdHeader = 8 | (11 << 16);
+
     /// <param name="path">The namespace.</param>
     /// <param name="links">Its links.</param>
     /// <returns>Null where the kernel has another hook, Linux before 6.6.</returns>
@@ -49,7 +54,7 @@ internal static unsafe partial class FastPathReader
         }
 
         uint* maps = stackalloc uint[IdsMax];
-        foreach (uint id in new ReadOnlySpan<uint>(ids, (int)(uint)query[3]))
+        foreach (uint id in new ReadOnlySpan<uint>(ids, (int)(uint)query[3]).ToArray().Concat(Filters(link)))
         {
             ulong[] program = new ulong[10];
             (program[6], program[7]) = ((ulong)IdsMax << 32, (ulong)maps);
@@ -68,6 +73,23 @@ internal static unsafe partial class FastPathReader
         }
 
         return true;
+    }
+
+    /// <summary>The ids of the programs in a link's clsact filters, from a netlink dump.</summary>
+    private static uint[] Filters(KernelLink link)
+    {
+        uint[] request = [9 * sizeof(uint), DumpFilters, 0, 0, 0, (uint)link.Index, 0, ClsactIngress, 0];
+        uint[] answer = new uint[4096];
+        int socket = LibC.socket(LibC.AF_NETLINK, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, 0);
+        fixed (uint* sent = request, received = answer)
+        {
+            Assert.True(LibC.write(socket, sent, request.Length * sizeof(uint)) > 0 && LibC.read(socket, received, answer.Length * sizeof(uint)) > 0);
+        }
+
+        _ = LibC.close(socket);
+
+        // A filter's chain, which is 0, has the same attribute header.
+        return [.. answer.Zip(answer.Skip(1)).Where(pair => pair is (ProgramIdHeader, not 0)).Select(pair => pair.Second)];
     }
 
     private static List<string> Targets(uint map, KernelLink[] links)
