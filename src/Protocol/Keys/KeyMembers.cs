@@ -5,8 +5,6 @@ namespace MeshNet.Protocol.Keys;
 /// <summary>The recipients of a new key and their rotation progress, from the logs.</summary>
 internal sealed class KeyMembers(MeshContext context)
 {
-    private readonly SortedDictionary<NodeId, KeyRecord> _records = [];
-
     public KnownKeys Known { get; } = new(context);
 
     /// <summary>The highest key stamp in any log.</summary>
@@ -19,18 +17,16 @@ internal sealed class KeyMembers(MeshContext context)
     /// <summary>Those that can be reached, without this host.</summary>
     public IReadOnlyList<NodeId> Reachable => context.Requester.Peers;
 
-    public KeyRecord? Record(NodeId node) => _records.GetValueOrDefault(node);
+    public KeyRecord? Record(NodeId node) => context.Replicas.Log(node)?.Value(RecordKey.Key) is { } value ? KeyRecord.Decode(value) : null;
 
     public void Apply(RecordChange change)
     {
         if (change.New is null)
         {
-            _records.Remove(change.Owner);
             return;
         }
 
         KeyRecord record = KeyRecord.Decode(change.New);
-        _records[change.Owner] = record;
         Stamp = Math.Max(Stamp, record.Newest.Stamp);
         Known.Hear(change.Owner, record.Own);
     }

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Security.Cryptography;
 
 namespace MeshNet.Protocol.Keys;
@@ -6,6 +7,10 @@ namespace MeshNet.Protocol.Keys;
 public sealed class KeyPair
 {
     public const int PrivateBytes = 32;
+
+    /// <summary>The curve is y² = x³ − 3x + b, modulo a prime (SEC 2, section 2.4.2).</summary>
+    private static readonly BigInteger Prime = Number(Convert.FromHexString("FFFFFFFF00000001000000000000000000000000FFFFFFFFFFFFFFFFFFFFFFFF"));
+    private static readonly BigInteger B = Number(Convert.FromHexString("5AC635D8AA3A93E7B3EBBD55769886BC651D06B0CC53B0F63BCE3C3E27D2604B"));
 
     private readonly byte[] _private;
 
@@ -51,18 +56,14 @@ public sealed class KeyPair
     /// <exception cref="CryptographicException">It is not on the curve.</exception>
     public static ECDiffieHellman Import(PublicKey other) => ECDiffieHellman.Create(Parameters(other));
 
+    /// <summary>Every host checks every other host's key, and an <see cref="Import"/> would multiply the point, which the equation makes needless for P-256.</summary>
     public static bool IsOnCurve(PublicKey key)
     {
-        try
-        {
-            Import(key).Dispose();
-            return true;
-        }
-        catch (CryptographicException)
-        {
-            return false;
-        }
+        (BigInteger x, BigInteger y) = (Number(key.Bytes[..32]), Number(key.Bytes[32..]));
+        return x < Prime && y < Prime && (((y * y) - (x * x * x) + (3 * x) - B) % Prime).IsZero;
     }
+
+    private static BigInteger Number(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);
 
     private static ECParameters Parameters(PublicKey key) => new()
     {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Protocol.Tests.Keys;
@@ -23,6 +24,20 @@ public sealed class KeyWrappingTests
         ImmutableSortedDictionary<NodeId, PublicKey>.Empty.Add(Maker, _maker.Public).Add(Member, _member.Public));
 
     private WrappedKey WrappedKey => _news.For(Member)!;
+
+    [Fact]
+    public void A_key_is_on_the_curve_if_the_library_imports_it()
+    {
+        const string Y = "66485C780E2F83D72433BD5D84A06BB6541C2AF31DAE871728BF856A174F93F4";
+        const string Prime = "FFFFFFFF00000001000000000000000000000000FFFFFFFFFFFFFFFFFFFFFFFF";
+        PublicKey[] valid = [_maker.Public, _member.Public, new(Convert.FromHexString(new string('0', 64) + Y))];
+        PublicKey[] invalid = [new(new byte[PublicKey.Length]), new([.. _maker.Public.Bytes[..32], .. _member.Public.Bytes[32..]]), new(Convert.FromHexString(Prime + Y))];
+
+        Assert.All(valid, key => KeyPair.Import(key).Dispose());
+        Assert.All(valid, key => Assert.True(KeyPair.IsOnCurve(key)));
+        Assert.All(invalid, key => Assert.ThrowsAny<CryptographicException>(() => KeyPair.Import(key)));
+        Assert.DoesNotContain(invalid, KeyPair.IsOnCurve);
+    }
 
     [Fact]
     public void Its_recipient_opens_it() => Assert.Equal(_secret, KeyWrapping.Open(_news, WrappedKey, _member, _maker.Public));
