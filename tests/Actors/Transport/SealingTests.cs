@@ -157,6 +157,21 @@ public sealed class SealingTests : IDisposable
     }
 
     [Fact]
+    public void A_sender_whose_cipher_was_dropped_is_still_heard_and_keeps_its_replay_window()
+    {
+        byte[] first = _sealer.Seal(PacketKind.Datagram, Message);
+        Assert.Null(_opener.Open(PacketKind.Datagram, first).Dropped);
+        for (ulong nonce = 1; nonce <= 300; nonce++)
+        {
+            Assert.Null(_opener.Open(PacketKind.Datagram, SealFirst(Node(3), nonce, PacketKind.Datagram)).Dropped);
+        }
+
+        Assert.Null(_opener.Open(PacketKind.Datagram, _sealer.Seal(PacketKind.Datagram, Message)).Dropped);
+        Assert.Equal(DropReason.Replayed, _opener.Open(PacketKind.Datagram, first).Dropped);
+        Assert.Equal(301, _opener.SendersKept);
+    }
+
+    [Fact]
     public void A_reject_is_no_larger_than_anything_it_answers_and_shows_the_cluster()
     {
         using PacketSealer foreigner = new(Keys(cluster: 2, secret: 9), Node(9), 1);

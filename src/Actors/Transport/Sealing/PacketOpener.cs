@@ -50,18 +50,19 @@ public sealed class PacketOpener : IDisposable
             return new OpenedPacket(DropReason.Replayed, header.Sender, header.StartNonce, default) { Highest = sender.Window.Highest };
         }
 
-        if (!TryDecrypt(sender.Cipher, header.Counter, packet, out byte[] plain))
+        AesGcm cipher = sender.Cipher ?? _senders.NewCipher(sender);
+        if (!TryDecrypt(cipher, header.Counter, packet, out byte[] plain))
         {
-            if (!_senders.IsKept(sender))
+            if (sender.Cipher is null)
             {
-                sender.Cipher.Dispose();
+                cipher.Dispose();
             }
 
             return new OpenedPacket(DropReason.NotAuthentic, default, 0, default);
         }
 
         sender.Window.Accept(header.Counter);
-        _senders.Keep(sender);
+        _senders.Keep(sender, cipher);
         return new OpenedPacket(null, header.Sender, header.StartNonce, plain) { Highest = sender.Window.Highest };
     }
 

@@ -2,9 +2,13 @@ using System.Security.Cryptography;
 
 namespace MeshNet.Actors.Transport.Sealing;
 
-/// <summary>An LRU cache of senders' ciphers and replay windows. Only authenticated senders are added.</summary>
+/// <summary>An LRU cache of senders' replay windows, and the ciphers of some of them. Only authenticated senders are added.</summary>
 internal sealed class SenderKeys(ClusterKeys keys, int capacity) : IDisposable
 {
+    /// <summary>A cipher takes over 1 kB of native memory, and some microseconds to derive again.</summary>
+    private const int CiphersMax = 128;
+
+    private readonly Queue<Sender> _withCipher = [];
     private readonly Dictionary<Key, LinkedListNode<Sender>> _senders = [];
     private readonly LinkedList<Sender> _byUse = [];
 
@@ -16,7 +20,7 @@ internal sealed class SenderKeys(ClusterKeys keys, int capacity) : IDisposable
         Key key = new(header.Sender, header.StartNonce, header.Kind);
         if (!_senders.TryGetValue(key, out LinkedListNode<Sender>? node))
         {
-            return new Sender(key, keys.Cipher(header.Sender, header.StartNonce, header.Kind));
+            return new Sender(key);
         }
 
         _byUse.Remove(node);
@@ -24,11 +28,24 @@ internal sealed class SenderKeys(ClusterKeys keys, int capacity) : IDisposable
         return node.Value;
     }
 
-    public bool IsKept(Sender sender) => _senders.ContainsKey(sender.Key);
+    /// <summary>For a sender that has none. The caller disposes of it, or passes it to <see cref="Keep"/>.</summary>
+    public AesGcm NewCipher(Sender sender) => keys.Cipher(sender.Key.Node, sender.Key.StartNonce, sender.Key.Kind);
 
-    public void Keep(Sender sender)
+    public void Keep(Sender sender, AesGcm cipher)
     {
-        if (IsKept(sender))
+        if (sender.Cipher is not null)
+        {
+            return;
+        }
+
+        if (_withCipher.Count == CiphersMax)
+        {
+            _withCipher.Dequeue().DropCipher();
+        }
+
+        sender.Cipher = cipher;
+        _withCipher.Enqueue(sender);
+        if (_senders.ContainsKey(sender.Key))
         {
             return;
         }
@@ -38,7 +55,6 @@ internal sealed class SenderKeys(ClusterKeys keys, int capacity) : IDisposable
             Sender oldest = _byUse.Last!.Value;
             _byUse.RemoveLast();
             _senders.Remove(oldest.Key);
-            oldest.Cipher.Dispose();
         }
 
         _senders[sender.Key] = _byUse.AddFirst(sender);
@@ -46,16 +62,26 @@ internal sealed class SenderKeys(ClusterKeys keys, int capacity) : IDisposable
 
     public void Dispose()
     {
-        foreach (Sender sender in _byUse)
+        foreach (Sender sender in _withCipher)
         {
-            sender.Cipher.Dispose();
+            sender.DropCipher();
         }
     }
 
     internal readonly record struct Key(NodeId Node, ulong StartNonce, PacketKind Kind);
 
-    internal sealed record Sender(Key Key, AesGcm Cipher)
+    internal sealed class Sender(Key key)
     {
+        public Key Key => key;
+
         public ReplayWindow Window { get; } = new();
+
+        public AesGcm? Cipher { get; set; }
+
+        public void DropCipher()
+        {
+            Cipher?.Dispose();
+            Cipher = null;
+        }
     }
 }
