@@ -28,9 +28,6 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private readonly SortedDictionary<long, IActorRef> _askers = [];
     private MeshStateMachine _machine = null!;
     private MeshView? _published;
-
-    /// <summary>The last view that was found only to add hosts, so that it is compared once.</summary>
-    private MeshView? _addsHosts;
     private MembershipView? _members;
     private TimeSpan _nextDismissal;
     private TimeSpan _nextLazyCommit;
@@ -261,7 +258,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _machine.Outbox.Effects.Clear();
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {
-            Pace.NoteView(Now);
+            _machine.NotePublished(Now);
             LogNetworks(_published, view);
             _published = view;
             Context.System.EventStream.Publish(view);
@@ -270,14 +267,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     /// <summary>This host's own changes are published at once, and so are the networks that go with a reply. Any other view can wait for a later tick.</summary>
     private bool MayHoldView() => !_machine.Outbox.MustWrite
-        && ((Pace.HoldsView(Now, _machine.Behind) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply))
-            || (Pace.HoldsViewOfHosts(Now) && OnlyAddsHosts(_machine.View)));
-
-    private bool OnlyAddsHosts(MeshView view)
-    {
-        _addsHosts = ReferenceEquals(view, _addsHosts) || (_published is not null && view.OnlyAddsHostsTo(_published)) ? view : null;
-        return _addsHosts is not null;
-    }
+        && ((Pace.HoldsView(Now, _machine.Behind, _machine.IsSynced) && !_machine.Outbox.Effects.Exists(effect => effect is Effect.Reply))
+            || (Pace.HoldsViewOfHosts(Now) && _machine.OnlyAddsHosts));
 
     /// <summary>Every host logs the same network id, so that the logs can be correlated.</summary>
     private void LogNetworks(MeshView? before, MeshView after)

@@ -35,16 +35,6 @@ public sealed record MeshView(
 
     /// <summary>The current mesh key. Hosts of encrypted networks prove to each other that they have it.</summary>
     public ClusterSecret? Secret { get; init; }
-
-    /// <summary>Whether the networks and the data paths of all hosts of a former view are the same in this one.</summary>
-    public bool OnlyAddsHostsTo(MeshView former)
-    {
-        return IsSynced == former.IsSynced && ReferenceEquals(Networks, former.Networks) && OnlyAdds(Nodes, former.Nodes) && OnlyAdds(Tunnels, former.Tunnels)
-            && OnlyAdds(Paths, former.Paths) && OnlyAdds(Ingress, former.Ingress) && OnlyAdds(Bridges, former.Bridges);
-
-        bool OnlyAdds<T>(ImmutableSortedDictionary<NodeId, T> now, ImmutableSortedDictionary<NodeId, T> before) =>
-            !now.KeysChangedSince(before, EqualityComparer<T>.Default.Equals).Any(former.Nodes.ContainsKey);
-    }
 }
 
 /// <summary>One network as this replica has it. Kernel, DNS and engine follow the whole of it, never deltas (R10).</summary>

@@ -66,8 +66,12 @@ public sealed class GossipPace
     /// <summary>A view was published.</summary>
     public void NoteView(TimeSpan now) => _lastView = now;
 
-    /// <summary>A dozen actors work through each view. So during churn, and on a host that is behind, several changes share one.</summary>
-    public bool HoldsView(TimeSpan now, TimeSpan behind) => now - _lastView < (IsChurning(now) || behind > ViewHoldMax ? ViewHoldMax : behind);
+    /// <summary>
+    /// A dozen actors work through each view. So several changes share one during churn, on a host that is behind, and in the first sync with a large mesh, which
+    /// brings each host's log in a message of its own.
+    /// </summary>
+    public bool HoldsView(TimeSpan now, TimeSpan behind, bool isSynced = true) =>
+        now - _lastView < (IsChurning(now) || behind > ViewHoldMax || (!isSynced && _peers.Length > SmallMesh.MembersMax) ? ViewHoldMax : behind);
 
     /// <summary>A view that only adds hosts waits longer during churn: they have no containers yet.</summary>
     public bool HoldsViewOfHosts(TimeSpan now) => IsChurning(now) && now - _lastView < ChurnTime;

@@ -115,11 +115,21 @@ public sealed class MeshStateMachine
     /// <summary>The current view; the same instance until something in it changes.</summary>
     public MeshView View => _views.Current;
 
+    /// <inheritdoc cref="ViewBuilder.OnlyAddsHosts"/>
+    public bool OnlyAddsHosts => _views.OnlyAddsHosts;
+
     /// <summary>How full the networks are, as far as this replica knows.</summary>
     public ImmutableArray<AddressUse> AddressUse => AddressUseReporter.Report(_context);
 
     /// <summary>Sentences about records that cannot be read.</summary>
     public ImmutableArray<Problem> Unreadable => UnreadableRecords.Describe(_context);
+
+    /// <summary>The current view was published.</summary>
+    public void NotePublished(TimeSpan now)
+    {
+        Pace.NoteView(now);
+        _views.NotePublished();
+    }
 
     /// <summary>Creates the mesh's subnet and VNI spaces; called once, on the first node.</summary>
     public void Found(TimeSpan now)

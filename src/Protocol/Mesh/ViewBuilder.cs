@@ -14,6 +14,7 @@ internal sealed class ViewBuilder
     private ulong? _disputes;
     private ImmutableArray<Problem> _conflicts = [];
     private MeshView? _view;
+    private MeshView? _published;
 
     public ViewBuilder(MeshContext context, NetworkService networks, Func<bool> isSynced, Func<ClusterSecret> secret)
     {
@@ -53,6 +54,16 @@ internal sealed class ViewBuilder
 
             return _view;
         }
+    }
+
+    /// <summary>Whether the networks and the data paths of all hosts are as in the last published view. It is asked after every input, so it builds no view.</summary>
+    public bool OnlyAddsHosts => _published is not null && _published.IsSynced == _isSynced() && ReferenceEquals(_published.Networks, _context.Table.Snapshot())
+        && !_context.Table.HasChangedPublishedHost;
+
+    public void NotePublished()
+    {
+        _published = Current;
+        _context.Table.NotePublished();
     }
 
     /// <summary>Cached, since few changes affect conflicts.</summary>

@@ -25,6 +25,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     private ulong _arrivals;
     private ImmutableSortedDictionary<NodeId, NodeRecord> _nodes = ImmutableSortedDictionary<NodeId, NodeRecord>.Empty;
     private ImmutableSortedDictionary<NodeId, NodeRecord>? _located;
+    private ImmutableSortedDictionary<NodeId, NodeRecord> _publishedNodes = ImmutableSortedDictionary<NodeId, NodeRecord>.Empty;
 
     public ImmutableSortedDictionary<NodeId, NodeRecord> Nodes => _nodes;
 
@@ -38,6 +39,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             {
                 field = value;
                 _located = null;
+                HasChangedPublishedHost = true;
                 Revision++;
             }
         }
@@ -93,6 +95,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>Rises with every change that may start, end or reword a conflict (R16); few endpoint changes do.</summary>
     public ulong Disputes { get; private set; }
 
+    /// <summary>The data path to a host of the last published view may be different now.</summary>
+    public bool HasChangedPublishedHost { get; private set; }
+
     public IEnumerable<NetworkView> Networks
     {
         get
@@ -110,6 +115,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 
     /// <summary>The open networks that have lost their name or their subnet to another, or in which an endpoint has lost its name.</summary>
     public ImmutableArray<NetworkView> Disputed => ViewsOf(_disputed);
+
+    public void NotePublished() => (_publishedNodes, HasChangedPublishedHost) = (Located, false);
 
     public string NameOf(NodeId node) =>
         _nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : _formerNames.GetValueOrDefault(node) ?? $"node {node.ToShortString()}";
@@ -167,15 +174,17 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public void Apply(RecordChange change)
     {
         Disputes += change.Key.Kind is RecordKind.Endpoint or RecordKind.NetworkUse or RecordKind.Listening ? 0UL : 1;
+        HasChangedPublishedHost |= change.Key.Kind is RecordKind.Node or RecordKind.Tunnel or RecordKind.Paths or RecordKind.Ingress or RecordKind.Bridges
+            && _publishedNodes.ContainsKey(change.Owner);
         switch (change.Key.Kind)
         {
             case RecordKind.Node:
-                _nodes = change.New is null ? _nodes.Remove(change.Owner) : _nodes.SetItem(change.Owner, NodeRecord.Decode(change.New));
+                _nodes = change.New is null ? _nodes.Remove(change.Owner) : _nodes.SetItem(change.Owner, Interning.Decode(change.New, NodeRecord.Decode));
                 _located = null;
                 Revision++;
                 break;
             case RecordKind.HostSubnets:
-                Taken = change.New is null ? Taken.Remove(change.Owner) : Taken.SetItem(change.Owner, HostSubnetsRecord.Decode(change.New));
+                Taken = change.New is null ? Taken.Remove(change.Owner) : Taken.SetItem(change.Owner, Interning.Decode(change.New, HostSubnetsRecord.Decode));
                 Revision++;
                 break;
             case RecordKind.Ingress:
@@ -187,7 +196,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 Revision++;
                 break;
             case RecordKind.Tunnel:
-                Tunnels = change.New is null ? Tunnels.Remove(change.Owner) : Tunnels.SetItem(change.Owner, TunnelRecord.Decode(change.New));
+                Tunnels = change.New is null ? Tunnels.Remove(change.Owner) : Tunnels.SetItem(change.Owner, Interning.Decode(change.New, TunnelRecord.Decode));
                 Revision++;
                 break;
             case RecordKind.Paths:

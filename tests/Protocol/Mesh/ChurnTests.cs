@@ -65,17 +65,22 @@ public sealed class ChurnTests
     public void Only_a_view_that_adds_hosts_and_changes_nothing_else_may_wait()
     {
         _mesh.Pass(30 * Second);
-        MeshView before = _mesh.Machine(0).View;
-        JoinEach(5 * Second, hosts: 1, atFirst: 1);
-        MeshView joined = _mesh.Machine(0).View;
+        MeshStateMachine machine = _mesh.Machine(0);
+        int hosts = machine.View.Nodes.Count;
 
-        _mesh.Machine(5).Describe(new NodeRecord("host6", new([192, 168, 9, 6]), 1500, "1"), _mesh.Now);
-        _mesh.Pass(Second);
-        MeshView moved = _mesh.Machine(0).View;
-        _mesh.MakeNetwork(5, "demo");
+        Assert.True(OnlyAddsHosts(() => JoinEach(5 * Second, hosts: 1, atFirst: 1)));
+        Assert.Equal(hosts + 1, machine.View.Nodes.Count);
+        Assert.False(OnlyAddsHosts(() => _mesh.Machine(5).Describe(new NodeRecord("host6", new([192, 168, 9, 6]), 1500, "1"), _mesh.Now)));
+        Assert.True(OnlyAddsHosts(() => JoinEach(5 * Second, hosts: 1, atFirst: 1)));
+        Assert.False(OnlyAddsHosts(() => _mesh.MakeNetwork(5, "demo")));
 
-        Assert.Equal(before.Nodes.Count + 1, joined.Nodes.Count);
-        Assert.Equal((true, false, false), (joined.OnlyAddsHostsTo(before), moved.OnlyAddsHostsTo(joined), _mesh.Machine(0).View.OnlyAddsHostsTo(moved)));
+        bool OnlyAddsHosts(Action change)
+        {
+            machine.NotePublished(_mesh.Now);
+            change();
+            _mesh.Pass(Second);
+            return machine.OnlyAddsHosts;
+        }
     }
 
     private void JoinEach(TimeSpan interval, int hosts, int atFirst)

@@ -38,6 +38,19 @@ public sealed class GossipPaceTests
     }
 
     [Theory]
+    [InlineData(3, false)]
+    [InlineData(40, true)]
+    public void The_first_sync_with_a_large_mesh_holds_a_view_for_a_second_or_until_it_ends(int peers, bool holds)
+    {
+        _pace.NotePeers(At(10), Peers(peers));
+        _pace.NoteView(At(10));
+
+        Assert.Equal(holds, _pace.HoldsView(At(10.9), TimeSpan.Zero, isSynced: false));
+        Assert.False(_pace.HoldsView(At(11), TimeSpan.Zero, isSynced: false));
+        Assert.False(_pace.HoldsView(At(10.1), TimeSpan.Zero, isSynced: true));
+    }
+
+    [Theory]
     [InlineData(20, 3)]
     [InlineData(60, 6)]
     [InlineData(2000, 10)]
