@@ -39,6 +39,9 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
         };
     }
 
+    /// <summary>False if the plan would be empty, which is found without going through the hosts.</summary>
+    public static bool IsWanted(MeshView view) => !view.Bridges.IsEmpty || view.Networks.Values.Any(RoutedNetwork.IsRouted);
+
     /// <summary>False if the plan cannot have changed: most views change only endpoints of networks that are not routed.</summary>
     public static bool HasRelevantChange(MeshView last, MeshView view) =>
         !HostPaths.AreSame(last, view) || last.IsSynced != view.IsSynced || !ReferenceEquals(last.Bridges, view.Bridges)

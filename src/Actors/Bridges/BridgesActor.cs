@@ -10,7 +10,7 @@ public sealed class BridgesActor(IBridgeKernel kernel, IActorRef mesh) : Reconci
 
     protected override bool IsAffected(MeshView former, MeshView view) => BridgePlan.HasRelevantChange(former, view);
 
-    protected override BridgePlan? Desire() => BridgePlan.Of(View!) is { IsEmpty: false } plan ? plan : null;
+    protected override BridgePlan? Desire() => BridgePlan.IsWanted(View!) && BridgePlan.Of(View!) is { IsEmpty: false } plan ? plan : null;
 
     protected override KernelResult Apply(BridgePlan desired) => kernel.Reconcile(desired);
 

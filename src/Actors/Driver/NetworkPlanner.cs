@@ -85,10 +85,12 @@ internal sealed class AddressOrder : IComparer<IPAddress>
 
     public int Compare(IPAddress? x, IPAddress? y)
     {
-        byte[] left = x?.GetAddressBytes() ?? [];
-        byte[] right = y?.GetAddressBytes() ?? [];
-        return left.Length != right.Length ? left.Length.CompareTo(right.Length) : left.AsSpan().SequenceCompareTo(right);
+        ReadOnlySpan<byte> left = BytesOf(x, stackalloc byte[16]);
+        ReadOnlySpan<byte> right = BytesOf(y, stackalloc byte[16]);
+        return left.Length != right.Length ? left.Length.CompareTo(right.Length) : left.SequenceCompareTo(right);
     }
+
+    private static Span<byte> BytesOf(IPAddress? address, Span<byte> room) => address is not null && address.TryWriteBytes(room, out int length) ? room[..length] : [];
 }
 
 /// <summary>

@@ -41,13 +41,14 @@ public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Memb
     private static IEnumerable<IPAddress> Senders(MeshView view)
     {
         HostPaths paths = new(view);
-        return view.Nodes.Keys.Where(peer => peer != view.Self && paths.IsPlain(view.Self, peer)).SelectMany(peer => (IEnumerable<IPAddress>)
+        return view.Nodes.Where(host => host.Key != view.Self && paths.IsPlain(view.Self, host.Key)).SelectMany(host => OtherAddresses(host.Key).Prepend(host.Value.Vtep));
+
+        IPAddress[] OtherAddresses(NodeId peer) => view.Paths.IsEmpty ? [] :
         [
-            view.Nodes[peer].Vtep,
             .. paths.LinkBetween(view.Self, peer) is { } ours ? [ours.Remote.Address] : Array.Empty<IPAddress>(),
             .. paths.LinkBetween(peer, view.Self) is { IsPlain: true } theirs ? [theirs.Local] : Array.Empty<IPAddress>(),
             .. paths.RecordOf(peer) is { Inbound: Inbound.Open, Addresses: { IsEmpty: false } listed } && LeavesSourceToRoutes(peer) ? listed : [],
-        ]);
+        ];
 
         bool LeavesSourceToRoutes(NodeId peer) =>
             view.Nodes.Keys.Any(other => paths.LinkBetween(peer, other) is { IsPlain: true } link && !link.Local.Equals(view.Nodes[peer].Vtep));

@@ -13,7 +13,7 @@ public sealed record RecallPeers;
 /// <summary>The members as store rows: those read at the start, and each member's newest row since.</summary>
 internal sealed class PeerRows
 {
-    private readonly SortedDictionary<UInt128, StoreWrite> _rows = [];
+    private SharedDictionary<UInt128, StoreWrite> _rows = new(row => new WireReader(row.Key).UInt128());
 
     public RememberPeers All => new([.. _rows.Values]);
 
@@ -36,5 +36,5 @@ internal sealed class PeerRows
         return peers;
     }
 
-    public void Add(StoreWrite row) => _rows[new WireReader(row.Key).UInt128()] = row;
+    public void Add(StoreWrite row) => _rows = _rows.Put(row);
 }

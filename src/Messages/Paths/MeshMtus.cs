@@ -70,11 +70,13 @@ public sealed class MeshMtus(MeshView view)
     public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow(bool isEncrypted)
     {
         (int majority, int common, IPAddress own) = (Majority, Common, view.Nodes[view.Self].Vtep);
+        MeasuredMtus ours = Of(view.Self);
         return
         [
-            .. from peer in view.Nodes.Keys
+            .. from host in view.Nodes
+               where host.Key != view.Self && (common < majority || ours.To(host.Key) < majority || Of(host.Value).To(view.Self) < majority)
+               let peer = host.Key
                let mtu = Math.Min(To(peer), common)
-               where peer != view.Self && mtu < majority
                let vtep = (_paths.To(peer, isEncrypted) as HostPath.Plain)?.Vtep
                where vtep is not null && IsIpv4(own) && IsIpv4(vtep) && !vtep.Equals(own)
                group mtu by vtep into path
@@ -90,5 +92,7 @@ public sealed class MeshMtus(MeshView view)
         return measured.Narrow.Where(path => path.Key == peer || _paths.IsOpen(path.Key)).Select(path => path.Value).Append(measured.Widest).Min();
     }
 
-    private MeasuredMtus Of(NodeId host) => view.Nodes[host].PathMtus ?? new(view.Nodes[host].UnderlayMtu);
+    private static MeasuredMtus Of(NodeRecord host) => host.PathMtus ?? new(host.UnderlayMtu);
+
+    private MeasuredMtus Of(NodeId host) => Of(view.Nodes[host]);
 }

@@ -30,9 +30,10 @@ public sealed class EpochCoordinator
 
     private EpochHistory History => _context.Epochs;
 
-    private EpochQuorum Quorum => _context.Settings.Sabotage == Sabotage.JoinersVote
-        ? new([.. _context.Table.Nodes.Keys])
-        : EpochQuorum.Of(History.Current!);
+    /// <summary>Sorted by id. Every host reads them each second, and builds a <see cref="Quorum"/> only to propose.</summary>
+    private ImmutableArray<NodeId> Voters => _context.Settings.Sabotage == Sabotage.JoinersVote ? [.. _context.Table.Nodes.Keys] : History.Current!.Voters;
+
+    private EpochQuorum Quorum => new([.. Voters]);
 
     private IEnumerable<NodeId> Reachable => _context.Requester.Peers.Append(_context.Self);
 
@@ -47,11 +48,11 @@ public sealed class EpochCoordinator
         && (QuorumFor(assertedOff).IsReached(Reachable) || _context.Settings.Sabotage == Sabotage.MajorityOfOthers);
 
     /// <summary>Unreachable voters, for the error that refuses a removal.</summary>
-    public IEnumerable<NodeId> MissingVoters => Quorum.Voters.Except(Reachable);
+    public IEnumerable<NodeId> MissingVoters => Voters.Except(Reachable);
 
     public int NeededVoters => Quorum.Needed;
 
-    public int VoterCount => Quorum.Voters.Count;
+    public int VoterCount => Voters.Length;
 
     public void Want(PendingRemoval removal)
     {
@@ -192,7 +193,7 @@ public sealed class EpochCoordinator
     private Removal MakeRemoval(RemovalTarget target)
     {
         ImmutableSortedSet<NodeId> targets = [.. _wanted.SelectMany(wanted => wanted.Targets).Select(other => other.Node)];
-        NodeId successor = Quorum.Voters.Intersect(Reachable).Except(targets).Where(voter => !_context.Replicas.IsLeaving(voter)).Append(_context.Self).First();
+        NodeId successor = Voters.Intersect(Reachable).Except(targets).Where(voter => !_context.Replicas.IsLeaving(voter)).Append(_context.Self).First();
         return new Removal(target.Node, target.Name, successor, History.Number + 1, _context.Table.NameOf(_context.Self));
     }
 
@@ -203,6 +204,6 @@ public sealed class EpochCoordinator
         : Quorum.IsReached(Reachable) ? Quorum : Quorum.Without(assertedOff);
 
     private bool IsSmallestReachableVoter() =>
-        Quorum.Voters.FirstOrDefault(voter => voter == _context.Self || _context.Requester.Peers.Contains(voter)) == _context.Self
+        Voters.FirstOrDefault(voter => voter == _context.Self || _context.Requester.Peers.Contains(voter)) == _context.Self
         && History.IsVoter(_context.Self);
 }

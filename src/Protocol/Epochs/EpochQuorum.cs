@@ -4,8 +4,6 @@ namespace MeshNet.Protocol.Epochs;
 public sealed record EpochQuorum(ImmutableSortedSet<NodeId> Voters)
 {
     /// <summary>A majority of the epoch's voters, including the node to be removed (R19), so any two intersect.</summary>
-    public static EpochQuorum Of(EpochRecord epoch) => new([.. epoch.Voters]);
-
     public int Needed => (Voters.Count / 2) + 1;
 
     /// <summary>Excludes voters that the operator asserts are off, both from the vote and from the majority.</summary>

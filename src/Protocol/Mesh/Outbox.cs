@@ -6,6 +6,9 @@ namespace MeshNet.Protocol.Mesh;
 /// </summary>
 public sealed class Outbox
 {
+    /// <summary>A first sync writes several rows for each host, and its list should not stay that large.</summary>
+    private const int KeptCapacityMax = 256;
+
     public List<StoreWrite> Writes { get; } = [];
 
     public List<Effect> Effects { get; } = [];
@@ -50,6 +53,7 @@ public sealed class Outbox
     public void Committed()
     {
         Writes.Clear();
+        Writes.Capacity = Math.Min(Writes.Capacity, KeptCapacityMax);
         (MustCommit, MustWrite) = (false, false);
     }
 }

@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Ownership;
 /// <summary>Who owns what, by all logs; of two claims the higher version is right (R3). Only for finding donors.</summary>
 public sealed class OwnerMap
 {
-    private readonly Dictionary<SpaceId, SortedDictionary<Block, SortedDictionary<NodeId, ulong>>> _spaces = [];
+    private readonly Dictionary<SpaceId, SortedDictionary<(Block Block, NodeId Owner), ulong>> _spaces = [];
 
     public void Apply(RecordChange change)
     {
@@ -14,42 +14,27 @@ public sealed class OwnerMap
             return;
         }
 
-        Block block = change.Key.BlockValue;
-        if (change.New is null)
+        if (!_spaces.TryGetValue(change.Key.SpaceId, out SortedDictionary<(Block, NodeId), ulong>? claims))
         {
-            Remove(change.Key.SpaceId, block, change.Owner);
+            _spaces[change.Key.SpaceId] = claims = [];
+        }
+
+        if (change.New is not null)
+        {
+            claims[(change.Key.BlockValue, change.Owner)] = BlockRecord.Decode(change.New).Version;
             return;
         }
 
-        if (!_spaces.TryGetValue(change.Key.SpaceId, out SortedDictionary<Block, SortedDictionary<NodeId, ulong>>? blocks))
+        claims.Remove((change.Key.BlockValue, change.Owner));
+        if (claims.Count == 0)
         {
-            _spaces[change.Key.SpaceId] = blocks = [];
+            _spaces.Remove(change.Key.SpaceId);
         }
-
-        if (!blocks.TryGetValue(block, out SortedDictionary<NodeId, ulong>? claims))
-        {
-            blocks[block] = claims = [];
-        }
-
-        claims[change.Owner] = BlockRecord.Decode(change.New).Version;
     }
 
     /// <summary>Every claim on a space: block, owner, version, in the order of blocks.</summary>
-    public IEnumerable<(Block Block, NodeId Owner, ulong Version)> Claims(SpaceId space)
-    {
-        if (!_spaces.TryGetValue(space, out SortedDictionary<Block, SortedDictionary<NodeId, ulong>>? blocks))
-        {
-            yield break;
-        }
-
-        foreach ((Block block, SortedDictionary<NodeId, ulong> claims) in blocks)
-        {
-            foreach ((NodeId owner, ulong version) in claims)
-            {
-                yield return (block, owner, version);
-            }
-        }
-    }
+    public IEnumerable<(Block Block, NodeId Owner, ulong Version)> Claims(SpaceId space) =>
+        _spaces.GetValueOrDefault(space)?.Select(claim => (claim.Key.Block, claim.Key.Owner, claim.Value)) ?? [];
 
     /// <summary>Who owns any of a space, those with most first.</summary>
     public IReadOnlyList<NodeId> OwnersBySize(SpaceId space)
@@ -61,25 +46,5 @@ public sealed class OwnerMap
         }
 
         return [.. sizes.OrderByDescending(pair => pair.Value).ThenBy(pair => pair.Key).Select(pair => pair.Key)];
-    }
-
-    private void Remove(SpaceId space, Block block, NodeId owner)
-    {
-        if (!_spaces.TryGetValue(space, out SortedDictionary<Block, SortedDictionary<NodeId, ulong>>? blocks)
-            || !blocks.TryGetValue(block, out SortedDictionary<NodeId, ulong>? claims))
-        {
-            return;
-        }
-
-        claims.Remove(owner);
-        if (claims.Count == 0)
-        {
-            blocks.Remove(block);
-        }
-
-        if (blocks.Count == 0)
-        {
-            _spaces.Remove(space);
-        }
     }
 }

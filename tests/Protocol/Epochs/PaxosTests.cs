@@ -119,11 +119,11 @@ public sealed class PaxosTests
 
             NodeId target = _ids[(node + 1) % Voters];
             EpochRecord current = new(1, [.. _ids.Take(CountsJoiners ? Nodes : Voters)], []);
-            EpochQuorum quorum = EpochQuorum.Of(current);
+            EpochQuorum quorum = new([.. current.Voters]);
             if (CountsJoiners && node % 2 == 0)
             {
                 // One who has not heard of the joiner asks and counts the others.
-                quorum = EpochQuorum.Of(current with { Voters = [.. _ids.Take(2)] });
+                quorum = new([.. _ids.Take(2)]);
             }
 
             Removal removal = new(target, "target", _ids[node], 2, "someone");
