@@ -49,9 +49,11 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         writer.Bytes(claim.Written);
     }
 
-    public static MemberClaim Read(ref WireReader outer)
+    public static MemberClaim Read(ref WireReader reader) => Interning.Decode(reader.Bytes(), Decode);
+
+    private static MemberClaim Decode(ReadOnlySpan<byte> bytes)
     {
-        WireReader reader = new(outer.Bytes());
+        WireReader reader = new(bytes);
         NodeId id = reader.Node();
         byte flags = reader.Byte();
         string name = reader.Text(NameBytesMax);

@@ -90,6 +90,6 @@ public sealed record LogEntry(RecordKey Key, LogVersion Version, byte[]? Value)
     {
         RecordKey key = RecordKey.Read(ref reader);
         LogVersion version = reader.Version();
-        return new(key, version, reader.Boolean() ? reader.Bytes().ToArray() : null);
+        return Interning.Of(new LogEntry(key, version, reader.Boolean() ? Interning.Copy(reader.Bytes()) : null));
     }
 }

@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Keys;
 /// </summary>
 internal sealed class KnownKeys(MeshContext context)
 {
-    private readonly SortedDictionary<NodeId, PublicKey> _keys = [];
+    private readonly Dictionary<NodeId, PublicKey> _keys = [];
 
     public PublicKey? Of(NodeId node) => _keys.GetValueOrDefault(node);
 
@@ -14,7 +14,7 @@ internal sealed class KnownKeys(MeshContext context)
         foreach ((byte[] key, byte[] value) in read(Buckets.PublicKey))
         {
             (NodeId node, PublicKey known) = FromRow(key, value);
-            _keys[node] = known;
+            _keys[node] = Interning.Of(known);
         }
     }
 
@@ -29,7 +29,7 @@ internal sealed class KnownKeys(MeshContext context)
         }
         else if (KeyPair.IsOnCurve(key))
         {
-            _keys[node] = key;
+            _keys[node] = Interning.Of(key);
             StoreWrite row = ToRow(node, key);
             context.Outbox.WriteLater(row.Bucket, row.Key, row.Value);
         }

@@ -431,7 +431,7 @@ public sealed class Swim
             }
             else
             {
-                _context.Table.Put(peer.ToMember(), remembered: peer.State == RememberedPeer.Standing.Member, TimeSpan.Zero);
+                _context.Table.Put(Interning.Of(peer.ToMember()), remembered: peer.State == RememberedPeer.Standing.Member, TimeSpan.Zero);
             }
         }
     }

@@ -52,7 +52,7 @@ public static class LogRows
         WireReader valueReader = new(value);
         RecordKey recordKey = RecordKey.Read(ref keyReader);
         LogVersion version = valueReader.Version();
-        return new(recordKey, version, valueReader.Boolean() ? valueReader.Raw(valueReader.Remaining).ToArray() : null);
+        return Interning.Of(new LogEntry(recordKey, version, valueReader.Boolean() ? Interning.Copy(valueReader.Raw(valueReader.Remaining)) : null));
     }
 
     public static NodeId Owner(ReadOnlySpan<byte> key)

@@ -9,7 +9,9 @@ namespace MeshNet.Simulation.Adapters;
 /// </summary>
 internal sealed class Disk : IDurableStore
 {
-    private readonly SortedDictionary<string, SortedDictionary<byte[], byte[]>> _buckets = new(StringComparer.Ordinal);
+    private static readonly SharedDictionary<RowKey, Row> NoRows = new(row => new(row.Key));
+
+    private readonly SortedDictionary<string, SharedDictionary<RowKey, Row>> _buckets = new(StringComparer.Ordinal);
     private readonly List<(string Bucket, byte[] Key, byte[]? Before)> _unsynced = [];
     private bool _isCut;
 
@@ -32,12 +34,10 @@ internal sealed class Disk : IDurableStore
 
     public long Commits { get; private set; }
 
-    public IEnumerable<KeyValuePair<byte[], byte[]>> Read(string bucket) =>
-        _buckets.TryGetValue(bucket, out SortedDictionary<byte[], byte[]>? rows) ? [.. rows] : [];
+    public IEnumerable<KeyValuePair<byte[], byte[]>> Read(string bucket) => Rows(bucket);
 
-    /// <summary>The rows of a bucket in the order of their keys, as they are now: for who looks while nothing is written.</summary>
-    public IEnumerable<KeyValuePair<byte[], byte[]>> Rows(string bucket) =>
-        _buckets.TryGetValue(bucket, out SortedDictionary<byte[], byte[]>? rows) ? rows : [];
+    /// <summary>The rows of a bucket in the order of their keys, as they are now.</summary>
+    public IEnumerable<KeyValuePair<byte[], byte[]>> Rows(string bucket) => Bucket(bucket).Values.Select(row => KeyValuePair.Create(row.Key, row.Value));
 
     public void Commit(IReadOnlyCollection<StoreWrite> writes)
     {
@@ -110,7 +110,7 @@ internal sealed class Disk : IDurableStore
 
     /// <summary>A copy of what is on it now.</summary>
     public IReadOnlyDictionary<string, KeyValuePair<byte[], byte[]>[]> Snapshot() =>
-        _buckets.ToDictionary(bucket => bucket.Key, bucket => bucket.Value.ToArray());
+        _buckets.Keys.ToDictionary(bucket => bucket, bucket => Rows(bucket).ToArray());
 
     /// <summary>Puts an older copy back, as a virtual machine's snapshot or a backup would.</summary>
     public void Restore(IReadOnlyDictionary<string, KeyValuePair<byte[], byte[]>[]> snapshot)
@@ -132,34 +132,35 @@ internal sealed class Disk : IDurableStore
         {
             if (!isSynced)
             {
-                _unsynced.Add((write.Bucket, write.Key, _buckets.GetValueOrDefault(write.Bucket)?.GetValueOrDefault(write.Key)));
+                _unsynced.Add((write.Bucket, write.Key, Bucket(write.Bucket).GetValueOrDefault(new(write.Key))?.Value));
             }
 
             Put(write.Bucket, write.Key, write.Value);
         }
     }
 
-    private void Put(string bucket, byte[] key, byte[]? value)
-    {
-        if (!_buckets.TryGetValue(bucket, out SortedDictionary<byte[], byte[]>? rows))
-        {
-            _buckets[bucket] = rows = new(ByteOrder.Instance);
-        }
+    private SharedDictionary<RowKey, Row> Bucket(string bucket) => _buckets.GetValueOrDefault(bucket, NoRows);
 
-        if (value is null)
+    private void Put(string bucket, byte[] key, byte[]? value) =>
+        _buckets[bucket] = value is null ? Bucket(bucket).Remove(new(key)) : Bucket(bucket).Put(Interning.Of(new Row(key, value)));
+
+    private sealed record Row(byte[] Key, byte[] Value)
+    {
+        public bool Equals(Row? other) => other is not null && Key.AsSpan().SequenceEqual(other.Key) && Value.AsSpan().SequenceEqual(other.Value);
+
+        public override int GetHashCode()
         {
-            rows.Remove(key);
-        }
-        else
-        {
-            rows[key] = value;
+            HashCode hash = default;
+            hash.AddBytes(Key);
+            hash.AddBytes(Value);
+            return hash.ToHashCode();
         }
     }
 
-    private sealed class ByteOrder : IComparer<byte[]>
+    private readonly struct RowKey(byte[] bytes) : IComparable<RowKey>
     {
-        public static readonly ByteOrder Instance = new();
+        private readonly byte[] _bytes = bytes;
 
-        public int Compare(byte[]? left, byte[]? right) => left.AsSpan().SequenceCompareTo(right);
+        public int CompareTo(RowKey other) => _bytes.AsSpan().SequenceCompareTo(other._bytes);
     }
 }

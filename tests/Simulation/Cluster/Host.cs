@@ -357,7 +357,7 @@ internal sealed class Host
             return;
         }
 
-        if (!IsKnown && !Token.Equals(_pasted))
+        if (!Token.Equals(_pasted) && !IsKnown)
         {
             // The mesh's key has changed since the token was copied.
             _world.Loop.Schedule(TimeSpan.Zero, BeginAnew);

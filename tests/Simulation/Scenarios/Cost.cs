@@ -13,6 +13,7 @@ internal sealed class Cost
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{_clock.Elapsed.TotalSeconds:F1} s of real time, {self.TotalProcessorTime.TotalSeconds:F1} s of processors, "
+            + $"{GC.GetTotalPauseDuration().TotalSeconds:F1} s collecting garbage, "
             + $"{GC.GetTotalMemory(forceFullCollection: true) / 1e6:F0} MB live, {self.PeakWorkingSet64 / 1e6:F0} MB at most");
     }
 }

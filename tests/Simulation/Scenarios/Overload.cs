@@ -55,7 +55,11 @@ internal sealed class Overload
         }
     }
 
-    public static void Play(int nodes, ulong seed, TextWriter output) => Play(new Stage(nodes, seed), output);
+    public static void Play(int nodes, ulong seed, TextWriter output)
+    {
+        using Interning interning = Interning.Open();
+        Play(new Stage(nodes, seed), output);
+    }
 
     public static void Play(Stage stage, TextWriter output)
     {
