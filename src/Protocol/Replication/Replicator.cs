@@ -133,10 +133,12 @@ public sealed class Replicator(
         }
     }
 
-    /// <summary>No container waits for a new host's first records, nor for the blocks and grants of a share: the host that asked gets its grant in the answer.</summary>
+    /// <summary>
+    /// No container waits for a new host's first records, for a log's floor, or for the blocks and grants of a share: the host that asked gets its grant in the answer.
+    /// </summary>
     private bool IsRoutine(LogDelta delta) => settings.Sabotage != Sabotage.IgnoreOverload && delta.Entries.All(entry => entry.Key.Kind switch
     {
-        RecordKind.Block or RecordKind.Grant or RecordKind.GrantTaken => true,
+        RecordKind.Head or RecordKind.Block or RecordKind.Grant or RecordKind.GrantTaken => true,
         RecordKind.Node or RecordKind.Key or RecordKind.HostSubnets or RecordKind.Tunnel or RecordKind.Paths => _ownAtStart == LogVersion.Zero && _now < _newUntil,
         _ => false,
     });
