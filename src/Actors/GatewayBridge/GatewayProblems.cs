@@ -17,6 +17,15 @@ public static class GatewayProblems
         Help = "With `egress.gateway = meshnet`, the container is connected after Docker has started it, so `docker run` cannot report this.",
     };
 
+    public static readonly ProblemType ContainerUnknown = new(
+        "egress-container-unknown",
+        Severity.Notice,
+        "the container at {address} has no egress and no published ports, because Docker did not identify it ({reason}): restart that container",
+        "meshnet endpoint ls")
+    {
+        Help = "With `egress.gateway = meshnet`, the daemon must ask Docker which container an endpoint belongs to.",
+    };
+
     public static readonly ProblemType ForwardingOff = new(
         "ip-forwarding-off", Severity.Critical, "net.ipv4.ip_forward is 0, so no container can reach the outside", "sysctl -w net.ipv4.ip_forward=1")
     {

@@ -162,7 +162,7 @@ internal sealed class JoinRequestActor(
             created.Endpoint.ToShortString(), _container.Name, created.AddressText, created.Network.ToShortString());
         if (_options.OwnGateway)
         {
-            Context.Parent.Tell(new SandboxWithoutGateway(created.Endpoint, _container.Id, join.Ports));
+            Context.Parent.Tell(new SandboxWithoutGateway(join, created.AddressText, _container.Id));
         }
 
         Ask<Acknowledged>(

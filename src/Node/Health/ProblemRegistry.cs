@@ -63,7 +63,10 @@ public static class ProblemRegistry
         new("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath, PathProblems.EarlierVersion]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
         new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
-        new("Egress", [GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff]),
+        new("Egress",
+        [
+            GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff,
+        ]),
         new("Firewall",
         [
             FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,

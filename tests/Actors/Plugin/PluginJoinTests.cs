@@ -243,6 +243,35 @@ public sealed class PluginJoinTests : PluginTestKit
         Assert.Equal((Endpoint, Web, 41, 8080), (request.Endpoint, request.ContainerId, request.ProcessId, request.Ports.Single().HostPort));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_container_that_a_busy_engine_names_only_after_the_join_gets_our_gateway(bool isListedWithId)
+    {
+        MakeInside(new() { OwnGateway = true });
+        Attach(containerId: isListedWithId ? Web : "");
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));
+        Engine.Processes[Web] = 41;
+        Engine.Hold("network a");
+        Ask(Join);
+        ExpectMsg(new SandboxJoined("mn1", true));
+        Assert.Empty(Questions<ConnectGatewayBridge>());
+        Do(() => Engine.Release("network a"));
+        ConnectGatewayBridge request = Questions<ConnectGatewayBridge>().Single();
+        Assert.Equal((Endpoint, Web, 41), (request.Endpoint, request.ContainerId, request.ProcessId));
+    }
+
+    [Fact]
+    public void A_container_that_the_engine_never_names_gets_a_notice_instead_of_our_gateway()
+    {
+        MakeInside(new() { OwnGateway = true });
+        Engine.Refusals["network a"] = "server misbehaving";
+        Sys.EventStream.Subscribe(TestActor, typeof(Notice));
+        Ask(Join);
+        ExpectMsg(new SandboxJoined("mn1", true));
+        Assert.Matches("^the container at 10.50.0.2.* has no egress .*server misbehaving", ExpectMsg<Notice>().Problem.Message);
+    }
+
     [Fact]
     public void A_running_container_that_our_gateway_refuses_gets_a_notice()
     {
