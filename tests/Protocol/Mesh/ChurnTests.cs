@@ -62,6 +62,25 @@ public sealed class ChurnTests
     }
 
     [Fact]
+    public void A_new_floor_waits_a_second_for_its_push()
+    {
+        StateMachineCluster mesh = new(18, new MeshSettings { TombstoneRetention = 8 * Second });
+        mesh.Run(5, mesh.MakeNetwork(5, "demo", "172.30.0.0/24"), "demo", "gone");
+        mesh.Ask<Acknowledged>(5, new DeleteEndpoint(StateMachineCluster.EndpointOf("gone", 5)));
+        LogVersion deleted = mesh.Machine(5).Replicas.Own.Watermark;
+        for (int step = 0; step < 150 && HostsThatKnow() == 0; step++)
+        {
+            mesh.Pass(0.1 * Second);
+        }
+
+        Assert.InRange(HostsThatKnow(), 1, 3);
+        mesh.Pass(1.1 * Second);
+        Assert.Equal(18, HostsThatKnow());
+
+        int HostsThatKnow() => Enumerable.Range(0, 18).Count(host => mesh.Machine(host).Replicas.Log(mesh.Nodes[5])!.Floor >= deleted);
+    }
+
+    [Fact]
     public void Only_a_view_that_adds_hosts_and_changes_nothing_else_may_wait()
     {
         _mesh.Pass(30 * Second);
