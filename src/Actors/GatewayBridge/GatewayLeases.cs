@@ -16,6 +16,21 @@ internal sealed class GatewayLeases
 
     public void Remove(EndpointId endpoint) => All = All.Remove(endpoint);
 
+    public void AddUser(EndpointId lease, EndpointId user) => All = All.SetItem(lease, All[lease] with { Users = All[lease].Users.Add(user) });
+
+    /// <summary>Ends an endpoint's use of its lease, and the lease with its last user.</summary>
+    /// <returns>False if it used none.</returns>
+    public bool RemoveUser(EndpointId user)
+    {
+        if (All.Values.FirstOrDefault(lease => lease.Users.Contains(user)) is not { } used)
+        {
+            return false;
+        }
+
+        All = used.Users.Count == 1 ? All.Remove(used.Endpoint) : All.SetItem(used.Endpoint, used with { Users = used.Users.Remove(user) });
+        return true;
+    }
+
     /// <summary>
     /// If the container already has egress under another endpoint, rewrites the request to that endpoint: a namespace has one egress interface, and keeps its published
     /// ports.
@@ -60,9 +75,12 @@ internal sealed class GatewayLeases
         }
 
         _lastAddress = chosen;
-        All = All.SetItem(
-            request.Endpoint,
-            new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports) { IsBeside = isBeside, FirstInterface = request.FirstInterface });
+        All = All.SetItem(request.Endpoint, new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports)
+        {
+            IsBeside = isBeside,
+            FirstInterface = request.FirstInterface,
+            Users = former?.Namespace == sandbox ? former.Users : [request.Endpoint],
+        });
         return null;
     }
 

@@ -16,6 +16,7 @@ public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<Endpoin
 }
 
 /// <summary>One container's egress through MeshNet's gateway bridge.</summary>
+/// <param name="Endpoint">The first that asked for it, which names its veth and its file for as long as it lasts.</param>
 /// <param name="Address">The address of its eth1, in the bridge's subnet.</param>
 /// <param name="ProcessId">The container's first process when it was connected.</param>
 /// <param name="Namespace">The inode of the container's network namespace, which detects reuse of the process id.</param>
@@ -34,10 +35,14 @@ public sealed record GatewayLease(
     /// <inheritdoc cref="ConnectGatewayBridge.FirstInterface"/>
     public int FirstInterface { get; init; } = 1;
 
+    /// <summary>The container's endpoints that need egress; it ends with the last.</summary>
+    public ImmutableSortedSet<EndpointId> Users { get; init; } = [Endpoint];
+
     public bool Equals(GatewayLease? other) =>
         other is not null
         && (Endpoint, ContainerId, Address, ProcessId, Namespace, IsBeside)
             == (other.Endpoint, other.ContainerId, other.Address, other.ProcessId, other.Namespace, other.IsBeside)
+        && Users.SetEquals(other.Users)
         && Ports.AsSpan().SequenceEqual(other.Ports.AsSpan());
 
     public override int GetHashCode() => HashCode.Combine(Endpoint, Address, ProcessId, Namespace, Ports.Length);

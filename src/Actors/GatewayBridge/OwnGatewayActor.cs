@@ -138,6 +138,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             return refusal;
         }
 
+        _leases.AddUser(asked.Endpoint, request.Endpoint);
         _subnet = subnet;
         return ApplyOrRollBack(asked.Endpoint);
     }
@@ -162,9 +163,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private void Disconnect(DisconnectGatewayBridge request)
     {
         Sender.Tell(Acknowledged.Instance);
-        if (_leases.All.ContainsKey(request.Endpoint))
+        if (_leases.RemoveUser(request.Endpoint))
         {
-            _leases.Remove(request.Endpoint);
             Reconcile(Pass.Change);
         }
     }

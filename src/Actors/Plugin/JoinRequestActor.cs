@@ -145,13 +145,27 @@ internal sealed class JoinRequestActor(
         };
         if (_options.OwnGateway)
         {
-            Answer(created, joined);
+            FindEgress(exists => Answer(created, joined with { HasEgressInterface = exists }));
         }
         else
         {
             Ask<Acknowledged>(mesh.Gateway, AwaitEngineGateway.Instance, _ => Answer(created, joined), _ => Answer(created, joined));
         }
     }
+
+    /// <summary>The gateway's status may still show the lease of a restarting container's former run, but the mesh has deleted that run's endpoints.</summary>
+    private void FindEgress(Action<bool> then) => Ask<GatewayStatus>(mesh.Gateway, new GetGatewayStatus(), status =>
+    {
+        if (status.Leases.FirstOrDefault(lease => lease.ContainerId == _container.Id) is { } lease)
+        {
+            Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => then(view.Networks.Values.Any(network => lease.Users.Any(network.Endpoints.ContainsKey))));
+        }
+        else
+        {
+            then(false);
+        }
+    },
+    _ => then(false));
 
     private void Answer(EndpointBound created, SandboxJoined joined)
     {

@@ -21,6 +21,9 @@ public sealed record SandboxJoined(string InterfaceName, bool OwnGateway)
 
     /// <summary>The sandbox's IPv6 default gateway; null if it has another, or none.</summary>
     public IPAddress? Ipv6Gateway { get; init; }
+
+    /// <summary>The sandbox already has MeshNet's egress interface. Docker does not know that, and would pick its name again.</summary>
+    public bool HasEgressInterface { get; init; }
 }
 
 /// <summary>To the plugin: NetworkDriver.Leave. Reply: <see cref="Acknowledged"/>, before the teardown.</summary>

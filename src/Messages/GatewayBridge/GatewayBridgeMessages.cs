@@ -16,5 +16,5 @@ public sealed record PublishedPort(string Protocol, IPAddress? HostAddress, usho
     public bool IsOnAll => HostAddress is null || HostAddress.Equals(IPAddress.Any) || HostAddress.Equals(IPAddress.IPv6Any);
 }
 
-/// <summary>To the gateway bridge: the container is gone. Answer: <see cref="Acknowledged"/>.</summary>
+/// <summary>To the gateway bridge: the endpoint is gone, and egress goes with its container's last. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DisconnectGatewayBridge(EndpointId Endpoint);

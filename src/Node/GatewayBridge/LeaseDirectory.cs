@@ -83,7 +83,8 @@ internal sealed class LeaseDirectory(string path)
         lease.ProcessId,
         lease.Namespace,
         [.. lease.Ports.Select(port => new LeaseFile.Port(port.Protocol, port.HostAddress?.ToString(), port.HostPort, port.ContainerPort))],
-        lease.IsBeside);
+        lease.IsBeside,
+        [.. lease.Users.Select(user => user.ToString())]);
 
     private static GatewayLease FromFile(LeaseFile file) => new(
         EndpointId.Parse(file.Endpoint),
@@ -95,13 +96,15 @@ internal sealed class LeaseDirectory(string path)
             port.Protocol, port.HostAddress is null ? null : IPAddress.Parse(port.HostAddress), port.HostPort, port.ContainerPort))])
     {
         IsBeside = file.IsBeside,
+        Users = [.. (file.Users ?? [file.Endpoint]).Select(user => EndpointId.Parse(user))],
     };
 }
 
 /// <summary>The on-disk form of a gateway bridge lease, with its subnet.</summary>
+/// <param name="Users">Null in a file of 0.1.0.</param>
 internal sealed record LeaseFile(
     string Endpoint, string Container, string Subnet, string Address, int Process, ulong Namespace, LeaseFile.Port[] Ports,
-    bool IsBeside = false)
+    bool IsBeside = false, string[]? Users = null)
 {
     internal sealed record Port(string Protocol, string? HostAddress, ushort HostPort, ushort ContainerPort);
 }

@@ -55,7 +55,7 @@ public static class StatusReporter
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Gateway?.Leases ?? []
         from port in lease.Ports
-        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Endpoint)?.Name).FirstOrDefault(name => name?.Length > 0)
+        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Users.Min)?.Name).FirstOrDefault(name => name?.Length > 0)
         orderby port.HostPort
         select new PublishedRow(
             name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");

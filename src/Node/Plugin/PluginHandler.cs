@@ -10,6 +10,9 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
     /// <summary>Docker appends a number: <c>eth0</c>, and the next free one for each further network.</summary>
     private const string InterfacePrefix = "eth";
 
+    /// <summary>For a sandbox in which the next <c>eth</c> name may be taken.</summary>
+    private const string OtherInterfacePrefix = "mesh";
+
     /// <summary>Without this route, multicast traffic would follow the default route and be lost.</summary>
     private static readonly StaticRoute s_multicast = new("224.0.0.0/4", StaticRouteType.Connected, "");
 
@@ -128,7 +131,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         // Also for internal networks: Docker itself gives those no egress.
         return new()
         {
-            InterfaceName = new(joined.InterfaceName, InterfacePrefix),
+            InterfaceName = new(joined.InterfaceName, joined.HasEgressInterface ? OtherInterfacePrefix : InterfacePrefix),
             DisableGatewayService = joined.OwnGateway,
             StaticRoutes =
             [

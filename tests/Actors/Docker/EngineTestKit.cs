@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Tests.Docker;
@@ -77,6 +78,7 @@ public abstract class EngineTestKit : ActorTestKit
     private object Ordinary(object question) => question switch
     {
         GetMeshView => _view,
+        GetGatewayStatus => new GatewayStatus(null, []),
         GetFormerContainers => new FormerContainers([]),
         NameNetwork or BindNetwork or AdoptNetwork or AdoptIpamOnlyNetwork => new NetworkBound(Mesh.Net(7)),
         AttachContainer attach => new EndpointBound(Mesh.Net(7), attach.Endpoint, 0x0A320002, MacAddress.Zero),

@@ -115,6 +115,7 @@ public sealed class OwnGatewayTests : ActorTestKit
         GatewayLease first = Assert.Single(Status().Leases);
 
         ConnectOther();
+        first = first with { Users = [Mesh.Endpoint(1), Mesh.Endpoint(3)] };
         Assert.Equal(first, Assert.Single(Status().Leases));
         ConnectOther(web, free);
         Assert.Equal(first, Assert.Single(Status().Leases));
@@ -122,6 +123,10 @@ public sealed class OwnGatewayTests : ActorTestKit
         Assert.Equal([.. first.Ports, new("udp", null, 53, 53)], Assert.Single(Status().Leases).Ports.AsEnumerable());
 
         Disconnect(1);
+        ConnectOther(web, new("udp", null, 54, 54));
+        Assert.Equal((first.Address, 4), Status().Leases.Select(lease => (lease.Address, lease.Ports.Length)).Single());
+
+        Disconnect(3);
         Connect(2, 102, web);
         Assert.Single(Status().Leases);
 

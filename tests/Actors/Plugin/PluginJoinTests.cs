@@ -261,6 +261,19 @@ public sealed class PluginJoinTests : PluginTestKit
         Assert.Equal((Endpoint, Web, 41), (request.Endpoint, request.ContainerId, request.ProcessId));
     }
 
+    [Theory]
+    [InlineData(8u, true)]
+    [InlineData(9u, false)]
+    public void A_container_has_our_egress_interface_unless_the_lease_is_of_its_former_run(uint user, bool hasInterface)
+    {
+        View = Mesh.Empty.With(Mesh.Network(Mesh.Net(8), "first")).WithEndpoint(Mesh.Net(8), new EndpointId(8), Web, "web");
+        MakeInside(new() { OwnGateway = true });
+        Attach(Web);
+        Answers[typeof(GetGatewayStatus)] = _ => new GatewayStatus(null, [new(new EndpointId(user), Web, 0, 41, 1, [])]);
+        Ask(Join);
+        Assert.Equal(hasInterface, ExpectMsg<SandboxJoined>().HasEgressInterface);
+    }
+
     [Fact]
     public void A_container_that_the_engine_never_names_gets_a_notice_instead_of_our_gateway()
     {

@@ -22,6 +22,44 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public Task Every_way_to_attach_behaves_as_the_bridge() => Compare([.. DnsCases.All, .. VirtualIpCases.All, .. new FirewallCases(Lab).All]);
 
+    [Fact]
+    public async Task With_our_gateway_a_running_container_keeps_egress_and_ports_until_it_leaves_its_last_network()
+    {
+        Container web = new(Node2, "web");
+        try
+        {
+            await Configure(Node2, $"echo '{OwnGateway}' >>{Settings}");
+            await CreateNetworkEverywhere("first");
+            await CreateNetworkEverywhere("second");
+            await Node1.RunIdle("peer", "--network", "second");
+            _ = (await Node2.Docker("run", "-d", "--name", "web", "--network", "first", "-p", "8080:80", "lab", "sh", "-c", Network.Serve("hi"))).Output;
+            await Eventually.Prints("the port answers", Fetch, page => page == "hi");
+
+            _ = (await Node2.Docker("network", "connect", "second", "web")).Output;
+            await web.RunUntilOutput("ping -c 1 -W 1 peer | grep ttl");
+
+            // The daemon must remember both endpoints, and then the one that is left.
+            await Configure(Node2, "true");
+            await Disconnect("first");
+            await Configure(Node2, "true");
+            Assert.Equal("hi", (await Fetch()).Output);
+            Assert.Equal(Node2.Address, await web.Run("wget -qO- http://203.0.113.10/cgi-bin/address"));
+            Assert.Matches("port: +web ", await Node2.Status());
+
+            await Disconnect("second");
+            await Eventually.Prints("no interface is left", () => Node2.In("web", "ls", "/sys/class/net"), names => names == "lo");
+        }
+        finally
+        {
+            await Lab.Clear();
+            await Configure(Node2, $"sed -i '/^{OwnGateway}$/d' {Settings}");
+        }
+
+        Task<CommandResult> Fetch() => Lab.Outside("curl", "-sS", "-m", "3", $"http://{Node2.Address}:8080/");
+
+        async Task Disconnect(string network) => _ = (await Node2.Docker("network", "disconnect", network, "web")).Output;
+    }
+
     [LongFact]
     public Task So_it_does_in_the_cases_that_take_minutes() => Compare(VirtualIpCases.Slow);
 
