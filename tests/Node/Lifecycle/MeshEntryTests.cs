@@ -25,7 +25,7 @@ public sealed class MeshEntryTests : DaemonTest
     [InlineData("gossip", 504, "the mesh state did not respond within 0.2 s")]
     public async Task Whichever_step_fails_nothing_is_left_and_the_next_attempt_succeeds(string step, int status, string says)
     {
-        _world.Times = new() { Start = Short, Answer = Short };
+        _world.Times = step switch { "guardian" => new() { Start = Short }, "gossip" => new() { Answer = Short }, _ => _world.Times };
         FailAt(step);
         NodeDaemon daemon = _world.Start();
 
