@@ -96,7 +96,7 @@ internal sealed class LeaseDirectory(string path)
             port.Protocol, port.HostAddress is null ? null : IPAddress.Parse(port.HostAddress), port.HostPort, port.ContainerPort))])
     {
         IsBeside = file.IsBeside,
-        Users = [.. (file.Users ?? [file.Endpoint]).Select(user => EndpointId.Parse(user))],
+        Users = [.. (file.Users ?? [file.Endpoint]).Select(EndpointId.Parse)],
     };
 }
 
