@@ -7,6 +7,10 @@ internal static class HoconLimits
     /// <limit of="Hosts" beyond="refused">Characters in the settings file</limit>
     public const int MaxTextLength = 1 << 20;
 
+    /// <summary>Else a few lines that include one large file again and again would take minutes.</summary>
+    /// <limit of="Hosts" beyond="refused">Characters in all files that the settings file includes, counted each time</limit>
+    public const int MaxIncludedText = 1 << 21;
+
     /// <summary>Nesting depth of objects, arrays and path elements, counted together.</summary>
     public const int MaxDepth = 100;
 

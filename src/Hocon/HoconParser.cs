@@ -132,7 +132,7 @@ internal sealed class HoconParser
         foreach (string file in include.Locate(_source.File))
         {
             IncludeStack stack = _includes.Push(file, include.Origin);
-            target.AddAll(new HoconParser(HoconSource.OfFile(file), stack, keys).Parse());
+            target.AddAll(new HoconParser(stack.Read(include.Origin), stack, keys).Parse());
         }
     }
 }

@@ -131,8 +131,20 @@ internal sealed class IncludeStack
         return new(_files.Add(file), _counter);
     }
 
+    /// <summary>Reads the file that was pushed last.</summary>
+    /// <exception cref="HoconException">It cannot be read, or the included files are too large together.</exception>
+    public HoconSource Read(HoconOrigin origin)
+    {
+        HoconSource source = HoconSource.OfFile(_files[^1]);
+        return (_counter.Characters += source.Text.Length) <= HoconLimits.MaxIncludedText
+            ? source
+            : throw new HoconException(origin, $"the included files have more than {HoconLimits.MaxIncludedText} characters together: include fewer, and each only once");
+    }
+
     private sealed class Counter
     {
+        public int Characters { get; set; }
+
         public int Included { get; set; }
     }
 }

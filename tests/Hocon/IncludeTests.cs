@@ -122,6 +122,14 @@ public sealed class IncludeTests : IDisposable
     }
 
     [Fact]
+    public void A_large_file_that_is_included_again_and_again_is_refused_at_the_limit()
+    {
+        File.WriteAllText(Path.Combine(_folder, "large.conf"), new string('#', 1_000_000));
+        HoconException refusal = Assert.Throws<HoconException>(() => Read(string.Concat(Enumerable.Repeat("include \"large\"\n", 20))));
+        Assert.Contains(":3:1: the included files have more than 2097152 characters", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_file_that_cannot_be_read_or_is_no_text_is_told()
     {
         string missing = Path.Combine(_folder, "missing.conf");

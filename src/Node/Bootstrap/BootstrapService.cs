@@ -29,6 +29,9 @@ internal sealed class BootstrapService : IAsyncDisposable
     /// <summary>After this many rounds a waiting host slows down, because each round may call a cloud's API.</summary>
     private const int QuickRounds = 60;
 
+    /// <summary>One round in so many looks for a mesh with <see cref="SecretFile.Verbatim"/>.</summary>
+    private const int VerbatimEvery = 16;
+
     private static readonly TimeSpan s_slowPause = TimeSpan.FromSeconds(4);
 
     /// <summary>How long a member keeps its seed list while a seed is in the mesh, and while none is.</summary>
@@ -47,6 +50,7 @@ internal sealed class BootstrapService : IAsyncDisposable
     private readonly Task _loop;
     private ImmutableArray<Problem> _memberProblems = [];
     private (ResolvedSeeds Seeds, long At)? _resolved;
+    private int _probes;
     private bool _hasSeed;
     private ImmutableArray<string> _replaced = [];
     private int _rounds;
@@ -109,7 +113,8 @@ internal sealed class BootstrapService : IAsyncDisposable
 
             SecretFile secret = await SecretFile.ReadAsync(_settings, stop).ConfigureAwait(false);
             ImmutableArray<Problem> problems = _presence.Inside is { } mesh ? await WatchAsync(mesh, secret, stop).ConfigureAwait(false)
-                : secret.Shared is { } shared ? await ProbeAsync(shared, stop).ConfigureAwait(false)
+                : secret.Verbatim is { } verbatim && ++_probes % VerbatimEvery == 0 ? await ProbeAsync(verbatim, mayFound: false, stop).ConfigureAwait(false)
+                : secret.Shared is { } shared ? await ProbeAsync(shared, mayFound: true, stop).ConfigureAwait(false)
                 : await JoinAsync(secret.Text, stop).ConfigureAwait(false);
             return secret.IsExposed ? problems.Add(BootstrapProblems.SecretExposed.Raise("", _settings.SecretFile)) : problems;
         }
@@ -126,7 +131,7 @@ internal sealed class BootstrapService : IAsyncDisposable
     }
 
     /// <summary>One round of a host that is in no mesh.</summary>
-    private async Task<ImmutableArray<Problem>> ProbeAsync(ClusterSecret secret, CancellationToken stop)
+    private async Task<ImmutableArray<Problem>> ProbeAsync(ClusterSecret secret, bool mayFound, CancellationToken stop)
     {
         _exchange.Use(secret);
         ResolvedSeeds seeds = await ResolveAsync(stop).ConfigureAwait(false);
@@ -145,6 +150,8 @@ internal sealed class BootstrapService : IAsyncDisposable
                 return _presence.Inside is null ? [wait.Reason] : [];
             case BootstrapEffect.Join join:
                 await _steps.EnterAsync(new(new JoinToken(join.Mesh, secret).Print(), join.Contact.ToString()), stop).ConfigureAwait(false);
+                return [];
+            case var _ when !mayFound:
                 return [];
             default:
                 Log.Info("bootstrap: all seeds answer and none is a member, so this host, the lowest of them, founds the mesh");
@@ -184,10 +191,11 @@ internal sealed class BootstrapService : IAsyncDisposable
                 return _memberProblems = [];
             }
 
-            _exchange.Use(secret.Shared);
             ClusterId id = mesh.Identity.Node.Cluster;
             ClusterSecret key = (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, stop).ConfigureAwait(false)).Secret;
-            bool isCurrent = secret.Token is { } token ? token == new JoinToken(id, key) : key.Equals(secret.Shared ?? key);
+            ClusterSecret? shared = key.Equals(secret.Verbatim) ? key : secret.Shared;
+            _exchange.Use(shared);
+            bool isCurrent = secret.Token is { } token ? token == new JoinToken(id, key) : key.Equals(shared ?? key);
             ImmutableArray<Problem> problems = secret.Shared is null ? [] : await WatchSeedsAsync(mesh, isCurrent, stop).ConfigureAwait(false);
             _memberProblems = isCurrent ? problems : problems.Add(BootstrapProblems.SecretOutdated.Raise("", id.ToShortString()));
             await ReplaceFormerAsync(stop).ConfigureAwait(false);

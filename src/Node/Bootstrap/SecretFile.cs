@@ -15,6 +15,9 @@ internal sealed record SecretFile(string Text, bool IsExposed)
     /// <summary>The first key of a mesh that is founded with this secret; null if the file holds a credential, with which a host only joins.</summary>
     public ClusterSecret? Shared { get; private init; }
 
+    /// <summary>The key that version 0.2.0 made of this file, quotes and all, and that its meshes still have; null if it is <see cref="Shared"/> or none.</summary>
+    public ClusterSecret? Verbatim { get; private init; }
+
     public JoinToken? Token { get; private init; }
 
     public static string Generate() => RandomNumberGenerator.GetHexString(2 * ClusterSecret.Length, lowercase: true);
@@ -36,7 +39,7 @@ internal sealed record SecretFile(string Text, bool IsExposed)
     /// <exception cref="FormatException">The text is neither a secret nor a credential.</exception>
     internal static SecretFile Parse(string content, bool isExposed)
     {
-        string text = content.Trim();
+        string text = SecretText.Extract(content);
         if (Invitation.Find(text) is not null)
         {
             return new(text, isExposed);
@@ -48,21 +51,20 @@ internal sealed record SecretFile(string Text, bool IsExposed)
         }
 
         // An error message or a template's placeholder in the file would otherwise become a key that anyone can guess.
-        return text.Length is < CharactersMin or > CharactersMax || text.Any(character => character is <= ' ' or > '~')
-            ? throw new FormatException($"it must hold one random word of {CharactersMin} to {CharactersMax} ASCII characters, a token or an invitation")
-            : new(text, isExposed)
-            {
-                Shared = new(HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.ASCII.GetBytes(text), ClusterSecret.Length, info: "meshnet bootstrap secret 1"u8.ToArray())),
-            };
+        ClusterSecret shared = KeyOf(text)
+            ?? throw new FormatException($"it must hold one random word of {CharactersMin} to {CharactersMax} ASCII characters, a token or an invitation");
+        return new(text, isExposed) { Shared = shared, Verbatim = content.Trim() == text ? null : KeyOf(content.Trim()) };
     }
 
     public override string ToString() => "(secret)";
 
+    private static ClusterSecret? KeyOf(string word) => word.Length is < CharactersMin or > CharactersMax || word.Any(character => character is <= ' ' or > '~')
+        ? null
+        : new(HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.ASCII.GetBytes(word), ClusterSecret.Length, info: "meshnet bootstrap secret 1"u8.ToArray()));
+
     private static SecretFile Read(string path)
     {
         using FileStream file = File.OpenRead(path);
-        using StreamReader reader = new(file);
-        char[] text = new char[CharactersMax + 2];
-        return Parse(new(text, 0, reader.ReadBlock(text)), File.GetUnixFileMode(file.SafeFileHandle).HasFlag(UnixFileMode.OtherRead));
+        return Parse(SecretText.Read(file), File.GetUnixFileMode(file.SafeFileHandle).HasFlag(UnixFileMode.OtherRead));
     }
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text;
+using MeshNet.Hocon;
 using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
@@ -14,7 +14,9 @@ internal static class NetworkApplyCommand
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             string path = parsed.GetValue(file)!;
-            NetworkSpec[] wanted = NetworkFile.Parse(await ReadAsync(path, cancellation).ConfigureAwait(false), path == "-" ? "standard input" : path);
+
+            // On another thread, so that Ctrl-C ends the command while its input blocks.
+            NetworkSpec[] wanted = await Task.Run(() => Read(path), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
             using DaemonClient daemon = context.Connect(parsed);
             await ApplyAsync(daemon, wanted, parsed.InvocationConfiguration.Output, cancellation).ConfigureAwait(false);
         }));
@@ -81,19 +83,17 @@ internal static class NetworkApplyCommand
         }
     }
 
-    private static async Task<string> ReadAsync(string path, CancellationToken cancellation)
+    private static NetworkSpec[] Read(string path)
     {
-        using StreamReader reader = path == "-" ? new(Console.OpenStandardInput()) : new(path);
-        StringBuilder text = new();
-        char[] block = new char[64 * 1024];
-        while (await reader.ReadAsync(block, cancellation).ConfigureAwait(false) is > 0 and int length)
+        string source = path == "-" ? "standard input" : path;
+        try
         {
-            if (text.Append(block, 0, length).Length > NetworkFile.CharactersMax)
-            {
-                throw new CliException($"{path} is longer than {NetworkFile.CharactersMax} characters: split it");
-            }
+            string text = path == "-" ? TextFile.Read(Console.OpenStandardInput(), NetworkFile.CharactersMax) : TextFile.Read(path, NetworkFile.CharactersMax);
+            return NetworkFile.Parse(text, source);
         }
-
-        return text.ToString();
+        catch (FormatException unreadable)
+        {
+            throw new CliException($"{source}: {unreadable.Message}");
+        }
     }
 }

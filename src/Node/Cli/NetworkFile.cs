@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
@@ -6,32 +5,14 @@ namespace MeshNet.Node.Cli;
 /// <summary>Reads the file of <c>meshnet network apply</c>, and compares its networks with those of the mesh.</summary>
 internal static class NetworkFile
 {
+    /// <limit of="Hosts" beyond="refused">Characters in the file of <c>network apply</c></limit>
     public const int CharactersMax = 16 * 1024 * 1024;
 
     /// <param name="source">The file's name, for errors.</param>
     /// <exception cref="CliException">The text is invalid.</exception>
     public static NetworkSpec[] Parse(string text, string source)
     {
-        const string Expected = "it must be a JSON list as 'meshnet network ls --json' prints it, such as [{\"Name\": \"demo\"}]";
-        NetworkSpec?[] all;
-        try
-        {
-            all = JsonSerializer.Deserialize(text, NetworkFileJson.Default.NetworkSpecArray) ?? throw new CliException($"{source} holds null; {Expected}");
-        }
-        catch (JsonException error)
-        {
-            // The serializer's own messages name .NET types.
-            string what = error.InnerException is JsonException ? "this is not valid JSON"
-                : $"the field at {error.Path} is unknown or of another type (values of Options and Labels go in quotes, and a network needs a Name)";
-            throw new CliException($"{source}:{error.LineNumber + 1}: {what}; {Expected}");
-        }
-
-        if (all.Any(network => network is null || HasNull(network)))
-        {
-            throw new CliException($"{source} has a null in a list or map; {Expected}");
-        }
-
-        NetworkSpec[] open = [.. all.OfType<NetworkSpec>().Where(network => network.State is null or "open")];
+        NetworkSpec[] open = [.. NetworkFileReader.Read(text, source).Where(network => network.State is null or "open")];
         return open.GroupBy(network => network.Name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(same => same.Count() > 1) is { } twice
             ? throw new CliException($"{source} has two networks named {twice.Key}: remove one")
             : open;
@@ -89,10 +70,6 @@ internal static class NetworkFile
         return fields.Where(field => field.Wanted is not null && field.Wanted != field.Actual)
             .Select(field => $"{field.Field} is {Shown(field.Actual)}, not {Shown(field.Wanted!)}");
     }
-
-    private static bool HasNull(NetworkSpec network) =>
-        new[] { network.Labels?.Values, network.Options?.Values, network.AuxiliaryAddresses?.Values, network.FurtherSubnets?.AsEnumerable() }
-            .Any(texts => texts is not null && texts.Any(text => text is null));
 
     private static bool IsIpv6Only(NetworkSpec network) => network is { Subnet: "" } and ({ IPv6Subnet.Length: > 0 } or { EnableIPv6: true });
 

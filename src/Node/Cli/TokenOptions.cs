@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MeshNet.Node.Configuration;
 using OwnCommandLine = MeshNet.Linux.Processes.OwnCommandLine;
 
 namespace MeshNet.Node.Cli;
@@ -11,9 +12,6 @@ public sealed class TokenOptions
 {
     private const string StandardInput = "-";
     private const string TokenName = "--token";
-
-    /// <summary>In characters, several times a token's length with blank lines around it.</summary>
-    private const int CharactersMax = 4096;
 
     private readonly Option<string?> _token = new(TokenName)
     {
@@ -64,7 +62,7 @@ public sealed class TokenOptions
             case (null, StandardInput):
                 return await ReadInputAsync(input, error, cancellation).ConfigureAwait(false);
             case (null, { } file):
-                return await ReadFileAsync(file, cancellation).ConfigureAwait(false);
+                return await Task.Run(() => ReadFile(file), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
             case ({ } token, _):
                 string since = OwnCommandLine.Shows(token) ? "is visible in the process list until this command ends" : "was visible in the process list for a moment";
                 await error.WriteLineAsync(
@@ -97,12 +95,12 @@ public sealed class TokenOptions
         // A wrapped token takes several lines. A terminal sends EOF only on Ctrl-D, so there an empty line ends one that is too short.
         string text = "";
         char[] next = new char[1];
-        while (text.Length < CharactersMax)
+        while (text.Length < SecretText.CharactersMax)
         {
             bool isEnd = await input.ReadAsync(next, cancellation).ConfigureAwait(false) == 0;
-            if (isEnd || (next[0] is '\n' or '\r' && (JoinToken.IsComplete(text) || Invitation.IsComplete(text) || (isTerminal && text.EndsWith('\n')))))
+            if (isEnd || (next[0] is '\n' or '\r' && (IsComplete(SecretText.Uncommented(text)) || (isTerminal && text.EndsWith('\n')))))
             {
-                return text.Trim() is { Length: > 0 } token
+                return Find(text) is { Length: > 0 } token
                     ? token
                     : throw new CliException("standard input holds no token: give it as in 'echo MNET1-… | meshnet join --token - ADDRESS'");
             }
@@ -118,23 +116,28 @@ public sealed class TokenOptions
         throw new CliException("standard input holds more than a token: give only the word that begins with MNET1-");
     }
 
-    private static async Task<string> ReadFileAsync(string file, CancellationToken cancellation)
+    private static bool IsComplete(string text) => JoinToken.IsComplete(text) || Invitation.IsComplete(text);
+
+    /// <summary>A token in a comment counts only if there is no other: it may be the old one, or stand after root's prompt.</summary>
+    private static string Find(string text) =>
+        SecretText.Extract(text) is var found && found.Contains("MNET", StringComparison.OrdinalIgnoreCase) ? found : text.Trim();
+
+    private static string ReadFile(string file)
     {
-        char[] text = new char[CharactersMax + 1];
-        int length;
         try
         {
-            using StreamReader reader = new(file);
-            length = await reader.ReadBlockAsync(text, cancellation).ConfigureAwait(false);
+            using FileStream stream = File.OpenRead(file);
+            return Find(SecretText.Read(stream)) is { Length: > 0 } token
+                ? token
+                : throw new CliException($"{file} holds no token: write the word that begins with MNET1- into it");
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new CliException($"the token file cannot be read: {error.Message}");
         }
-
-        string token = new string(text, 0, length).Trim();
-        return length > CharactersMax ? throw new CliException($"{file} holds more than a token: write only the word that begins with MNET1- into it")
-            : token.Length == 0 ? throw new CliException($"{file} holds no token: write the word that begins with MNET1- into it")
-            : token;
+        catch (FormatException)
+        {
+            throw new CliException($"{file} holds more than a token: write only the word that begins with MNET1- into it");
+        }
     }
 }

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
-
 namespace MeshNet.Node.Contracts;
 
 /// <summary>
@@ -33,24 +30,4 @@ public sealed record NetworkSpec(string Name)
 
     /// <summary>A saved network that was not open is skipped.</summary>
     public string? State { get; init; }
-
-    // What 'network ls' prints about the mesh that it ran in. Declared so that only unknown fields are errors.
-    public string? Id { get; init; }
-
-    public uint? Vni { get; init; }
-
-    public int? Endpoints { get; init; }
-
-    public string? CreatedOn { get; init; }
 }
-
-[JsonSourceGenerationOptions(
-    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    AllowDuplicateProperties = false,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true,
-    PropertyNameCaseInsensitive = true,
-    AllowTrailingCommas = true,
-    ReadCommentHandling = JsonCommentHandling.Skip)]
-[JsonSerializable(typeof(NetworkSpec[]))]
-public sealed partial class NetworkFileJson : JsonSerializerContext;

@@ -74,6 +74,25 @@ public sealed class BootstrapSettingsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("\"WORD\"\n", true)]
+    [InlineData("'WORD'", true)]
+    [InlineData("MESHNET_SECRET=WORD", true)]
+    [InlineData("“WORD”", false)]
+    [InlineData("export MESHNET_SECRET=\"WORD\"", false)]
+    [InlineData("# not MNET1-AAAA\r\n\r\n  WORD  # since May\r\n// end", false)]
+    [InlineData("\u200BWORD\u00A0", false)]
+    public void A_secret_gives_one_key_however_it_is_saved_and_remembers_the_key_of_its_whole_text(string form, bool wasAccepted)
+    {
+        string word = $"{SecretFile.Generate()}#==";
+        SecretFile bare = SecretFile.Parse(word, isExposed: false);
+        SecretFile saved = SecretFile.Parse(form.Replace("WORD", word, StringComparison.Ordinal), isExposed: false);
+
+        Assert.Equal((word, null), (bare.Text, bare.Verbatim));
+        Assert.Equal(bare.Shared, saved.Shared);
+        Assert.Equal(wasAccepted, saved.Verbatim is not null);
+    }
+
+    [Theory]
     [InlineData("eth1", "eth0=192.0.2.10 eth1=2001:db8::1 eth1=10.1.0.5", "10.1.0.5", false)]
     [InlineData("eth1", "eth0=192.0.2.10 eth1=2001:db8::1", "2001:db8::1", false)]
     [InlineData("10.1.0.0/16", "eth0=192.0.2.10 eth1=10.2.0.5 eth2=10.1.0.5", "10.1.0.5", false)]

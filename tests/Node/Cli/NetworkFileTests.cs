@@ -43,12 +43,30 @@ public sealed class NetworkFileTests
         Assert.Equal(differences, string.Join("; ", NetworkFile.Differences(NetworkFile.Parse($$"""[{"Name": "shop"{{fields}} }]""", "file").Single(), Shop)));
 
     [Theory]
+    [InlineData("""{"Name": "a", "Internal": true, "Options": {"mtu": 1400, "encrypted": true}}""")]
+    [InlineData("""[{"name": "a", "internal": "yes", "ip_range": null, "options": {"mtu": "1400", "encrypted": "true",},},] // mine""")]
+    [InlineData("# mine\n[\n\u00A0\u00A0{\"Name\": \"a\", \"Internal\": true, \"Options\": {\"mtu\": 1400, \"encrypted\": true}}\n]")]
+    [InlineData("""{"Name": "b", "State": "closing"} {"Name": "a", "Internal": true, "Options": {"mtu": 1400, "encrypted": true}}""")]
+    public void A_network_is_read_as_people_write_it(string text)
+    {
+        NetworkSpec network = NetworkFile.Parse(text, "file").Single();
+        Assert.Equal(("a", true, "1400", "true"), (network.Name, network.Internal, network.Options!["mtu"], network.Options["encrypted"]));
+    }
+
+    [Theory]
     [InlineData("", "file:1: ")]
-    [InlineData("[\n{\"Name\": \"a\",\n\"Subent\": \"10.0.0.0/24\"}]", "file:3: the field at $[0].Subent is unknown")]
+    [InlineData("[\n{\"Name\": \"a\",\n\"Subent\": \"10.0.0.0/24\"}]", "file:3: a network has no field \"Subent\": did you mean Subnet?")]
+    [InlineData("[{\"Name\": \"a\",\n\"name\": \"b\"}]", "file:2: this network has Name twice")]
+    [InlineData("[{\"Name\": \"a\", \"Options\": {\"mtu\": 1, \"mtu\": 2}}]", "Options has \"mtu\" twice")]
+    [InlineData("[{\"Name\": \"a\", \"Internal\": \"maybe\"}]", "Internal must be true or false, not \"maybe\"")]
+    [InlineData("[{\"Name\": \"a\", \"Labels\": [\"b=c\"]}]", "Labels must be an object")]
+    [InlineData("[{\"Name\": \"a\"}\n{\"Name\": \"b\"}]", "file:2: this is not valid JSON")]
+    [InlineData("[{\"Name\": \"a\"}", "this is not valid JSON")]
+    [InlineData("[{“Name”: “a”}]", "straight double quotes")]
     [InlineData("[{\"Subnet\": \"10.0.0.0/24\"}]", "a network needs a Name")]
     [InlineData("[{\"Name\": \"a\"}, {\"Name\": \"A\"}]", "two networks named a")]
-    [InlineData("[{\"Name\": \"a\", \"Labels\": {\"b\": null}}]", "has a null")]
-    [InlineData("[null]", "has a null")]
+    [InlineData("[{\"Name\": \"a\", \"Labels\": {\"b\": null}}]", "\"b\" in Labels must be a text, not null")]
+    [InlineData("[null]", "a network must be an object")]
     public void A_bad_file_is_refused_whole(string text, string says) =>
         Assert.Contains(says, Assert.Throws<CliException>(() => NetworkFile.Parse(text, "file")).Message, StringComparison.Ordinal);
 }

@@ -34,6 +34,19 @@ public sealed class TokenOptionsTests : IDisposable
         Assert.Equal($"{token[..50]}\n{token[50..]}", await Read($"{token[..50]}\n{token[50..]}\nnever read", "--token", "-"));
     }
 
+    [Theory]
+    [InlineData("# before the rotation: {1}\nTOKEN=\"{0}\" # since May\n")]
+    [InlineData("# echo {0} | meshnet join --token - 192.0.2.1\n")]
+    public async Task A_token_in_a_comment_counts_only_if_there_is_no_other(string form)
+    {
+        JoinToken token = new(new(1), new(new byte[ClusterSecret.Length]));
+        string text = string.Format(CultureInfo.InvariantCulture, form, token.Print(), (token with { Cluster = new(2) }).Print());
+        await File.WriteAllTextAsync(TokenFile, text, System.Text.Encoding.Unicode);
+
+        Assert.Equal(token, JoinToken.Parse(await Read("", "--token-file", TokenFile)));
+        Assert.Equal(token, JoinToken.Parse(await Read(text, "--token", "-")));
+    }
+
     [Fact]
     public async Task It_comes_from_a_file()
     {
