@@ -6,17 +6,27 @@ using static MeshNet.Linux.Interop.WireGuardConstants;
 namespace MeshNet.Linux.WireGuard;
 
 /// <summary>The kernel's own WireGuard, in Linux since 5.6. Its devices outlive the daemon.</summary>
-public sealed class KernelWireGuard : IWireGuard
+/// <param name="moduleIndex">The running kernel's modules.dep; null for the usual place.</param>
+public sealed class KernelWireGuard(string? moduleIndex = null) : IWireGuard
 {
     /// <summary>An attribute holds 64 KiB; a peer with its own three addresses takes 200 bytes, and a relay 28 more for each host behind it.</summary>
     private const int PeersInMessage = 128;
 
+    private volatile bool _wasNeeded;
+    private volatile bool _hasModule;
+
     public string Kind => WG_GENL_NAME;
 
+    /// <summary>Asking the kernel loads the module. So until the first device is needed, it is enough that the module is installed.</summary>
     public string? FindError()
     {
         try
         {
+            if (!_wasNeeded && (_hasModule = _hasModule || HasModule()))
+            {
+                return null;
+            }
+
             using NetlinkSocket socket = NetlinkSocket.OpenGeneric();
             GenericFamily.Find(socket, WG_GENL_NAME);
             return null;
@@ -30,6 +40,7 @@ public sealed class KernelWireGuard : IWireGuard
 
     public void Create(NetworkNamespace host, NewLink device)
     {
+        _wasNeeded = true;
         using RoutingNetlink netlink = RoutingNetlink.Open(host);
         netlink.Links.CreateWireGuard(device);
     }
@@ -75,6 +86,13 @@ public sealed class KernelWireGuard : IWireGuard
         {
             Set(socket, family, name, null, some);
         }
+    }
+
+    /// <summary>A line of the index begins with a module's path, such as kernel/drivers/net/wireguard/wireguard.ko.xz, and a colon.</summary>
+    private bool HasModule()
+    {
+        string index = moduleIndex ?? $"/lib/modules/{File.ReadAllText("/proc/sys/kernel/osrelease").Trim()}/modules.dep";
+        return File.Exists(index) && File.ReadLines(index).Any(line => line.Split(':')[0].Contains("/wireguard.ko", StringComparison.Ordinal));
     }
 
     private static void Set(NetlinkSocket socket, ushort family, string name, WireGuardChange? change, (WireGuardPeer Peer, uint Flags)[] peers)
