@@ -8,7 +8,7 @@ die() {
   exit 1
 }
 
-[ -d "$here/root/usr/lib/meshnet" ] || die "run it from the directory that the archive was unpacked to"
+[ -d "$here/root/usr/libexec/meshnet" ] || die "run it from the directory that the archive was unpacked to"
 [ "$(id -u)" = 0 ] || die "it writes to /usr and /etc: run it as root"
 # A program without uninstall.sh beside it came from an .rpm.
 if [ -e /var/lib/dpkg/info/meshnet.list ] || { [ -e /usr/lib/meshnet/meshnet ] && [ ! -e /usr/lib/meshnet/uninstall.sh ]; }; then
@@ -23,17 +23,19 @@ umask 022
 chmod -R u=rwX,go=rX "$here/root/usr"
 
 # A running daemon keeps the files that it has opened: they are replaced, not written over.
-rm -rf /usr/lib/meshnet.new
-cp -R "$here/root/usr/lib/meshnet" /usr/lib/meshnet.new
-if ! /usr/lib/meshnet.new/meshnet --version >/dev/null; then
-  rm -rf /usr/lib/meshnet.new
+# They are copied, not moved, so that they get the SELinux label of their new place.
+mkdir -p /usr/libexec
+rm -rf /usr/libexec/meshnet.new
+cp -R "$here/root/usr/libexec/meshnet" /usr/libexec/meshnet.new
+if ! /usr/libexec/meshnet.new/meshnet --version >/dev/null; then
+  rm -rf /usr/libexec/meshnet.new
   die "the program does not run here: it needs glibc 2.34, and the archive for this machine's architecture, $(uname -m)"
 fi
-cp "$here/uninstall.sh" /usr/lib/meshnet.new/
-rm -rf /usr/lib/meshnet
-mv /usr/lib/meshnet.new /usr/lib/meshnet
-rm -f /usr/bin/meshnet
-ln -s ../lib/meshnet/meshnet /usr/bin/meshnet
+rm -rf /usr/libexec/meshnet /usr/lib/meshnet /usr/bin/meshnet
+mv /usr/libexec/meshnet.new /usr/libexec/meshnet
+cp -RP "$here/root/usr/lib/meshnet" /usr/lib/
+cp -P "$here/root/usr/bin/meshnet" /usr/bin/
+cp "$here/uninstall.sh" /usr/lib/meshnet/
 mkdir -p /usr/lib/systemd/system
 cp -R "$here/root/usr/lib/systemd/system/." /usr/lib/systemd/system/
 cp -R "$here/root/usr/share/." /usr/share/

@@ -26,11 +26,11 @@ if [ "${1:-}" = --purge ]; then
   if [ ! -x $program ]; then program=$here/root/usr/bin/meshnet; fi
   # Neither unusable settings nor a library that was removed first may keep meshnet on the host.
   if [ ! -e $settings ] || ! "$program" config check $settings >/dev/null 2>&1; then settings=/dev/null; fi
-  "$program" reset --force --config $settings ||
+  "$program" reset --leave --config $settings ||
     echo "uninstall.sh: the purge goes on. A reboot clears what is left in the kernel, and 'docker network rm' what is left in Docker" >&2
   rm -rf /etc/meshnet /var/lib/meshnet
 fi
-rm -rf /usr/lib/meshnet /usr/bin/meshnet /usr/lib/systemd/system/meshnet.service /usr/lib/systemd/system/meshnet.socket \
+rm -rf /usr/lib/meshnet /usr/libexec/meshnet /usr/bin/meshnet /usr/lib/systemd/system/meshnet.service /usr/lib/systemd/system/meshnet.socket \
   /usr/lib/systemd/system/meshnet-fallback.service \
   /usr/share/doc/meshnet /usr/share/man/man8/meshnet.8.gz /usr/share/bash-completion/completions/meshnet \
   /usr/share/zsh/vendor-completions/_meshnet /usr/share/fish/vendor_completions.d/meshnet.fish

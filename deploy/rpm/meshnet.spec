@@ -57,6 +57,7 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then systemctl daemon-reload; fi
 %config(noreplace) /etc/meshnet/meshnet.conf
 /usr/bin/meshnet
 /usr/lib/meshnet
+/usr/libexec/meshnet
 /usr/lib/systemd/system/*
 /usr/share/bash-completion/completions/meshnet
 /usr/share/fish/vendor_completions.d/meshnet.fish

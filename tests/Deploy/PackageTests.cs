@@ -8,7 +8,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
 {
     private static readonly string[] Needed =
     [
-        "/etc/meshnet/meshnet.conf", "/usr/bin/meshnet", "/usr/lib/meshnet/meshnet", "/usr/lib/systemd/system/meshnet.service",
+        "/etc/meshnet/meshnet.conf", "/usr/bin/meshnet", "/usr/lib/meshnet/meshnet", "/usr/libexec/meshnet/meshnet", "/usr/lib/systemd/system/meshnet.service",
         "/usr/lib/systemd/system/meshnet.socket", "/usr/share/bash-completion/completions/meshnet", "/usr/share/doc/meshnet/changelog.gz",
         "/usr/share/doc/meshnet/copyright", "/usr/share/doc/meshnet/reference.conf", "/usr/share/fish/vendor_completions.d/meshnet.fish",
         "/usr/share/man/man8/meshnet.8.gz", "/usr/share/zsh/vendor-completions/_meshnet", "/usr/share/doc/meshnet/grafana.json",
@@ -38,7 +38,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
     {
         string header = (await Command.Run("sh", ["-ec", """
             file=$(mktemp) && trap 'rm "$file"' EXIT
-            dpkg-deb --fsys-tarfile "$0" | tar -xO ./usr/lib/meshnet/meshnet >"$file"
+            dpkg-deb --fsys-tarfile "$0" | tar -xO ./usr/libexec/meshnet/meshnet >"$file"
             readelf --file-header "$file"
             """, packages.Deb])).Output;
         Assert.Matches(@"Type: +DYN ", header);
@@ -95,6 +95,18 @@ public sealed partial class PackageTests(BuiltPackages packages)
             """)).Output;
         Assert.Equal("600 root\n# mine", kept);
         Assert.DoesNotContain(system.Changes, path => path.Contains("meshnet", StringComparison.Ordinal));
+    }
+
+    /// <summary>SELinux labels /usr/libexec as programs, and /usr/lib as libraries.</summary>
+    [PrivilegedFact]
+    public async Task The_program_is_in_libexec_and_its_former_path_leads_there()
+    {
+        foreach (string install in (string[])[$"dpkg --no-triggers --install /packages/{Deb}", $"tar -C /tmp -xf /packages/{Archive}; /tmp/meshnet-*/install.sh"])
+        {
+            using ThrowawaySystem system = new();
+            CommandResult paths = await system.Run(Directory, $"({install}) >&2; readlink -e /usr/bin/meshnet /usr/lib/meshnet/meshnet");
+            Assert.Equal(["/usr/libexec/meshnet/meshnet", "/usr/libexec/meshnet/meshnet"], paths.Lines);
+        }
     }
 
     [PrivilegedFact]
@@ -163,6 +175,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
     [GeneratedRegex(@"^(l.{9}|[-d]r[w-][x-](r-[x-]r-[x-]|------)) root/root +\d+ \S+ \S+ \.(?<path>/[^ ]*?)/?( -> .*)?$")]
     private static partial Regex ListedFile();
 
-    [GeneratedRegex("^(/|/etc(/meshnet.*)?|/usr|/usr/(bin|lib|share)|/usr/bin/meshnet|/usr/(lib|share/doc)/meshnet(/.*)?|/usr/lib/systemd.*|/usr/share/(bash-completion|doc|fish|man|zsh).*)$")]
+    [GeneratedRegex("^(/|/etc(/meshnet.*)?|/usr|/usr/(bin|lib|libexec|share)|/usr/bin/meshnet|/usr/(lib|libexec|share/doc)/meshnet(/.*)?"
+        + "|/usr/lib/systemd.*|/usr/share/(bash-completion|doc|fish|man|zsh).*)$")]
     private static partial Regex AllowedPath();
 }

@@ -16,14 +16,20 @@ public static class ResetCommand
     public static Command Create()
     {
         Option<bool> force = new("--force") { Description = "Reset even a member of a mesh, and even while containers use its networks" };
-        Command command = new("reset", "Remove everything that MeshNet made on this host, including its state and identity, and nothing else") { force };
+        Option<bool> leave = new("--leave") { Description = "As --force, but first disconnect the containers and leave the mesh if that is possible" };
+        Command command = new("reset", "Remove everything that MeshNet made on this host, including its state and identity, and nothing else") { force, leave };
         SettingsOptions settings = SettingsOptions.AddTo(command);
         command.SetAction(CliContext.Run((parsed, cancellation) => RunAsync(
-            settings.Load(parsed), parsed.GetValue(force), parsed.InvocationConfiguration.Output, cancellation)));
+            settings.Load(parsed),
+            parsed.GetValue(force) || parsed.GetValue(leave),
+            parsed.GetValue(leave) ? settings.Arguments(parsed) : null,
+            parsed.InvocationConfiguration.Output,
+            cancellation)));
         return command;
     }
 
-    private static async Task RunAsync(MeshNetSettings settings, bool force, TextWriter output, CancellationToken cancellation)
+    /// <param name="daemonArguments">The options of a daemon that leaves the mesh first; null not to leave.</param>
+    private static async Task RunAsync(MeshNetSettings settings, bool force, string[]? daemonArguments, TextWriter output, CancellationToken cancellation)
     {
         RootUser.Require("reset removes kernel objects", "reset");
         using DockerClient docker = EngineClient.Open(settings.DockerSocket);
@@ -32,6 +38,11 @@ public static class ResetCommand
         if (!force && await ResetPermission.RefusalReasonAsync(settings, networks, cancellation).ConfigureAwait(false) is { } objection)
         {
             throw new CliException(objection);
+        }
+
+        if (daemonArguments is not null && await ResetPermission.MemberOfAsync(settings, cancellation).ConfigureAwait(false) is not null)
+        {
+            await new MeshDeparture(settings, daemonArguments, networks, output).RunAsync(cancellation).ConfigureAwait(false);
         }
 
         if (await DaemonProcess.EndAsync(settings.StateDirectory, cancellation).ConfigureAwait(false) is { } ended)

@@ -40,6 +40,10 @@ public sealed class SettingsOptions
     public string? Given(ParseResult parsed) =>
         _overrides.Select(pair => pair.Option).Prepend(_config).FirstOrDefault(option => parsed.GetValue(option) is not null)?.Name;
 
+    /// <summary>These options as they were given, for another command.</summary>
+    public string[] Arguments(ParseResult parsed) =>
+        [.. _overrides.Select(pair => pair.Option).Prepend(_config).SelectMany(option => parsed.GetValue(option) is { } value ? [option.Name, value] : Array.Empty<string>())];
+
     /// <exception cref="CliException">A setting is invalid.</exception>
     public MeshNetSettings Load(ParseResult parsed) => LoadOrExplain(parsed).Settings;
 

@@ -13,6 +13,16 @@ internal static class DaemonProcess
 
     public static bool IsRunning(string stateDirectory) => StateLock.Holder(stateDirectory) is not null;
 
+    /// <summary>Starts this program as the daemon, and discards its log.</summary>
+    public static Process Start(IEnumerable<string> arguments)
+    {
+        Process daemon = Process.Start(
+            new ProcessStartInfo(Environment.ProcessPath!, ["node", .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        daemon.BeginOutputReadLine();
+        daemon.BeginErrorReadLine();
+        return daemon;
+    }
+
     /// <summary>Sends the daemon SIGTERM, as systemd would, and waits until it has released the state directory.</summary>
     /// <returns>A description of what was done; null if no daemon was running.</returns>
     /// <exception cref="CliException">The daemon cannot be stopped.</exception>

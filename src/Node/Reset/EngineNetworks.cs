@@ -25,6 +25,26 @@ internal sealed class EngineNetworks(EngineAdapter engine)
         }
     }
 
+    /// <summary>Disconnects the containers. What remains is left to <see cref="RemoveAsync(CancellationToken)"/>, which reports it.</summary>
+    /// <returns>What was done.</returns>
+    public async Task<IReadOnlyList<string>> DisconnectAsync(CancellationToken cancellation)
+    {
+        List<string> done = [];
+        try
+        {
+            foreach (EngineNetwork network in await ListAsync(cancellation).ConfigureAwait(false))
+            {
+                await DisconnectAsync(network, done, cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (EngineException failure)
+        {
+            done.Add($"Docker did not disconnect all containers: {failure.Message}");
+        }
+
+        return done;
+    }
+
     /// <summary>Disconnects remaining containers and removes the networks, including the gateway network if it is ours.</summary>
     public async Task<ResetReport> RemoveAsync(CancellationToken cancellation)
     {
@@ -60,16 +80,20 @@ internal sealed class EngineNetworks(EngineAdapter engine)
         return networks.ToImmutable();
     }
 
-    private async Task RemoveAsync(EngineNetwork network, CancellationToken cancellation)
+    private async Task DisconnectAsync(EngineNetwork network, ICollection<string> done, CancellationToken cancellation)
     {
         foreach (EngineAttachment attachment in network.Attachments)
         {
             // An endpoint without a container is identified by its name.
             string target = attachment.ContainerId.Length == 0 ? attachment.ContainerName : attachment.ContainerId;
             await engine.DisconnectAsync(network.Id, target, cancellation).ConfigureAwait(false);
-            _removed.Add($"disconnected {attachment.ContainerName} from network {network.Name}");
+            done.Add($"disconnected {attachment.ContainerName} from network {network.Name}");
         }
+    }
 
+    private async Task RemoveAsync(EngineNetwork network, CancellationToken cancellation)
+    {
+        await DisconnectAsync(network, _removed, cancellation).ConfigureAwait(false);
         await engine.RemoveNetworkAsync(network.Id, cancellation).ConfigureAwait(false);
         _removed.Add($"removed network {network.Name} from this engine");
     }

@@ -25,7 +25,8 @@ internal static class ResetPermission
             : $"containers still use meshnet's networks ({string.Join(", ", attached)}): remove them first, or disconnect them with --force";
     }
 
-    private static async Task<string?> MemberOfAsync(MeshNetSettings settings, CancellationToken cancellation)
+    /// <returns>Null if this host is in no mesh.</returns>
+    public static async Task<string?> MemberOfAsync(MeshNetSettings settings, CancellationToken cancellation)
     {
         if (DaemonProcess.IsRunning(settings.StateDirectory))
         {
