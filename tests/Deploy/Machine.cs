@@ -3,6 +3,12 @@ namespace MeshNet.Deploy.Tests;
 /// <summary>One of the machines of tests/Deploy/machine, with systemd as its first process.</summary>
 public sealed class Machine(int number, string prefix)
 {
+    /// <summary>For a cloud machine.</summary>
+    public const string StartUfw = "ufw --force enable";
+
+    /// <summary>For a cloud machine.</summary>
+    public const string StartFirewalld = "systemctl unmask firewalld; systemctl enable --now firewalld; firewall-cmd --state";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
     public string Address => $"10.99.0.{number}";

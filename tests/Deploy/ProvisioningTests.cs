@@ -16,7 +16,7 @@ public sealed class ProvisioningTests(BuiltPackages packages) : IAsyncLifetime
         systemctl show -p MainPID -p InvocationID -p UnitFileState meshnet
         sha256sum /etc/meshnet/* /etc/apt/keyrings/* /etc/apt/sources.list.d/*
         stat -c '%n %a %U' /etc/meshnet/*
-        stat -c %i /usr/lib/meshnet/meshnet
+        stat -c %i /usr/libexec/meshnet/meshnet
         meshnet status --json | grep -E '"(NodeId|ClusterId)"'
         """;
 
@@ -83,6 +83,8 @@ public sealed class ProvisioningTests(BuiltPackages packages) : IAsyncLifetime
     {
         _ = (await Command.Run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(_work, "key")])).Output;
         await OnAll("mkdir -p .ssh && cat >.ssh/authorized_keys", File.ReadAllText(Path.Combine(_work, "key.pub")));
+        _ = (await _machines[0].Shell($"{Machine.StartUfw}; ufw allow 22/tcp")).Output;
+        _ = (await _machines[1].Shell(Machine.StartFirewalld)).Output;
 
         Assert.DoesNotContain("0", Changes(await Play()));
 
@@ -92,27 +94,35 @@ public sealed class ProvisioningTests(BuiltPackages packages) : IAsyncLifetime
         Assert.Equal(["0", "0", "0"], Changes(await Play()));
 
         // Settings that the daemon could not use never reach a host.
-        CommandResult refused = await Play("meshnet.log-levl = debug");
+        CommandResult refused = await Play(new() { ["meshnet_settings"] = "meshnet.log-levl = debug" });
         Assert.False(refused.Ok);
         Assert.Contains("did you mean meshnet.log-level?", refused.Stdout, StringComparison.Ordinal);
         Assert.Equal(before, await OnAll(State));
+
+        _ = (await _machines[2].Shell("meshnet reset --force")).Output;
+        CommandResult outside = await Play(new() { ["meshnet_secret"] = new string('x', 64), ["meshnet_wait_seconds"] = 4, ["meshnet_firewall_sources"] = Array.Empty<string>() });
+        Assert.False(outside.Ok);
+        Assert.Matches(@"fatal: \[10\.99\.0\.3\].*did not join the mesh within 4 s.*seed", outside.Stdout);
+        Assert.Single(Regex.Matches(outside.Stdout, " failed=1 "));
     }
 
     /// <summary>From the recap: how many tasks changed each host.</summary>
     private static string[] Changes(CommandResult play) => [.. Regex.Matches(play.Output, @" changed=(\d+) ").Select(match => match.Groups[1].Value)];
 
-    private async Task<CommandResult> Play(string settings = "")
+    private async Task<CommandResult> Play(Dictionary<string, object>? changed = null)
     {
         string variables = Path.Combine(_work, "variables.json");
-        await File.WriteAllTextAsync(variables, JsonSerializer.Serialize(new Dictionary<string, object>
+        Dictionary<string, object> usual = new()
         {
             ["meshnet_seeds"] = _machines.Select(machine => machine.Address),
             ["meshnet_secret"] = _secret,
             ["meshnet_repository"] = $"http://{Server}",
             ["meshnet_repository_key"] = _publicKey,
             ["meshnet_advertise"] = "10.99.0.0/24",
-            ["meshnet_settings"] = settings,
-        }));
+            ["meshnet_open_firewall"] = true,
+            ["meshnet_firewall_sources"] = new[] { "10.99.0.0/24" },
+        };
+        await File.WriteAllTextAsync(variables, JsonSerializer.Serialize((changed ?? []).UnionBy(usual, variable => variable.Key).ToDictionary()));
         return await Command.Run(
             "ip",
             [

@@ -26,8 +26,11 @@ ln -s /proc/self/fd "$root/dev/fd"
 
 hostname "deb$number"
 echo "deb$number" >"$root/etc/hostname"
-# Without one systemd would ask on the console for all that a first boot can set.
-[ -s "$root/etc/machine-id" ] || tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
+# The base has one too, with which all machines would be clones of each other.
+if [ ! -s "$home/disk/etc/machine-id" ]; then
+  tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
+  ln -sf /etc/machine-id "$root/var/lib/dbus/machine-id"
+fi
 echo "127.0.0.1 localhost deb$number" >"$root/etc/hosts"
 ip link set lo up
 echo 0 >/proc/sys/net/ipv4/ip_forward

@@ -14,5 +14,18 @@ meshnet_advertise: ""
 # Further lines for meshnet.conf, such as "meshnet.log-level = debug".
 meshnet_settings: ""
 
-# How long to wait for the host to become a member. Use 0 if some seeds are set up only by a later batch or run.
+# Open the mesh's ports if ufw or firewalld is active on the host.
+meshnet_open_firewall: false
+
+# The addresses or CIDRs to open them to. Empty: to everybody, which hosts behind NAT need unless their public addresses are fixed.
+meshnet_firewall_sources: []
+
+# Change these together with the ports in meshnet_settings.
+meshnet_firewall_ports: [7947/tcp, 7947/udp, 7948/udp, 7949/udp]
+
+# The zone of firewalld that the other hosts are in. Empty: that of the interface with the default route.
+meshnet_firewall_zone: ""
+
+# How long to wait for the host to become a member; the role then fails and shows the host's status.
+# Use 0 if some seeds are set up only by a later batch or run.
 meshnet_wait_seconds: 120
