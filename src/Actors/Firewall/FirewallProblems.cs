@@ -62,6 +62,22 @@ public static class FirewallProblems
         Help = "Remove `\"userland-proxy\": false`, or set `egress.gateway = meshnet`. No other table can override a drop in Docker's.",
     };
 
+    public static readonly ProblemType IngressBlocked = new(
+        "ingress-blocked-for-containers", Severity.Warning, "the host's firewall keeps containers on {bridge} from ingress port {port}", "meshnet doctor")
+    {
+        Help = "Connections from a host's own containers pass its input chain, which ufw closes by default. Doctor prints the command that allows them.",
+    };
+
+    public static readonly ProblemType DockerTableDrops = new(
+        "docker-nftables-drops",
+        Severity.Critical,
+        "Docker's nftables rules drop the traffic to {what}: add {settings} to /etc/docker/daemon.json, and restart Docker",
+        "editor /etc/docker/daemon.json")
+    {
+        MessageHasAdvice = true,
+        Help = "No other table can override a drop in Docker's. With these settings, Docker accepts the packets that MeshNet has marked.",
+    };
+
     /// <summary>Longer than one poll, so that what the reconcilers repair raises no alarm.</summary>
     private static TimeSpan RepairTime => TimeSpan.FromSeconds(6);
 }

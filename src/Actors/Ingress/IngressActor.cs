@@ -101,9 +101,9 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         }
     }
 
-    protected override Problem? Explain(KernelFault fault) => _services.FirstOrDefault(service => service.Place == fault.Key) is { } service
+    protected override Problem? Explain(KernelFault fault) => fault.Problem ?? (_services.FirstOrDefault(service => service.Place == fault.Key) is { } service
         ? IngressProblems.PortUnavailable.Raise(service.Place, service.Place, service.Name, fault.Message)
-        : null;
+        : null);
 
     protected override IEnumerable<Problem> Problems() => _services.SelectMany(ProblemsOf).Concat(_refusals.Count == 0 ? [] :
         [IngressProblems.ConnectionLimit.Raise("", _refusals.Limit.ToString(CultureInfo.InvariantCulture), _refusals.Count.ToString(CultureInfo.InvariantCulture))]);

@@ -120,6 +120,8 @@ public sealed class RouteOperations(NetlinkSocket socket)
         socket.Execute(request, $"delete the route to {destination} in table {table}");
     }
 
+    public bool HasOwnRules() => ListRules().Count > 0;
+
     /// <summary>MeshNet's rules; none on a kernel without policy routing.</summary>
     internal IReadOnlyList<RoutingRule> ListRules()
     {

@@ -44,6 +44,10 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
                 {
                     result.Failed(KernelObject.Bridge, BridgeProblems.ExportOutdated.Raise($"{bridge.Subnet}", bridge.Name, $"{bridge.Subnet}"));
                 }
+                else if (DockerTable.Read(host.Namespace).FindDrop($"{bridge.Subnet}", $"exported bridge {bridge.Name}", bridge.Name, isRouted: true) is { } drop)
+                {
+                    result.Failed(KernelObject.Bridge, drop);
+                }
             });
         }
 

@@ -90,7 +90,14 @@ public sealed record TraceContainer(
 }
 
 /// <summary>Comma-separated nftables input and output chains, except those of iptables and MeshNet.</summary>
-public sealed record TraceRules(string Input, string Output);
+public sealed record TraceRules(string Input, string Output)
+{
+    /// <summary>"ufw" or "firewalld" if that program manages the rules; otherwise empty.</summary>
+    public string Program { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The zone of firewalld that the other host's packets are in; empty for the default zone.</summary>
+    public string Zone { get; init => field = value ?? ""; } = "";
+}
 
 /// <summary>The network's hidden namespace on one host.</summary>
 /// <param name="Namespace">Its file, for <c>nsenter --net=</c>.</param>

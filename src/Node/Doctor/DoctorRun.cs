@@ -22,8 +22,8 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         using OverlayHost host = OverlayHosts.Open(settings);
         ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
-        all.Add(HostChecks.Encryption(host.Tunnel.FindError()));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
+        all.Add(HostChecks.Encryption(host.Tunnel.FindError(), mesh.NeedsWireGuard));
 
         // Without an open host, other sites look dead whatever their state, and the daemon's problem says so.
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
@@ -31,9 +31,11 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
             .Select(node => PathProbe.RunAsync(host, mesh, node, Math.Min(Mtu(host, mesh), node.PathMtu > 0 ? node.PathMtu : int.MaxValue), cancellation)))
             .ConfigureAwait(false);
-        all.Add(await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false));
+        (Diagnosis firewall, InputFilter input) = await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false);
+        all.Add(firewall);
         all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
         all.Add(BootCheck.Evaluate(HostProbe.Unit()));
+        all.AddRange(NetworkdCheck.Evaluate(HostProbe.Networkd(), host.Netlink.Routes.List().Any(route => route.IsOurs), host.Netlink.Routes.HasOwnRules()));
         int daemonAt = all.Count;
         if (mesh.IsWhole)
         {
@@ -44,7 +46,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         if (mesh.IsInMesh)
         {
             all.AddRange(NatCheck.Evaluate(mesh.Nodes, _ports));
-            all.Add(HostChecks.Paths([.. paths], _ports));
+            all.Add(HostChecks.Paths([.. paths], _ports, input));
             all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
         }
 
@@ -52,7 +54,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         return all.ToImmutable();
     }
 
-    private async Task<Diagnosis> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerProbe> paths)
+    private async Task<(Diagnosis Firewall, InputFilter Input)> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerProbe> paths)
     {
         using GatewayHost host = GatewayHost.OpenCurrent(settings.RunDirectory);
 
@@ -68,11 +70,13 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
                 new EgressProbe(host).Remove();
             }
 
-            return FirewallCheck.Evaluate(state, HostProbe.Input(host), paths, _ports, mesh.IsOutboundOnly);
+            InputFilter input = HostProbe.Input(host, paths.FirstOrDefault()?.Address.Address);
+            return (FirewallCheck.Evaluate(state, input, paths, _ports, mesh.IsOutboundOnly), input);
         }
         catch (Exception refusal) when (refusal is IOException or TimeoutException)
         {
-            return new("firewall", "", [new($"the firewall cannot be tested: {refusal.Message}", "install iptables and libnftables, and run the doctor as root")]);
+            Finding untested = new($"the firewall cannot be tested: {refusal.Message}", "install iptables and libnftables, and run the doctor as root");
+            return (new("firewall", "", [untested]), InputFilter.Open);
         }
     }
 

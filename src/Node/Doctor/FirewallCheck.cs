@@ -1,3 +1,4 @@
+using MeshNet.Actors.Firewall;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Firewall;
 
@@ -17,25 +18,35 @@ public static class FirewallCheck
         string inbound = isOutboundOnly ? "other sites need no inbound port here"
             : tested.Length + tunnels.Length == 0 ? "ports not tested: no other host answers"
             : "ports tested under paths";
-        return new("firewall", $"{egress}; {inbound}", [.. state.Problems().Select(Of), .. isOutboundOnly ? [] : Input(input, tested, tunnels, ports)]);
+        IEnumerable<Finding> closed = isOutboundOnly ? [] : Input(input, peers.FirstOrDefault()?.Address.Address, tested, tunnels, ports);
+        return new("firewall", $"{egress}; {inbound}", [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed]);
     }
 
-    private static Finding Of(Problem problem) =>
-        Finding.Fix(problem.Message, problem.Remedy) with { Code = problem.Type.Code, IsHarmless = problem.Type.Severity == Severity.Notice };
+    /// <summary>A finding with the command that allows the traffic. No program stores a rule of iptables or nft, and a shell comment says so.</summary>
+    /// <param name="source">One of the senders, if any is known.</param>
+    internal static Finding Allow(string what, InputFilter input, IPAddress? source, params Traffic[] traffic)
+    {
+        string command = input.Allow(source, traffic);
+        return new(what, input.Rules.Program.Length > 0 ? command : $"{command} # lasts until a reboot: add it to your saved rules too") { Command = command };
+    }
+
+    private static IEnumerable<Finding> Of(Problem problem, FirewallState state, InputFilter input) => problem.Type == FirewallProblems.IngressBlocked
+        ? state.BlockedIngress.Where(port => FirewallState.PlaceOf(port) == problem.Subject)
+            .Select(port => Allow(FirewallState.Blocked([port]).Message, input, null, port) with { Code = problem.Type.Code })
+        : [Finding.Fix(problem.Message, problem.Remedy) with { Code = problem.Type.Code, IsHarmless = problem.Type.Severity == Severity.Notice }];
 
     /// <summary>A port is closed here only if no host's packet arrives. The check of the paths reports each single loss.</summary>
-    private static IEnumerable<Finding> Input(InputFilter input, PathRow[] tested, PathSummary[] tunnels, Ports ports)
+    private static IEnumerable<Finding> Input(InputFilter input, IPAddress? source, PathRow[] tested, PathSummary[] tunnels, Ports ports)
     {
-        if (input == InputFilter.Open)
+        if (input.Cause is not { } cause)
         {
             return [];
         }
 
-        string cause = input == InputFilter.Firewalld ? "firewalld is running" : "INPUT drops by default";
         if (tested.Length + tunnels.Length == 0)
         {
-            string all = Open(input, ("udp", ports.Gossip), ("tcp", ports.Gossip), ("udp", ports.Vxlan));
-            return [Finding.Fix($"{cause}, and no other host has tested whether {ports} are open", all) with { IsHarmless = true }];
+            Traffic[] all = [new("tcp", ports.Gossip), new("udp", ports.Gossip), new("udp", ports.Vxlan), new("udp", ports.Tunnel)];
+            return [Allow($"{cause}, and no other host has tested whether {ports} are open", input, source, all) with { IsHarmless = true }];
         }
 
         // The gossip of a live host behind NAT has arrived, and WireGuard has unless all its paths are relayed or missing.
@@ -45,18 +56,6 @@ public static class FirewallCheck
             (ports.Vxlan, tested.Length == 0 || tested.Any(path => path.VxlanIn)),
             (ports.Tunnel, tunnels.Length == 0 || tunnels.Any(path => path.Kind is not (PathSummary.None or PathSummary.Relayed))),
         ];
-        return udp.Where(one => !one.Arrives).Select(one => Finding.Fix($"{cause}, and UDP {one.Port} arrives from no other host", Open(input, ("udp", one.Port))));
+        return udp.Where(one => !one.Arrives).Select(one => Allow($"{cause}, and UDP {one.Port} arrives from no other host", input, source, new Traffic("udp", one.Port)));
     }
-
-    private static string Open(InputFilter input, params (string Protocol, int Port)[] ports) => input == InputFilter.Firewalld
-        ? $"firewall-cmd --permanent {string.Join(' ', ports.Select(one => $"--add-port={one.Port}/{one.Protocol}"))} && firewall-cmd --reload"
-        : string.Join("; ", ports.Select(one => $"iptables -I INPUT -p {one.Protocol} --dport {one.Port} -j ACCEPT"));
-}
-
-/// <summary>What refuses incoming packets by default. It only selects the remedy for packets that were lost.</summary>
-public enum InputFilter
-{
-    Open,
-    Iptables,
-    Firewalld,
 }

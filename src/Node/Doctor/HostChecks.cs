@@ -1,4 +1,5 @@
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.Health;
 using MeshNet.Protocol.Networks;
 
@@ -20,13 +21,15 @@ public static class HostChecks
         : Finding.Fix($"the kernel cannot create a {feature.Name} ({feature.Refusal}), and overlays need it", $"modprobe {feature.Module}");
 
     /// <param name="error">Why WireGuard is unavailable, with the remedy; null if it is available.</param>
-    public static Diagnosis Encryption(string? error) => new(
-        "encryption", "WireGuard", error is null ? [] : [new("containers of this host cannot be in encrypted networks", error, IsHarmless: true)]);
+    /// <param name="isNeeded">The mesh has an encrypted network or a tunnelled path.</param>
+    public static Diagnosis Encryption(string? error, bool isNeeded) => error is null || isNeeded
+        ? new("encryption", "WireGuard", error is null ? [] : [new("containers of this host cannot be in encrypted networks", error, IsHarmless: true)])
+        : new("encryption", "not in use", []);
 
-    public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports) => new(
+    public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports, InputFilter? input = null) => new(
         "paths",
         peers.IsEmpty ? "no other host is known" : string.Join(", ", peers.Select(Describe)),
-        [.. peers.SelectMany(peer => PathCheck.Evaluate(peer, ports))]);
+        [.. peers.SelectMany(peer => PathCheck.Evaluate(peer, ports, input ?? InputFilter.Open))]);
 
     private static string Describe(PeerProbe peer) => peer.Indirect is { } path ? $"{peer.Name} ({path})" : $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes";
 

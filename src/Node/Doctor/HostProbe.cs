@@ -1,6 +1,7 @@
 using MeshNet.Linux.Processes;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Doctor;
 
@@ -9,10 +10,16 @@ internal static class HostProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    public static InputFilter Input(GatewayHost host) =>
-        File.Exists("/usr/bin/firewall-cmd") && Command.Run("firewall-cmd", ["--state"], Timeout).IsSuccess ? InputFilter.Firewalld
-        : IptablesBackends.InUse(host).Any(iptables => iptables.Run("-S", "INPUT").Output.StartsWith("-P INPUT DROP", StringComparison.Ordinal)) ? InputFilter.Iptables
-        : InputFilter.Open;
+    /// <param name="peer">Another host; null if none is known.</param>
+    public static InputFilter Input(GatewayHost host, IPAddress? peer) => InputFilter.Read(
+        host.Namespace, [.. IptablesBackends.InUse(host)], peer is null ? new EgressProbe(host).Uplink() : RouteView.InterfaceTo(host.Netlink, peer));
+
+    /// <summary>The configuration files of systemd-networkd in the order in which it reads them; null unless it manages a link.</summary>
+    public static string? Networkd() =>
+        Directory.Exists("/run/systemd/system") && Command.Run("systemctl", ["is-active", "--quiet", "systemd-networkd"], Timeout).IsSuccess
+        && Command.Run("networkctl", ["list", "--no-legend", "--no-pager"], Timeout).Output.Contains(" configur", StringComparison.Ordinal)
+            ? Command.Run("systemd-analyze", ["cat-config", "--no-pager", "systemd/networkd.conf"], Timeout).Output
+            : null;
 
     /// <summary>The daemon's unit as systemd knows it; null without systemd.</summary>
     public static string? Unit() => Directory.Exists("/run/systemd/system")

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Diagnosis;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
@@ -9,22 +10,22 @@ namespace MeshNet.Node.Doctor;
 /// <summary>Checks each path between this host and another.</summary>
 public static class PathCheck
 {
-    public static IEnumerable<Finding> Evaluate(PeerProbe peer, Ports ports) => peer switch
+    public static IEnumerable<Finding> Evaluate(PeerProbe peer, Ports ports, InputFilter input) => peer switch
     {
         { Status: "suspect" or "dead" } => [Unreachable(peer, ports) with { Code = MemberProblems.Unreachable.Code }],
         { Indirect: { Kind: PathSummary.None } path } => [new($"containers' packets have no path to {peer.Name}", path.Error) { Code = PathProblems.NoPath.Code }],
         { Indirect: not null } => [],
-        _ => Plain(peer, ports),
+        _ => Plain(peer, ports, input),
     };
 
-    private static IEnumerable<Finding> Plain(PeerProbe peer, Ports ports)
+    private static IEnumerable<Finding> Plain(PeerProbe peer, Ports ports, InputFilter input)
     {
         if (peer.StreamRefusal is { } refusal)
         {
-            yield return new($"no TCP connection to {peer.Name} ({peer.Address}): {refusal}; large messages do not get through", Open(ports));
+            yield return new($"no TCP connection to {peer.Name} ({peer.Address}): {refusal}; large messages do not get through", There(peer, new("tcp", ports.Gossip)));
         }
 
-        foreach (Finding finding in peer.Paths is { Stream: true } paths ? Paths(peer, paths, ports) : [])
+        foreach (Finding finding in peer.Paths is { Stream: true } paths ? Paths(peer, paths, ports, input) : [])
         {
             yield return finding;
         }
@@ -38,7 +39,8 @@ public static class PathCheck
         {
             yield return new(
                 $"{peer.Name} does not answer through WireGuard, which carries the packets of encrypted networks",
-                $"allow UDP {ports.Tunnel} in and out on both hosts, and in any firewall between them")
+                (input.Cause is null ? "" : $"{input.Allow(peer.Address.Address, new Traffic("udp", ports.Tunnel))} # ")
+                    + $"allow UDP {ports.Tunnel} in and out on both hosts, and in any firewall between them")
             {
                 Code = DataPathProblems.WireGuardBlocked.Code,
             };
@@ -82,44 +84,33 @@ public static class PathCheck
 
     private static string Open(Ports ports) => $"allow {ports} in and out on both hosts, and in any firewall between them";
 
+    /// <summary>The other host's doctor cannot tell that TCP does not arrive, and this one does not know that host's firewall.</summary>
+    private static string There(PeerProbe peer, Traffic traffic) => $"on {peer.Name}, run the one for its firewall: " + string.Join(
+        ", or ", new[] { FirewallRemedy.Ufw, FirewallRemedy.Firewalld, "" }.Select(program => $"'{FirewallRemedy.Allow(new("", "") { Program = program }, [traffic])}'"));
+
     /// <summary>The daemons coordinated the probe with acknowledged messages, so a missing packet was dropped in transit.</summary>
-    private static IEnumerable<Finding> Paths(PeerProbe peer, PathRow paths, Ports ports)
+    private static IEnumerable<Finding> Paths(PeerProbe peer, PathRow paths, Ports ports, InputFilter input)
     {
-        if (!paths.DatagramIn)
+        const string Advice = "'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts";
+        (int Port, string Purpose, bool In, bool? Out, string Code)[] probes =
+        [
+            (ports.Gossip, "", paths.DatagramIn, paths.DatagramOut, ""),
+            (ports.Vxlan, ", which carries the containers' packets,", paths.VxlanIn, paths.VxlanOut, DataPathProblems.VxlanBlocked.Code),
+        ];
+        foreach ((int port, string purpose, bool arrivesHere, bool? arrivesThere, string code) in probes)
         {
-            yield return Lost($"UDP {ports.Gossip} from {peer.Name}", "here", $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Gossip} -j ACCEPT", isHere: true);
-        }
+            if (!arrivesHere)
+            {
+                Traffic traffic = new("udp", port) { Peer = $"{peer.Address.Address}" };
+                Finding lost = FirewallCheck.Allow($"UDP {port} from {peer.Name}{purpose} does not arrive here: {Advice}", input, peer.Address.Address, traffic);
+                yield return lost with { Code = code };
+            }
 
-        if (paths.DatagramOut == false)
-        {
-            yield return Lost($"UDP {ports.Gossip} from this host", $"at {peer.Name}", $"iptables -I INPUT -p udp --dport {ports.Gossip} -j ACCEPT", isHere: false);
-        }
-
-        if (!paths.VxlanIn)
-        {
-            Finding lost = Lost(
-                $"UDP {ports.Vxlan} from {peer.Name}, which carries the containers' packets,",
-                "here",
-                $"iptables -I INPUT -p udp -s {peer.Address.Address} --dport {ports.Vxlan} -j ACCEPT",
-                isHere: true);
-            yield return lost with { Code = DataPathProblems.VxlanBlocked.Code };
-        }
-
-        if (paths.VxlanOut == false)
-        {
-            Finding lost = Lost(
-                $"UDP {ports.Vxlan} from this host, which carries the containers' packets,",
-                $"at {peer.Name}",
-                $"iptables -I INPUT -p udp --dport {ports.Vxlan} -j ACCEPT",
-                isHere: false);
-            yield return lost with { Code = DataPathProblems.VxlanBlocked.Code };
+            if (arrivesThere == false)
+            {
+                string repair = $"run 'meshnet doctor' on {peer.Name}, which prints the command for its firewall";
+                yield return new($"UDP {port} from this host{purpose} does not arrive at {peer.Name}: {Advice}", repair) { Code = code };
+            }
         }
     }
-
-    private static Finding Lost(string what, string where, string command, bool isHere) => new(
-        $"{what} does not arrive {where}: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
-        isHere ? command : $"there: {command}")
-    {
-        Command = isHere ? command : "",
-    };
 }

@@ -1,5 +1,6 @@
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Node.Driver;
 using MeshNet.Node.GatewayBridge;
@@ -15,12 +16,13 @@ internal sealed class EgressProbe(GatewayHost host)
 {
     public const string Table = "ip meshnet_probe";
 
-    private const int DiscardPort = 9;
-    private const int Tries = 3;
-    private const int ContainersMax = 8;
+    public const int DiscardPort = 9;
 
     /// <summary>If the table is flushed at the wrong moment, the packet still ends at the first router.</summary>
-    private const short TimeToLive = 2;
+    public const short TimeToLive = 2;
+
+    private const int Tries = 3;
+    private const int ContainersMax = 8;
 
     /// <summary>The packet may have to wait for ARP.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(50);
@@ -33,6 +35,8 @@ internal sealed class EgressProbe(GatewayHost host)
 
     public static ImmutableArray<string> Counters => [.. Paths.SelectMany(path => new[] { $"{path.Bridge}_in", $"{path.Bridge}_out", $"{path.Bridge}_nat" })];
 
+    public static IEnumerable<string> Bridges => Paths.Select(path => path.Bridge);
+
     public static string Body => $$"""
         chain prerouting {
             type filter hook prerouting priority -400; policy accept;
@@ -43,7 +47,7 @@ internal sealed class EgressProbe(GatewayHost host)
         {{Rules(bridge => $"ct status snat counter name {bridge}_nat")}}
         {{Rules(bridge => $"counter name {bridge}_out drop")}}
         }
-
+        {{IngressProbe.Body}}
         """;
 
     /// <summary>The interface by which containers reach the outside; empty if the host has no such route.</summary>
@@ -59,8 +63,8 @@ internal sealed class EgressProbe(GatewayHost host)
 
         foreach (int process in processes.Take(ContainersMax))
         {
-            using Socket? socket = Connect(process, link, Paths.Single(path => path.Bridge == bridge).To);
-            if (socket is not null && Send(socket, bridge) is var outcome and not EgressOutcome.Untested)
+            IPAddress to = Paths.Single(path => path.Bridge == bridge).To;
+            if (Inside(process, link, to, (container, _) => Send(container, bridge, to)) is var outcome and not EgressOutcome.Untested)
             {
                 return outcome;
             }
@@ -69,38 +73,55 @@ internal sealed class EgressProbe(GatewayHost host)
         return EgressOutcome.Untested;
     }
 
+    /// <summary>The ingress ports that containers on a bridge cannot reach.</summary>
+    /// <param name="processes">As for <see cref="Run"/>.</param>
+    public ImmutableArray<Traffic> FindBlocked(string bridge, IEnumerable<int> processes, ImmutableArray<Traffic> ports)
+    {
+        if (ports.IsEmpty || host.Netlink.Links.Find(bridge) is not { } link)
+        {
+            return [];
+        }
+
+        foreach (int process in processes.Take(ContainersMax))
+        {
+            _table.Ensure();
+            ImmutableArray<Traffic>? blocked = Inside(
+                process, link, Paths[0].To, (container, gateway) => IngressProbe.Run(_table, container, gateway, [.. ports.Select(port => port with { Link = bridge })]));
+            if (blocked is not null)
+            {
+                return blocked.Value;
+            }
+        }
+
+        return [];
+    }
+
     public void Remove() => _table.Delete();
 
     private static string Rules(Func<string, string> action) =>
         string.Join('\n', Paths.Select(path => $"    ip daddr {path.To} udp dport {DiscardPort} {action(path.Bridge)}"));
 
-    /// <returns>Null if the container has ended, or routes the packet elsewhere, such as into its VPN.</returns>
-    private Socket? Connect(int process, Link bridge, IPAddress to)
+    /// <summary>Runs a step with a container's namespace and its gateway on the bridge.</summary>
+    /// <returns>The default if the container has ended, or routes the packet elsewhere, such as into its VPN.</returns>
+    private T? Inside<T>(int process, Link bridge, IPAddress to, Func<NetworkNamespace, IPAddress, T> step)
     {
         IPAddress[] gateways = [.. host.Netlink.Addresses.List().Where(address => address.LinkIndex == bridge.Index).Select(address => address.Address)];
-        Socket? socket = null;
         try
         {
             using ContainerSide container = ContainerSide.Open(process);
-            if (container.Netlink.Routes.Lookup(to).Gateway is not { } gateway || !gateways.Contains(gateway))
-            {
-                return null;
-            }
-
-            socket = container.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
-            socket.Ttl = TimeToLive;
-            socket.Connect(to, DiscardPort);
-            return socket;
+            return container.Netlink.Routes.Lookup(to).Gateway is { } gateway && gateways.Contains(gateway) ? step(container.Namespace, gateway) : default;
         }
-        catch (Exception gone) when (gone is IOException or SocketException)
+        catch (Exception gone) when (gone is (IOException or SocketException) and not NftablesException)
         {
-            socket?.Dispose();
-            return null;
+            return default;
         }
     }
 
-    private EgressOutcome Send(Socket socket, string bridge)
+    private EgressOutcome Send(NetworkNamespace container, string bridge, IPAddress to)
     {
+        using Socket socket = container.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+        socket.Ttl = TimeToLive;
+        socket.Connect(to, DiscardPort);
         _table.Ensure();
         TableContents? before = _table.Read();
         TableContents? after = before;

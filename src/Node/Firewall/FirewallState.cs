@@ -23,6 +23,9 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
     /// <summary>The interfaces on the containers' path to the outside that do not forward.</summary>
     public ImmutableArray<string> NotForwarding { get; init; } = [];
 
+    /// <summary>The ingress ports that the input chains close to a gateway bridge.</summary>
+    public ImmutableArray<Traffic> BlockedIngress { get; init; } = [];
+
     private bool NeedsDockerRestart =>
         !HasDockerRules && (IsManagedByDocker ?? Probes.Any(probe => probe is { IsDockers: true, Outcome: EgressOutcome.Dropped or EgressOutcome.NotMasqueraded }));
 
@@ -35,9 +38,16 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
             NeedsDockerRestart ? FirewallProblems.DockerRulesMissing.Raise("docker") : null,
             LacksHairpin ? FirewallProblems.NoHairpin.Raise(EngineGateway.NetworkName) : null,
             .. Probes.Where(probe => NotForwarding.IsEmpty && !(probe.IsDockers && NeedsDockerRestart)).Select(Egress),
+            .. BlockedIngress.GroupBy(PlaceOf).Select(same => Blocked([.. same])),
         ];
         return problems.OfType<Problem>();
     }
+
+    internal static string PlaceOf(Traffic port) => new IngressPort(port.Protocol, (ushort)port.Port!.Value, (ushort)port.Port.Value).Place;
+
+    /// <param name="same">One port, on one or both bridges.</param>
+    internal static Problem Blocked(Traffic[] same) =>
+        FirewallProblems.IngressBlocked.Raise(PlaceOf(same[0]), string.Join(" and ", same.Select(port => port.Link)), PlaceOf(same[0]));
 
     /// <summary>sysctl writes a dot in an interface's name as a slash.</summary>
     private Problem Forwarding(string link) => IsForwarding

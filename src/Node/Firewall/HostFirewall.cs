@@ -5,6 +5,7 @@ using MeshNet.Linux.Nftables;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Docker;
 using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.Ingress;
 using static MeshNet.Node.Firewall.ForwardRules;
 
 namespace MeshNet.Node.Firewall;
@@ -13,7 +14,6 @@ namespace MeshNet.Node.Firewall;
 internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFirewall
 {
     private const string DockerBridge = EngineGateway.NetworkName;
-    private const string DockerTable = "ip docker-bridges";
     private const int SendersMax = 3;
 
     private readonly EgressProbe _probe = new(host);
@@ -87,11 +87,13 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         DockerdConfiguration? dockerd = DockerdConfiguration.Find();
         ImmutableArray<ProbedBridge> probes = [.. new[] { DockerBridge, GatewayLinks.Bridge }.Select(Probe).OfType<ProbedBridge>()];
         string[] links = probes.IsEmpty && host.Netlink.Links.Find("docker0") is null ? [] : [.. probes.Select(probe => probe.Name), _probe.Uplink()];
+        ImmutableArray<Traffic> ingress = tables.Contains(IngressRules.Table) ? IngressRules.PortsOf(host.Iptables.Rules(Filter, IngressRules.Chain) ?? []) : [];
         return new(probes)
         {
-            HasDockerRules = _docker is null || tables.Contains(DockerTable) || IptablesBackends.InUse(host).Any(HasDockerJumps),
+            BlockedIngress = [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ingress))],
+            HasDockerRules = _docker is null || tables.Contains(DockerTable.Name) || IptablesBackends.InUse(host).Any(HasDockerJumps),
             IsManagedByDocker = dockerd?.IsOn("iptables"),
-            LacksHairpin = tables.Contains(DockerTable) && dockerd?.IsOn("userland-proxy") == false && _docker is { Senders.IsEmpty: false },
+            LacksHairpin = tables.Contains(DockerTable.Name) && dockerd?.IsOn("userland-proxy") == false && _docker is { Senders.IsEmpty: false },
             HasFirewalld = tables.Contains("inet firewalld"),
             IsForwarding = GatewaySwitches.IsForwarding(host.Namespace, "all"),
             NotForwarding = [.. links.Where(link => !GatewaySwitches.IsForwarding(host.Namespace, link))],
@@ -113,7 +115,7 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         }
 
         DockerSide? docker = _docker;
-        ImmutableArray<int> senders = bridge == DockerBridge ? docker?.Senders ?? [] : [.. _leases.Read().Leases.Where(lease => !lease.IsBeside).Select(lease => lease.ProcessId)];
+        ImmutableArray<int> senders = Senders(bridge);
         EgressOutcome outcome = _probe.Run(bridge, senders);
         if (outcome == EgressOutcome.Dropped)
         {
@@ -124,6 +126,9 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
 
         return new(bridge, subnet, outcome) { Masquerades = bridge != DockerBridge || docker is not { Masquerades: false } };
     }
+
+    private ImmutableArray<int> Senders(string bridge) =>
+        bridge == DockerBridge ? _docker?.Senders ?? [] : [.. _leases.Read().Leases.Where(lease => !lease.IsBeside).Select(lease => lease.ProcessId)];
 
     /// <summary>The rules of DOCKER-USER that may drop a packet, with their counters.</summary>
     private string CountUserRefusals() => string.Join('\n', IptablesBackends.InUse(host)

@@ -71,6 +71,7 @@ public static class ProblemRegistry
         [
             FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
             FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
+            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops,
         ]),
         new(
             "Ingress",

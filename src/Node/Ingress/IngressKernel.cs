@@ -8,6 +8,7 @@ using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.Trace;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
@@ -88,7 +89,23 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
         }
 
         result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
+        result.Try(KernelObject.Rules, DockerTable.Name, () => FindDockersDrops(open, result));
         return result;
+    }
+
+    private void FindDockersDrops(ImmutableArray<IngressRoute> open, KernelResult result)
+    {
+        DockerTable? docker = null;
+        foreach (IngressRoute route in open)
+        {
+            Problem? drop = IngressRules.Here(route).Select(target => RouteView.InterfaceTo(host.Netlink, target.Address))
+                .Select(bridge => (docker ??= DockerTable.Read(host.Namespace)).FindDrop(PlaceOf(route), $"ingress port {PlaceOf(route)}", bridge, isRouted: false))
+                .FirstOrDefault(problem => problem is not null);
+            if (drop is not null)
+            {
+                result.Failed(KernelObject.Port, drop);
+            }
+        }
     }
 
     /// <summary>Binds the ports that are free, and releases those that no service uses any more.</summary>

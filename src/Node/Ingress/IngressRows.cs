@@ -1,3 +1,4 @@
+using MeshNet.Actors.Firewall;
 using MeshNet.Actors.Ingress;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
@@ -8,11 +9,13 @@ namespace MeshNet.Node.Ingress;
 /// <summary>Builds the CLI's rows for service ports.</summary>
 public static class IngressRows
 {
-    public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view) => status.Ports.Select(port => new IngressRow(
+    public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view, ImmutableArray<Problem> problems) => status.Ports.Select(port => new IngressRow(
         port.Service.Place,
         port.Service.Name,
         [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
-        port.Error.Length > 0 ? port.Error : port.Route.Targets.IsEmpty ? "has no reachable container" : ""));
+        port.Error.Length > 0 ? port.Error
+            : port.Route.Targets.IsEmpty ? "has no reachable container"
+            : problems.FirstOrDefault(problem => problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place))?.ToString() ?? ""));
 
     private static string Describe(IngressMember member, MeshView view)
     {

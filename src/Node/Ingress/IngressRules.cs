@@ -1,3 +1,5 @@
+using MeshNet.Node.Bridges;
+using MeshNet.Node.Firewall;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
@@ -17,6 +19,17 @@ internal static class IngressRules
         .. routes.Select(route => string.Create(
             CultureInfo.InvariantCulture, $"-p {route.Protocol} -m conntrack --ctstate DNAT --ctorigdstport {route.Port} -j ACCEPT")),
     ];
+
+    /// <summary>The ports that the rules of <see cref="Forward"/> are for.</summary>
+    public static ImmutableArray<Traffic> PortsOf(IEnumerable<string> forward) =>
+    [
+        .. forward.Select(rule => rule.Split(' ') is ["-p", string protocol, .., "--ctorigdstport", string text, "-j", "ACCEPT"] && ushort.TryParse(text, out ushort port)
+            ? new Traffic(protocol, port)
+            : null).OfType<Traffic>(),
+    ];
+
+    /// <summary>This host's containers that DNAT leads to.</summary>
+    public static IEnumerable<IngressTarget> Here(IngressRoute route) => Translated(route).Where(target => target.IsHere);
 
     /// <summary>
     /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1 and IPv6. That traffic reaches the port
@@ -40,6 +53,11 @@ internal static class IngressRules
             type nat hook output priority -104; policy accept;
             ip daddr 127.0.0.0/8 accept
             fib daddr type local jump ports
+        }
+        # Docker's nftables backend accepts an unpublished port only by a mark.
+        chain forward {
+            type filter hook forward priority -1; policy accept;
+        {{string.Concat(routes.SelectMany(Marks))}}
         }
         # Another host must reply through this one, which is the host that the client connected to.
         chain postrouting {
@@ -74,6 +92,10 @@ internal static class IngressRules
             CultureInfo.InvariantCulture,
             $"        {route.Protocol} dport {route.Port} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
     }
+
+    private static IEnumerable<string> Marks(IngressRoute route) => Here(route).Select(target => string.Create(
+        CultureInfo.InvariantCulture,
+        $"        ct state new ct status dnat ip daddr {target.Address} {route.Protocol} dport {target.Port} meta mark set meta mark | {BridgeRules.Mark}\n"));
 
     private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => !target.IsHere).Select(target => string.Create(
         CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {route.Protocol} dport {target.Port} ct status dnat masquerade\n"));

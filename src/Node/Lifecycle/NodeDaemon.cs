@@ -264,7 +264,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         return [.. IngressRows.Of(
             await _presence.Mesh().Parts.Ingress
                 .AskAsync<IngressStatus>("the ingress actor", new GetIngressStatus(), _context.Times.Answer, cancellation).ConfigureAwait(false),
-            view)];
+            view,
+            ProblemBoard.Of(_context.System).Reported)];
     }
 
     private async Task<PathReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)

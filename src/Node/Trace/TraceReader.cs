@@ -11,6 +11,7 @@ using MeshNet.Node.Contracts;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Trace;
@@ -181,7 +182,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
             LetsOut: LetsOut(new IPEndPoint(vtep, port)),
             Detour: routeView.Detour,
             FixedNeighbour: routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
-            Rules: FirewallRemedy.Read(host.Namespace),
+            Rules: InputFilter.Read(host.Namespace, [new IptablesCommand()], routeView.Interface).For(vtep),
             DownInterface: DownInterface(own),
             Heard: watch.Heard,
             Tunnel: path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null)

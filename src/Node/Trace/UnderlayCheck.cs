@@ -1,5 +1,6 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Firewall;
 using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Trace;

@@ -42,10 +42,12 @@ public sealed class FirewallCheckTests
         Assert.True(Assert.Single(Evaluate(Docker(EgressOutcome.Restricted), InputFilter.Open, Open).Findings).IsHarmless);
 
     [Theory]
-    [InlineData(InputFilter.Iptables, "iptables -I INPUT -p udp --dport 7948 -j ACCEPT")]
-    [InlineData(InputFilter.Firewalld, "firewall-cmd --permanent --add-port=7948/udp && firewall-cmd --reload")]
-    public void A_port_is_closed_only_if_no_hosts_packet_arrives(InputFilter input, string repair)
+    [InlineData("", "iptables -I INPUT -p udp --dport 7948 -j ACCEPT")]
+    [InlineData("ufw", "ufw allow 7948/udp")]
+    [InlineData("firewalld", "firewall-cmd --add-port=7948/udp && firewall-cmd --permanent --add-port=7948/udp")]
+    public void A_port_is_closed_only_if_no_hosts_packet_arrives(string program, string repair)
     {
+        InputFilter input = Managed(program);
         PathRow lost = Open with { VxlanIn = false };
         Assert.Empty(Evaluate(Good, input, Open).Findings);
         Assert.Empty(Evaluate(Good, input, Open, lost).Findings);
@@ -55,15 +57,55 @@ public sealed class FirewallCheckTests
     [Fact]
     public void A_host_without_peers_gets_a_hint_for_every_port()
     {
-        Finding hint = Assert.Single(Evaluate(Good, InputFilter.Firewalld).Findings);
+        Finding hint = Assert.Single(Evaluate(Good, Managed("ufw")).Findings);
         Assert.True(hint.IsHarmless);
-        Assert.Equal("firewall-cmd --permanent --add-port=7947/udp --add-port=7947/tcp --add-port=7948/udp && firewall-cmd --reload", hint.Command);
+        Assert.Equal("ufw allow 7947/tcp && ufw allow 7947/udp && ufw allow 7948/udp && ufw allow 7949/udp", hint.Command);
+    }
+
+    [Theory]
+    [InlineData("10.1.2.3", "work")]
+    [InlineData("192.0.2.7", "work")]
+    [InlineData("192.0.2.8", "internal")]
+    public void The_zone_of_the_source_comes_before_that_of_the_interface(string source, string zone)
+    {
+        const string Zones = "docker\n  interfaces: docker0\ninternal (default)\n  interfaces: eth1 eth0\nwork\n  sources: ipset:a 10.1.0.0/16 192.0.2.7\n";
+        Assert.Equal(zone, (Managed("firewalld") with { Zones = Zones, Uplink = "eth0" }).For(IPAddress.Parse(source)).Zone);
+    }
+
+    [Fact]
+    public void A_rule_that_no_program_stores_goes_into_every_input_chain_and_says_that_it_does_not_last()
+    {
+        FirewallState closed = Good with { BlockedIngress = [new("tcp", 80) { Link = "mn_gwbridge" }] };
+        Finding finding = Assert.Single(Evaluate(closed, new(new("inet filter input", "")), Open).Findings);
+        Assert.Equal(
+            "iptables -I INPUT -i mn_gwbridge -p tcp --dport 80 -j ACCEPT; nft insert rule inet filter input iifname mn_gwbridge tcp dport 80 accept", finding.Command);
+        Assert.StartsWith($"{finding.Command} # lasts until a reboot", finding.Repair, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, true, true, null)]
+    [InlineData("", false, false, null)]
+    [InlineData("[Network]\n#ManageForeignRoutes=no\n", true, false, false)]
+    [InlineData("[Network]\nManageForeignRoutes = No\n", true, false, true)]
+    [InlineData("[Network]\nManageForeignRoutes=no\n", true, true, false)]
+    [InlineData("[Network]\nManageForeignRoutes=no\n[Network]\nManageForeignRoutes=yes\n", true, false, false)]
+    [InlineData("[DHCPv4]\nManageForeignRoutes=no\n", true, false, false)]
+    public void Networkd_is_checked_only_where_it_would_delete_something(string? configuration, bool hasRoutes, bool hasRules, bool? isHealthy) =>
+        Assert.Equal(isHealthy, NetworkdCheck.Evaluate(configuration, hasRoutes, hasRules).SingleOrDefault()?.IsHealthy);
+
+    [Fact]
+    public void A_missing_wireguard_is_mentioned_only_to_a_mesh_that_needs_it()
+    {
+        Assert.Empty(HostChecks.Encryption("no module", isNeeded: false).Findings);
+        Assert.Equal("no module", Assert.Single(HostChecks.Encryption("no module", isNeeded: true).Findings).Repair);
     }
 
     [Fact]
     public void A_firewalld_that_does_not_know_our_own_bridge_is_told_with_the_command() => Assert.Equal(
         "firewall-cmd --permanent --zone=trusted --add-interface=mn_gwbridge && firewall-cmd --reload",
         Repair(new([new("mn_gwbridge", default, EgressOutcome.Dropped)]) { HasFirewalld = true }));
+
+    private static InputFilter Managed(string program) => new(new TraceRules("", "") { Program = program }) { Drops = true };
 
     private static FirewallState Docker(EgressOutcome outcome) => new([new("docker_gwbridge", Block.Of(IPNetwork.Parse("172.18.0.0/16")), outcome)]);
 

@@ -48,19 +48,21 @@ public sealed class NatCheckTests
         Diagnosis paths = HostChecks.Paths([office], Ports);
         Assert.Equal("office (relayed by cloud, inside WireGuard, round trip 25.0 ms)", paths.Seen);
         Assert.Empty(paths.Findings);
-        Assert.DoesNotContain("TCP", Assert.Single(PathCheck.Evaluate(office with { Status = "dead" }, Ports)).What, StringComparison.Ordinal);
+        Assert.DoesNotContain("TCP", Assert.Single(PathCheck.Evaluate(office with { Status = "dead" }, Ports, InputFilter.Open)).What, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_pair_without_a_path_is_an_error_with_its_reason() => Assert.Equal(
-        new Finding("containers' packets have no path to office", "install it") { Code = "no-path" }, Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports)));
+        new Finding("containers' packets have no path to office", "install it") { Code = "no-path" },
+        Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports, InputFilter.Open)));
 
     [Theory]
     [InlineData("relayed", true, null)]
     [InlineData("direct", false, null)]
     [InlineData("none", false, "iptables -I INPUT -p udp --dport 7949 -j ACCEPT")]
     public void Only_an_open_host_needs_an_inbound_port(string path, bool isOutboundOnly, string? repair) =>
-        Assert.Equal(repair, FirewallCheck.Evaluate(new FirewallState([]), InputFilter.Iptables, [Peer(path)], Ports, isOutboundOnly).Findings.SingleOrDefault()?.Command);
+        Assert.Equal(
+            repair, FirewallCheck.Evaluate(new([]), InputFilter.Open with { Drops = true }, [Peer(path)], Ports, isOutboundOnly).Findings.SingleOrDefault()?.Command);
 
     private static PeerProbe Peer(string kind, string error = "") =>
         new("office", Sites.Office.Address, "alive", null, 1500, 0, null) { Indirect = new(kind, Tunnelled: true, "", null, error), UsesTcp = false };

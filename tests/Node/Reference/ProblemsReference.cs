@@ -24,7 +24,7 @@ internal static partial class ProblemsReference
     private static string PageOf(ProblemFeature feature, ProblemType type) => type.Severity == Severity.Notice ? NoticePage : feature.Title switch
     {
         "Host and mesh" or "Bootstrap" or "Keys" or "Daemon" => HostPage,
-        "Conflicts" or "Docker" or "DNS and virtual IPs" or "Labels" or "Containers" => ContainerPage,
+        "Conflicts" or "Docker" or "DNS and virtual IPs" or "Ingress" or "Labels" or "Containers" => ContainerPage,
         _ => KernelPage,
     };
 
