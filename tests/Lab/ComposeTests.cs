@@ -40,6 +40,44 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(repairs, await Repairs());
     }
 
+    [ComposeFact]
+    public async Task A_changed_network_is_refused_while_another_host_uses_the_old_one_and_applied_afterwards()
+    {
+        _ = (await Shop(Node1, isInternal: false, "up -d")).Output;
+        await Eventually.Becomes("the network is mirrored", Node2.Networks, networks => networks.Length == 1);
+        _ = (await Shop(Node2, isInternal: false, "up -d", "down -t 0", "up -d")).Output;
+
+        string[] refusal = ["internal: true instead of false", "in use on docker-node1.", "docker compose down"];
+        (await Shop(Node2, isInternal: true, "up -d -t 0")).Complains(refusal);
+        (await Shop(Node2, isInternal: true, "up -d -t 0")).Complains(refusal);
+        Assert.Empty((await Node2.Docker("ps", "-q")).Output);
+
+        _ = (await Shop(Node2, isInternal: false, "down -t 0")).Output;
+        await Eventually.Prints("the old network is back", () => Node2.Docker("network", "inspect", "-f", "{{.Internal}}", "shop_default"), flag => flag == "false");
+        _ = (await Shop(Node2, isInternal: false, "up -d")).Output;
+        (await Shop(Node2, isInternal: true, "down -t 0", "up -d")).Complains(refusal);
+
+        _ = (await Shop(Node1, isInternal: false, "down -t 0")).Output;
+        _ = (await Shop(Node2, isInternal: true, "up -d")).Output;
+        _ = (await Shop(Node1, isInternal: true, "up -d")).Output;
+        _ = (await Node2.In("shop-web-1", "ping", "-c", "1", "-W", "2", "shop-web-1.docker-node1")).Output;
+        Assert.False((await Node2.In("shop-web-1", "curl", "-sf", "-m", "2", "203.0.113.10")).Ok);
+    }
+
+    /// <summary>Runs Compose commands right after each other.</summary>
+    private static Task<CommandResult> Shop(LabHost host, bool isInternal, params string[] commands) => host.Exec(
+        Command.DefaultTimeout,
+        ["sh", "-ec", $"cat >/tmp/shop.yml; {string.Concat(commands.Select(command => $"{ComposeFactAttribute.Program} -p shop -f /tmp/shop.yml {command}; "))}"],
+        input: $$"""
+            services:
+              web: {image: lab, command: sleep 100000}
+            networks:
+              default:
+                driver: meshnet
+                internal: {{(isInternal ? "true" : "false")}}
+                ipam: {driver: meshnet}
+            """);
+
     /// <summary>By host. Earlier tests of a shared lab may have caused some.</summary>
     private Task<long[]> Repairs() => Task.WhenAll(Hosts.Select(async host =>
     {

@@ -55,6 +55,54 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
     }
 
     [TraefikFact(isLong: true)]
+    public async Task Traefik_routes_to_a_container_in_another_s_network_stack()
+    {
+        await CreateNetworkEverywhere("demo");
+        await Start(Node1, "--network", "demo");
+        await StartTraefik(containers: 1, "label=traefik.enable");
+        await Node2.RunIdle("vpn", "--network", "demo", "--hostname", "shop2");
+        _ = (await Node2.Docker(["run", "-d", "--name", "shop2", "--network", "container:vpn", .. s_labels, "lab", "sh", "-c", Serve])).Output;
+        await Serves(1, 2);
+
+        _ = (await Node2.Docker("rm", "-f", "shop2")).Output;
+        await Serves(1);
+    }
+
+    [TraefikFact(isLong: true)]
+    public async Task No_request_fails_while_a_dead_host_boots_and_a_container_that_is_killed_without_docker_is_withdrawn()
+    {
+        await CreateNetworkEverywhere("demo", "--subnet", "10.69.0.0/24", "--aux-address", "shop=10.69.0.200");
+        string[] service = ["--network", "demo", "--restart", "always", "--label", "meshnet.service=shop", "--label", "meshnet.ingress=8080:80", .. s_checked];
+        await Task.WhenAll(Start(Node1, service), Start(Node2, service));
+        await StartTraefik(containers: 2, "health=healthy");
+        await Serves(1, 2);
+        _ = (await Lab.Script("crash", ["2"])).Output;
+        await Serves(1);
+
+        const string Requests = "for round in $(seq 3000); do [ -e /tmp/end ] && break; for to in localhost shop tasks.shop $0:8080; do "
+            + "curl -s -m 5 -o /dev/null -w \"$to %{http_code}\\n\" http://$to/; done; sleep 0.1; done";
+        Task<CommandResult> load = Node1.Docker(TimeSpan.FromMinutes(6), ["exec", "traefik", "sh", "-c", Requests, Node3.Address]);
+        _ = (await Lab.Script("boot", ["--bare", "2"])).Output;
+        _ = (await Lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
+        await Eventually.Prints("shop2 has exited", () => Node1.MeshNet("endpoint", "ls"), list => list.Contains("exited", StringComparison.Ordinal));
+        await Eventually.Prints("its host forwards the port", () => Node3.Exec("curl", "-s", "-m", "2", $"http://{Node2.Address}:8080/"), answer => answer == "shop1");
+        _ = (await Lab.Script("start", ["2", LabHost.DockerDaemon], TimeSpan.FromMinutes(3))).Output;
+        await Serves(1, 2);
+        _ = (await Node1.In("traefik", "touch", "/tmp/end")).Output;
+        string[] outcomes = (await load).Lines;
+        Figures.Print($"discovery: {outcomes.Length} requests by Traefik, virtual IP, name and ingress while a dead host booted");
+        Assert.InRange(outcomes.Length, 40, int.MaxValue);
+        Assert.DoesNotContain(outcomes, outcome => !outcome.EndsWith(" 200", StringComparison.Ordinal));
+
+        string process = (await Node2.Docker("inspect", "-f", "{{.State.Pid}}", "shop2")).Output;
+        _ = (await Lab.Script("stop", ["2", LabHost.DockerDaemon, "KILL"])).Output;
+        _ = (await Node2.Exec("sh", "-c", $"kill -9 {process}")).Output;
+        await Serves(1);
+        _ = (await Lab.Script("start", ["2", LabHost.DockerDaemon], TimeSpan.FromMinutes(3))).Output;
+        await Serves(1, 2);
+    }
+
+    [TraefikFact(isLong: true)]
     public async Task Traefik_follows_a_pause_a_dead_host_and_a_restart_of_its_own_daemon()
     {
         await CreateNetworkEverywhere("demo");

@@ -23,6 +23,27 @@ public sealed class DiskTests(DockerLab lab) : LabTest(lab)
     });
 
     [LongFact]
+    public Task A_daemon_starts_on_a_full_disk_and_stays_a_working_member() => OnSmallDisk(async (_, ping) =>
+    {
+        foreach (string signal in (string[])["TERM", "KILL"])
+        {
+            Assert.True((await Lab.Script("stop", ["1", "meshnet", signal])).Ok);
+            Assert.True((await Node1.Exec("sh", "-c", $"cat /dev/zero >>{State}/fill 2>/dev/null; true")).Ok);
+            Assert.True((await Lab.Script("start", ["1", "meshnet"])).Ok);
+            await Node2.RunIdle($"after-{signal}", "--network", "demo");
+            await Eventually.Prints("a new container is found", () => Node1.In("kept", "ping", "-c", "1", "-W", "2", $"after-{signal}"), output => output.Length > 0);
+        }
+
+        Assert.True(IsFull(await Node1.Status()));
+        (await Node1.CreateNetwork("refused")).Complains($"the disk under {State} is full");
+        Assert.DoesNotContain("unreachable", await Node2.Status(), StringComparison.Ordinal);
+        await ping.LostNothing("restarts on a full disk");
+
+        Assert.True((await Node1.Exec("rm", $"{State}/fill")).Ok);
+        await Node1.RunIdle("next", "--network", "demo");
+    });
+
+    [LongFact]
     public Task A_read_only_store_keeps_the_daemon_from_starting_and_nothing_is_lost() => OnSmallDisk(async (endpoints, ping) =>
     {
         _ = (await Lab.Script("stop", ["1", "meshnet"])).Output;

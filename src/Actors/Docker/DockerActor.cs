@@ -39,7 +39,7 @@ public sealed class DockerActor : MatchingActor, IWithTimers
     private bool _listing;
     private bool _listAgain;
 
-    public DockerActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
+    public DockerActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options, IProcessTable? processTable = null)
     {
         _engine = engine;
         _mesh = mesh;
@@ -52,6 +52,7 @@ public sealed class DockerActor : MatchingActor, IWithTimers
             Context.ActorOf(PropsFactory.Create(() => new DescribeActor(engine, processes, mesh, options)), "describe"),
             Context.ActorOf(PropsFactory.Create(() => new ReviveActor(engine, options)), "revive"),
             Context.ActorOf(PropsFactory.Create(() => new ReferencesActor(engine, mesh)), "references"),
+            .. processTable is null ? [] : new[] { Context.ActorOf(PropsFactory.Create(() => new ExitWatchActor(processTable, mesh.Mesh)), "exits") },
         ];
         Receive<Connect>(_ => OnConnect());
         Receive<Happened>(happened => OnHappened(happened.Event), happened => happened.Stream == _stream && !IsRepeated(happened.Event));

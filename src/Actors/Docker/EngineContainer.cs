@@ -75,6 +75,9 @@ public sealed record EngineContainerDetails(
     /// <summary>The name of its OCI runtime, as <c>--runtime</c> takes it.</summary>
     public string Runtime { get; init; } = "";
 
+    /// <summary>As in <see cref="EngineContainer.NetworkMode"/>.</summary>
+    public string NetworkMode { get; init; } = "";
+
     public string Hostname { get; init; } = "";
 
     public string Domainname { get; init; } = "";

@@ -23,6 +23,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     /// <summary>The interval between checks for dead members that never finished joining.</summary>
     private static readonly TimeSpan DismissInterval = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromSeconds(2);
+
     private readonly GossipSetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<long, IActorRef> _askers = [];
@@ -31,6 +33,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private MembershipView? _members;
     private TimeSpan _nextDismissal;
     private TimeSpan _nextLazyCommit;
+    private TimeSpan _nextSpaceCheck;
     private long _lastRequest;
     private int _uncommitted;
     private bool _isLazyCommitDue;
@@ -112,6 +115,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
 
         _machine.Describe(_setup.Described.Record, Now, _setup.Joins);
+        ReportExits();
+        CheckSpace();
         _nextDismissal = Now + DismissInterval;
         Pace.NoteWork(Now);
         // Request the members, so that a restarted actor has peers before the next change.
@@ -119,6 +124,35 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _setup.Membership.Tell(new RecallPeers());
         SpeedUp();
         Flush();
+    }
+
+    /// <summary>Part of the first commit, so that after a power cut no view and no peer is ever told that the host's former containers run.</summary>
+    private void ReportExits()
+    {
+        if (_setup.ProcessTable is not { } processes)
+        {
+            return;
+        }
+
+        EndpointUser[] users =
+            [.. _machine.View.Networks.Values.SelectMany(network => network.Endpoints.Values).Where(endpoint => endpoint.Owner == _setup.Self).SelectMany(EndpointUser.Of)];
+        IReadOnlySet<string> running = processes.FindRunning([.. users.Select(user => user.ContainerId)]);
+        _machine.Request(++_lastRequest, new ReportExits([.. users.Where(user => !running.Contains(user.ContainerId))]), Now);
+    }
+
+    private void CheckSpace()
+    {
+        string? shortage = _setup.Store.CheckSpace();
+        if (shortage is not null && _machine.StoreShortage is null)
+        {
+            _log.Warning("new containers and networks are refused: {0}", shortage);
+        }
+        else if (shortage is null && _machine.StoreShortage is not null)
+        {
+            _log.Info("the state database's disk has free space again");
+        }
+
+        (_machine.StoreShortage, _nextSpaceCheck) = (shortage, Now + SpaceCheckInterval);
     }
 
     private void RefuseAll(string reason)
@@ -139,6 +173,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void OnTick()
     {
+        if (Now >= _nextSpaceCheck)
+        {
+            CheckSpace();
+        }
+
         // Only a tick commits other hosts' records, so that no view and no relayed push waits for the disk.
         _isLazyCommitDue |= Now >= _nextLazyCommit && _machine.Outbox.Writes.Count > 0;
         Process(() => _machine.Tick(Now));
@@ -172,6 +211,11 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void OnRequest(IMeshRequest request)
     {
+        if (request is not GetMeshView)
+        {
+            CheckSpace();
+        }
+
         long number = ++_lastRequest;
         _askers.Add(number, Sender);
         Process(() => _machine.Request(number, request, Now));
@@ -373,7 +417,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         _machine.Replicas.RootHash,
         _machine.Replicas.Logs.Count(),
         _machine.Replicas.Logs.Sum(log => log.Count),
-        _setup.Health.Error)
+        _setup.Health.Error ?? _machine.StoreShortage)
     {
         Addresses = _machine.AddressUse,
         IsJoining = _machine.IsJoining,

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Random;
 
@@ -30,6 +31,9 @@ public sealed record GossipSetup(
 
     /// <summary>This start is part of a join.</summary>
     public bool Joins { get; init; }
+
+    /// <summary>Shows at the start which containers have exited since the last run; null leaves that to the engine.</summary>
+    public IProcessTable? ProcessTable { get; init; }
 
     /// <summary>Kept here so that it survives a restart of the actor.</summary>
     public StoreHealth Health { get; } = new();

@@ -15,6 +15,10 @@ public interface IDurableStore : IBlockingAdapter
     /// <summary>Writes atomically without fsync: the rows survive a crash, but a power cut only after the next <see cref="Commit"/>.</summary>
     /// <exception cref="StoreException">As for <see cref="Commit"/>.</exception>
     void Write(IReadOnlyCollection<StoreWrite> writes);
+
+    /// <summary>Refills the store's reserve of disk space, if it keeps one. Writes still succeed on a full disk for as long as that lasts.</summary>
+    /// <returns>A message for the operator if the disk is full; else null.</returns>
+    string? CheckSpace() => null;
 }
 
 /// <summary>A store operation failed. The message is written for the operator.</summary>

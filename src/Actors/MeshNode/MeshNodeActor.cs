@@ -39,6 +39,7 @@ public sealed class MeshNodeActor : MatchingActor
         {
             Spread = setup.Spread,
             Joins = setup.Identity.IsJoining,
+            ProcessTable = adapters.ProcessTable,
         };
         IActorRef gossip = Context.ActorOf(PropsFactory.Create(() => new GossipActor(gossipSetup)), "gossip");
         IActorRef driver = Context.ActorOf(
@@ -49,7 +50,7 @@ public sealed class MeshNodeActor : MatchingActor
         Context.ActorOf(PropsFactory.Create(() => new HostSubnetsActor(adapters.Routes, gossip)), "host-subnets");
         MeshActors actors = new(gossip, driver, names, gateway);
         IActorRef docker = Context.ActorOf(
-            PropsFactory.Create(() => new DockerActor(adapters.Engine, adapters.Processes, actors, setup.Docker)), "docker-events");
+            PropsFactory.Create(() => new DockerActor(adapters.Engine, adapters.Processes, actors, setup.Docker, adapters.ProcessTable)), "docker-events");
         IActorRef ingress = Context.ActorOf(
             PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
         Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");

@@ -31,4 +31,5 @@ public sealed record MeshNodeAdapters(
     ITunnelKernel Tunnel,
     ITunnelProbe TunnelProbe,
     IHostFirewall? Firewall = null,
-    IExposeKernel? Expose = null);
+    IExposeKernel? Expose = null,
+    IProcessTable? ProcessTable = null);

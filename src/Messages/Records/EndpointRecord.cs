@@ -37,6 +37,9 @@ public sealed record EndpointRecord(
     /// <summary>Earlier versions take every endpoint for a container with a unique name.</summary>
     public EndpointKind Kind { get; init; }
 
+    /// <summary>The containers in its container's network stack, by id. Written only if there are any; an earlier version relays them unread.</summary>
+    public ImmutableArray<StackSharer> Sharers { get; init; } = [];
+
     /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
     public static string ShortId(string containerId) => containerId[..Math.Min(ShortIdLength, containerId.Length)];
 
@@ -76,14 +79,19 @@ public sealed record EndpointRecord(
             port.Write(writer);
         }
 
-        if (!Labels.IsEmpty || Kind != EndpointKind.Container)
+        if (!Labels.IsEmpty || Kind != EndpointKind.Container || !Sharers.IsEmpty)
         {
             Labels.Write(writer);
         }
 
-        if (Kind != EndpointKind.Container)
+        if (Kind != EndpointKind.Container || !Sharers.IsEmpty)
         {
             writer.Byte((byte)Kind);
+        }
+
+        if (!Sharers.IsEmpty)
+        {
+            StackSharer.WriteAll(writer, Sharers);
         }
 
         return writer.ToArray();
@@ -108,6 +116,7 @@ public sealed record EndpointRecord(
             Ingress = reader.AtEnd ? [] : ReadIngress(ref reader),
             Labels = reader.AtEnd ? default : ContainerLabels.Read(ref reader),
             Kind = reader.AtEnd ? EndpointKind.Container : (EndpointKind)reader.Byte(),
+            Sharers = reader.AtEnd ? [] : StackSharer.ReadAll(ref reader),
         };
     }
 
@@ -190,4 +199,7 @@ public enum EndpointHealth : byte
 
     /// <summary>Its processes are frozen (<c>docker pause</c>). Earlier versions treat a value that they do not know as not healthy.</summary>
     Paused = 6,
+
+    /// <summary>Its processes are gone, and Docker has not deleted the endpoint yet. It gets no traffic, but keeps its address.</summary>
+    Exited = 7,
 }

@@ -173,6 +173,9 @@ public enum NetworkTraits : ulong
 
     /// <summary>Its packets cross the underlay only through WireGuard.</summary>
     Encrypted = 8,
+
+    /// <summary>The subnet was left to the mesh to choose. Only a draft has this trait; it is never published.</summary>
+    AnySubnet = 16,
 }
 
 /// <summary>A node's statement that a network is being deleted (R13).</summary>

@@ -56,6 +56,21 @@ public sealed record DescribeEndpoint(
     public ContainerLabels Labels { get; init; }
 }
 
+/// <summary>All containers that run in the network stack of an endpoint's container. Answer: <see cref="Acknowledged"/>.</summary>
+public sealed record DescribeSharers(EndpointId Endpoint, ImmutableArray<StackSharer> Sharers) : IMeshRequest;
+
+/// <summary>These containers have no process any more, whatever Docker last said of them. Answer: <see cref="Acknowledged"/>.</summary>
+public sealed record ReportExits(ImmutableArray<EndpointUser> Exited) : IMeshRequest;
+
+/// <summary>A container that uses an endpoint: its own, or that of the container whose network stack it shares.</summary>
+public readonly record struct EndpointUser(EndpointId Endpoint, string ContainerId)
+{
+    /// <summary>Those that an endpoint's record says are running.</summary>
+    public static IEnumerable<EndpointUser> Of(EndpointView endpoint) => endpoint.Record is { ContainerId.Length: > 0, Health: not EndpointHealth.Exited } record
+        ? record.Sharers.Select(sharer => sharer.ContainerId).Prepend(record.ContainerId).Select(container => new EndpointUser(endpoint.Id, container))
+        : [];
+}
+
 /// <summary>NetworkDriver.DeleteEndpoint, or the end of a labelled container: the address is held, then free (R4). Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DeleteEndpoint(EndpointId Endpoint) : IMeshRequest;
 

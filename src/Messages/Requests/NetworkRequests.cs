@@ -71,7 +71,11 @@ public sealed record NameNetwork(
     ImmutableSortedDictionary<string, string> Labels,
     NetworkTraits Traits) : IMeshRequest;
 
-public sealed record NetworkBound(NetworkId Network);
+public sealed record NetworkBound(NetworkId Network)
+{
+    /// <summary>Why the network is not published yet, if it redefines one that other hosts still use. Send <see cref="NameNetwork"/> again once that one is gone.</summary>
+    public string? Conflict { get; init; }
+}
 
 /// <summary>
 /// This host is about to mirror a mesh network into its engine. The engine's calls carry only what the creator specified, so they are recognised by subnet: until

@@ -99,6 +99,9 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     /// <summary>The endpoint is the host's own, not a container's.</summary>
     public bool IsHost => Record.Kind == EndpointKind.Host;
 
+    /// <inheritdoc cref="EndpointHealth.Exited"/>
+    public bool HasExited => Record.Health == EndpointHealth.Exited;
+
     /// <summary>It lost a name conflict to an endpoint with a smaller stamp, so the name does not resolve to it (R16).</summary>
     public bool NameLoses { get; init; }
 

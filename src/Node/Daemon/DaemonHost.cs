@@ -144,7 +144,7 @@ public static class DaemonHost
                 await using ConfiguredAsyncDisposable watching = watch.ConfigureAwait(false);
                 ManagementServer management = await ManagementServer.StartAsync(cliSocket, null, daemon, RequestLog.On(log)).ConfigureAwait(false);
                 DockerApiServer dockerApi = new(
-                    settings.DockerApi.Socket, new(daemon.WatchViews, TimeProvider.System), defect => log.Error(defect, "a call of the mesh's Docker API failed"));
+                    settings.DockerApi.Socket, new(daemon.WatchViews, TimeProvider.System), bug => log.Error(bug, "a call of the mesh's Docker API failed"), adapters.Handover);
                 await using (management.ConfigureAwait(false))
                 await using (port.ConfigureAwait(false))
                 await using (dockerApi.ConfigureAwait(false))

@@ -11,6 +11,9 @@ internal sealed class SocketHandover : IDisposable
 {
     private const string Prefix = "dns-";
 
+    /// <summary>It has the prefix because a daemon of version 0.2.0 then closes it after a downgrade, which frees its path.</summary>
+    private const string ListenerName = Prefix + "docker-api";
+
     /// <summary>Sockets still unclaimed after this long belong to containers that have stopped.</summary>
     private static readonly TimeSpan s_claimTimeout = TimeSpan.FromMinutes(1);
 
@@ -53,6 +56,19 @@ internal sealed class SocketHandover : IDisposable
 
             _inherited.Remove(NameOf(inode));
             return one.SocketType == SocketType.Dgram ? new(one, other) : new(other, one);
+        }
+    }
+
+    /// <summary>Keeps the Docker API's listening socket in the store from now on, so that calls wait in it after a crash too.</summary>
+    /// <returns>Whether the socket will outlive this daemon.</returns>
+    public bool KeepListener(Socket listener) => _manager.Store(ListenerName, listener);
+
+    /// <summary>The previous daemon's listening socket of the Docker API, or null.</summary>
+    public Socket? TakeListener()
+    {
+        lock (_lock)
+        {
+            return _inherited.GetValueOrDefault(ListenerName) is [var listener] && _inherited.Remove(ListenerName) ? listener : null;
         }
     }
 

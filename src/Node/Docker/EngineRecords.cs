@@ -92,6 +92,7 @@ internal static class EngineRecords
             ExposedPorts = [.. Present(details.Config?.ExposedPorts?.Keys)],
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",
             Runtime = details.HostConfig?.Runtime ?? "",
+            NetworkMode = details.HostConfig?.NetworkMode ?? "",
             Hostname = details.Config?.Hostname ?? "",
             Domainname = details.Config?.Domainname ?? "",
             DnsServers = [.. Present(details.HostConfig?.DNS).Select(text => IPAddress.TryParse(text, out IPAddress? server) ? server : null).OfType<IPAddress>()],

@@ -46,7 +46,7 @@ internal sealed class ContainerCatalog
 
     private void Index(NetworkId network, ItemChange<EndpointId, EndpointView> change, SortedSet<string> touched)
     {
-        if (change.Old?.Record.ContainerId is { Length: > 0 } left)
+        foreach (string left in ContainersOf(change.Old))
         {
             touched.Add(left);
             _endpoints[left].Remove((network, change.Key));
@@ -56,13 +56,16 @@ internal sealed class ContainerCatalog
             }
         }
 
-        if (change.New?.Record.ContainerId is { Length: > 0 } joined)
+        foreach (string joined in ContainersOf(change.New))
         {
             touched.Add(joined);
             _endpoints.TryAdd(joined, []);
             _endpoints[joined].Add((network, change.Key));
         }
     }
+
+    private static IEnumerable<string> ContainersOf(EndpointView? endpoint) =>
+        endpoint is null ? [] : EndpointUser.Of(endpoint).Select(user => user.ContainerId).Distinct(StringComparer.Ordinal);
 
     /// <summary>Null for a container that must get no traffic. A joining endpoint has no labels yet, so a new container is shown only once all of its endpoints have.</summary>
     private MeshContainer? Assemble(MeshView view, string id, bool isListed)
@@ -88,6 +91,11 @@ internal sealed class ContainerCatalog
 
         (NodeId host, EndpointRecord record) = (reachable[0].Host, attachments[0].Endpoint);
         string hostName = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
-        return new(id, record.Name, host, record.Health, record.Labels.Decode().SetItem(MeshContainer.HostLabel, hostName), record.Ports, attachments);
+        StackSharer? sharer = record.Sharers.FirstOrDefault(one => one.ContainerId == id);
+        ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode().SetItem(MeshContainer.HostLabel, hostName);
+        return new(id, sharer?.Name ?? record.Name, host, sharer?.Health ?? record.Health, labels, sharer?.Ports ?? record.Ports, attachments)
+        {
+            StackOwner = sharer is null ? null : record.ContainerId,
+        };
     }
 }

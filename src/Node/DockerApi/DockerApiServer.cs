@@ -1,5 +1,6 @@
 using MeshNet.Node.Api;
 using MeshNet.Node.Daemon;
+using MeshNet.Node.Dns;
 using MeshNet.Node.Plugin;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -13,7 +14,9 @@ namespace MeshNet.Node.DockerApi;
 
 /// <summary>Serves the mesh's read-only Docker API on a Unix socket. Containers mount the socket's directory, so that is never removed or replaced.</summary>
 /// <param name="onDefect">Called with an exception that is a bug, for the log.</param>
-internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Action<Exception> onDefect) : IHttpApplication<HttpContext>, IAsyncDisposable
+/// <param name="handover">Keeps the socket open across restarts, so that calls wait instead of failing: caddy-docker-proxy drops all its sites after one failed call.</param>
+internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Action<Exception> onDefect, SocketHandover? handover = null)
+    : IHttpApplication<HttpContext>, IAsyncDisposable
 {
     /// <summary>Bounds the filters too.</summary>
     /// <limit of="Docker API" beyond="status 414">Bytes in a request line, with its filters</limit>
@@ -24,7 +27,15 @@ internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Ac
     private const UnixFileMode DirectoryMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
 
+    /// <summary>How long a stop waits for the calls in progress.</summary>
+    private static readonly TimeSpan s_drain = TimeSpan.FromMilliseconds(250);
+
     private KestrelServer? _kestrel;
+    private Socket? _listener;
+    private bool _isKept;
+
+    /// <summary>.NET deletes the file that a socket was bound to when it closes the socket. So the socket is bound to this name, and then renamed.</summary>
+    private string BoundPath => socketPath + "~";
 
     /// <summary>Can be retried after a failure.</summary>
     /// <exception cref="ControlException">The socket cannot be served now.</exception>
@@ -33,15 +44,14 @@ internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Ac
         KestrelServerOptions options = new() { AddServerHeader = false };
         options.Limits.MaxRequestLineSize = RequestLineBytesMax;
         options.Limits.MaxConcurrentConnections = DescriptorBudget.Current.DockerApiConnections;
-        options.ListenUnixSocket(socketPath);
         SocketTransportFactory sockets = new(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
         KestrelServer kestrel = new(Options.Create(options), sockets, NullLoggerFactory.Instance);
         try
         {
-            PrepareDirectory();
-            SocketFile.MakeFree(socketPath, "docker-api.socket");
+            _listener ??= TakeInherited() ?? Listen();
+            options.ListenHandle((ulong)_listener.Handle);
             await kestrel.StartAsync(this, CancellationToken.None).ConfigureAwait(false);
-            File.SetUnixFileMode(socketPath, SocketMode);
+            _isKept = handover?.KeepListener(_listener) == true;
             _kestrel = kestrel;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or SocketException or PluginSocketException)
@@ -58,9 +68,18 @@ internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Ac
     {
         if (_kestrel is not null)
         {
-            await _kestrel.StopAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);
+            using CancellationTokenSource drained = new(s_drain);
+            await _kestrel.StopAsync(drained.Token).ConfigureAwait(false);
             _kestrel.Dispose();
         }
+
+        _listener?.Dispose();
+        if (_listener is not null && !_isKept && File.Exists(socketPath))
+        {
+            File.Delete(socketPath);
+        }
+
+        _listener = null;
     }
 
     HttpContext IHttpApplication<HttpContext>.CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
@@ -73,6 +92,40 @@ internal sealed class DockerApiServer(string socketPath, DockerRoutes routes, Ac
         if (exception is not (null or OperationCanceledException))
         {
             onDefect(exception);
+        }
+    }
+
+    /// <summary>Null if there is none, or its path was changed or deleted meanwhile.</summary>
+    private Socket? TakeInherited()
+    {
+        Socket? inherited = handover?.TakeListener();
+        if (inherited?.LocalEndPoint?.ToString() == BoundPath && File.Exists(socketPath))
+        {
+            return inherited;
+        }
+
+        inherited?.Dispose();
+        return null;
+    }
+
+    private Socket Listen()
+    {
+        PrepareDirectory();
+        SocketFile.MakeFree(socketPath, "docker-api.socket");
+        SocketFile.MakeFree(BoundPath, "docker-api.socket");
+        Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            listener.Bind(new UnixDomainSocketEndPoint(BoundPath));
+            listener.Listen();
+            File.SetUnixFileMode(BoundPath, SocketMode);
+            File.Move(BoundPath, socketPath, overwrite: true);
+            return listener;
+        }
+        catch
+        {
+            listener.Dispose();
+            throw;
         }
     }
 

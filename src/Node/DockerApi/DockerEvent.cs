@@ -22,7 +22,7 @@ internal sealed record DockerEvent(string Type, string Action, string ActorId, I
         _ => [],
     };
 
-    /// <summary>Traefik reloads only at <c>start</c>, <c>die</c> and <c>health_status</c>, so every change that affects routing includes one of them.</summary>
+    /// <summary>Every change that affects routing includes <c>start</c> or <c>die</c>, the only events at which both Traefik and caddy-docker-proxy reload.</summary>
     public static IEnumerable<DockerEvent> Between(MeshContainer? before, MeshContainer? now)
     {
         DockerEvent[] moves = [.. Moves("disconnect", before, now), .. Moves("connect", now, before)];
@@ -37,11 +37,7 @@ internal sealed record DockerEvent(string Type, string Action, string ActorId, I
             events.Add(Of("rename", now));
         }
 
-        if (events.Count > 0 || !before.Labels.SequenceEqual(now.Labels) || !before.Ports.SequenceEqual(now.Ports))
-        {
-            events.Add(Of("start", now));
-        }
-
+        bool hasChanged = events.Count > 0 || !before.Labels.SequenceEqual(now.Labels) || !before.Ports.SequenceEqual(now.Ports);
         if (before.State != now.State)
         {
             events.Add(Of(now.Health == EndpointHealth.Paused ? "pause" : "unpause", now));
@@ -50,6 +46,11 @@ internal sealed record DockerEvent(string Type, string Action, string ActorId, I
         if (before.HealthStatus != now.HealthStatus)
         {
             events.Add(Of($"{HealthAction}: {(now.IsReady ? "healthy" : now.HealthStatus)}", now));
+        }
+
+        if (hasChanged || before.IsReady != now.IsReady)
+        {
+            events.Add(Of("start", now));
         }
 
         return events;

@@ -150,7 +150,7 @@ internal static class DockerJson
         json.WriteString("Image", "");
         WriteTexts(json, "Mounts", []);
         json.WriteStartObject("HostConfig");
-        json.WriteString("NetworkMode", container.Attachments[0].Network.Name);
+        json.WriteString("NetworkMode", container.NetworkMode);
         json.WriteEndObject();
     }
 

@@ -19,6 +19,11 @@ internal sealed record MeshContainer(
     /// <limit of="Docker API" beyond="the rest are left out">Exposed ports shown per container</limit>
     public const int PortsMax = 1024;
 
+    /// <summary>The id of the container whose network stack it shares, and whose <see cref="Attachments"/> it has; null if it has a stack of its own.</summary>
+    public string? StackOwner { get; init; }
+
+    public string NetworkMode => StackOwner is null ? Attachments[0].Network.Name : $"container:{StackOwner}";
+
     public string State => Health == EndpointHealth.Paused ? "paused" : "running";
 
     /// <summary>In Docker's words. A paused container counts as unhealthy, so that a proxy which reads only health avoids it.</summary>

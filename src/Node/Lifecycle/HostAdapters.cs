@@ -47,6 +47,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     /// <summary>The gossip socket's address family; null while this host is in no mesh.</summary>
     public AddressFamily? Listening => _listen?.AddressFamily;
 
+    public SocketHandover Handover => handover;
+
     /// <summary>Applies the settings that can change live.</summary>
     public void Use(MeshNetSettings changed)
     {
@@ -111,7 +113,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             tunnel,
             tunnel,
             new HostFirewall(gatewayHost, engine),
-            opened.Add(new ExposeKernel(overlayHost, nameServers, (ushort)_current.VxlanPort, _current.Dns.HostPort)));
+            opened.Add(new ExposeKernel(overlayHost, nameServers, (ushort)_current.VxlanPort, _current.Dns.HostPort)),
+            new ProcessTable());
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);

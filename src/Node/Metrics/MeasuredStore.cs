@@ -13,6 +13,8 @@ internal sealed class MeasuredStore(IDurableStore store) : IDurableStore
 
     public void Write(IReadOnlyCollection<StoreWrite> writes) => Measure("written", () => store.Write(writes));
 
+    public string? CheckSpace() => store.CheckSpace();
+
     private static void Measure(string done, Action write)
     {
         long since = Stopwatch.GetTimestamp();

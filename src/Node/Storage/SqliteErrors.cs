@@ -7,9 +7,7 @@ namespace MeshNet.Node.Storage;
 /// <summary>Turns SQLite's result codes into error messages with a remedy.</summary>
 internal static class SqliteErrors
 {
-    private const int ENOSPC = 28;
     private const int EROFS = 30;
-    private const int EDQUOT = 122;
 
     public static StoreException Explain(string path, SqliteException error)
     {
@@ -21,7 +19,7 @@ internal static class SqliteErrors
         {
             SQLITE_FULL => Full(directory),
             SQLITE_READONLY => ReadOnly(path),
-            _ when errno is ENOSPC or EDQUOT => Full(directory),
+            _ when DiskReserve.MeansFull(errno) => Full(directory),
             _ when errno is EROFS => ReadOnly(path),
             SQLITE_CORRUPT or SQLITE_NOTADB => Damaged(path, said),
             SQLITE_BUSY => $"the store {path} is in use by another program: stop it, then start meshnet again",
@@ -36,7 +34,10 @@ internal static class SqliteErrors
         $"the store {path} is damaged ({said}); the other hosts still have the networks. Keep a copy of it and rejoin as a new host: "
         + "run 'meshnet reset --force', start the daemon, then run 'meshnet join' with --replace and this host's name";
 
-    private static string Full(string directory) =>
+    public static bool IsFull(string directory, SqliteException error) =>
+        error.SqliteErrorCode == SQLITE_FULL || (error.SqliteErrorCode is SQLITE_IOERR or SQLITE_CANTOPEN && DiskReserve.MeansFull(ErrnoOf(directory)));
+
+    public static string Full(string directory) =>
         $"the disk under {directory} is full: nothing was written; free some space there, and the same command works again";
 
     private static string ReadOnly(string path) =>

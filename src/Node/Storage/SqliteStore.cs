@@ -8,7 +8,7 @@ namespace MeshNet.Node.Storage;
 
 /// <summary>
 /// The host's durable state in one SQLite table. A commit is one WAL transaction, fsynced before it returns (R6). The file is locked exclusively, so the WAL
-/// index is in memory and a full disk cannot fault a mapped file. Thread-safe.
+/// index is in memory and a full disk cannot fault a mapped file. On a full disk it draws on a <see cref="DiskReserve"/>. Thread-safe.
 /// </summary>
 public sealed class SqliteStore : IDurableStore, IDisposable
 {
@@ -23,6 +23,8 @@ public sealed class SqliteStore : IDurableStore, IDisposable
 
     private readonly Lock _gate = new();
     private readonly ImmutableArray<string> _layouts;
+    private readonly string _directory;
+    private readonly DiskReserve _reserve;
     private readonly StateLock _lock;
     private readonly SqliteConnection _connection;
     private readonly SqliteCommand _begin;
@@ -30,6 +32,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
     private readonly SqliteCommand _put;
     private readonly SqliteCommand _delete;
     private readonly SqliteCommand _read;
+    private bool _keepsReserve;
 
     static SqliteStore()
     {
@@ -51,7 +54,8 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         _layouts = layouts;
         StateDirectory.Ensure(directory);
         FilePath = Path.Combine(directory, FileName);
-        _lock = Guard(() => new StateLock(directory));
+        (_directory, _reserve) = (directory, new(directory));
+        _lock = Guard(() => _reserve.Draw(() => new StateLock(directory)));
         _connection = new SqliteConnection(new SqliteConnectionStringBuilder
         {
             DataSource = FilePath,
@@ -73,7 +77,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         try
         {
             Guard(() => EnsureFile(FilePath));
-            Explained(Open);
+            Explained(() => Migrate(WithReserve(Open)));
         }
         catch
         {
@@ -97,7 +101,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         return rows;
     });
 
-    public void Commit(IReadOnlyCollection<StoreWrite> writes) => Explained(() => Transact(writes));
+    public void Commit(IReadOnlyCollection<StoreWrite> writes) => Explained(() => TransactWithReserve(writes));
 
     public void Write(IReadOnlyCollection<StoreWrite> writes) => Explained(() =>
     {
@@ -105,13 +109,22 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         Execute("PRAGMA synchronous = NORMAL");
         try
         {
-            return Transact(writes);
+            return TransactWithReserve(writes);
         }
         finally
         {
             Execute("PRAGMA synchronous = FULL");
         }
     });
+
+    public string? CheckSpace()
+    {
+        lock (_gate)
+        {
+            _keepsReserve = true;
+            return _reserve.Fill() ? null : SqliteErrors.Full(_directory);
+        }
+    }
 
     public void Dispose()
     {
@@ -123,6 +136,13 @@ public sealed class SqliteStore : IDurableStore, IDisposable
             }
 
             _connection.Dispose();
+            if (_keepsReserve)
+            {
+                // Closing has deleted the WAL, and the next start needs that space.
+                _keepsReserve = false;
+                _reserve.Fill();
+            }
+
             _lock.Dispose();
         }
     }
@@ -132,6 +152,38 @@ public sealed class SqliteStore : IDurableStore, IDisposable
     private static SqliteParameter Blob(string name) => new(name, SqliteType.Blob);
 
     private SqliteCommand Command(string sql) => new(sql, _connection);
+
+    /// <summary>After a checkpoint the WAL is overwritten from its beginning, so on a full disk only the growth of the data itself uses up the reserve.</summary>
+    private bool TransactWithReserve(IReadOnlyCollection<StoreWrite> writes)
+    {
+        try
+        {
+            return Transact(writes);
+        }
+        catch (SqliteException error) when (SqliteErrors.IsFull(_directory, error))
+        {
+            WithReserve(() => Query("PRAGMA wal_checkpoint(RESTART)"));
+            return WithReserve(() => Transact(writes));
+        }
+    }
+
+    private T WithReserve<T>(Func<T> use)
+    {
+        while (true)
+        {
+            try
+            {
+                return use();
+            }
+            catch (SqliteException error)
+            {
+                if (!SqliteErrors.IsFull(_directory, error) || !_reserve.Release())
+                {
+                    throw;
+                }
+            }
+        }
+    }
 
     private bool Transact(IReadOnlyCollection<StoreWrite> writes)
     {
@@ -183,7 +235,8 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         return command.ExecuteScalar();
     }
 
-    private bool Open()
+    /// <returns>The file's layout.</returns>
+    private int Open()
     {
         _connection.Open();
         // Exclusive before the first access: SQLite then needs no shared-memory file.
@@ -195,7 +248,11 @@ public sealed class SqliteStore : IDurableStore, IDisposable
             throw new StoreException(SqliteErrors.Damaged(FilePath, health));
         }
 
-        int layout = (int)(long)Query("PRAGMA user_version")!;
+        return (int)(long)Query("PRAGMA user_version")!;
+    }
+
+    private bool Migrate(int layout)
+    {
         if (layout > _layouts.Length)
         {
             throw new StoreException(

@@ -27,12 +27,13 @@ public sealed class StartWitnessFile(string directory) : IStartWitness
         string next = _path + ".new";
         try
         {
-            using (FileStream file = new(next, FileMode.Create, FileAccess.Write))
+            new DiskReserve(directory).Draw(() =>
             {
+                using FileStream file = new(next, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0);
                 file.Write(System.Text.Encoding.ASCII.GetBytes(epoch.ToString(CultureInfo.InvariantCulture) + "\n"));
                 file.Flush(flushToDisk: true);
-            }
-
+                return true;
+            });
             File.Move(next, _path, overwrite: true);
             LinuxFile.SyncDirectory(directory);
         }

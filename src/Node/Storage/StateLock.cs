@@ -25,8 +25,18 @@ internal sealed class StateLock : IDisposable
                 + "state directory: stop that daemon, or give this one another directory with --state-dir");
         }
 
-        RandomAccess.SetLength(_file, 0);
-        RandomAccess.Write(_file, Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture)), 0);
+        try
+        {
+            // Overwritten before it is cut, so that a full disk need not find a new block for it.
+            byte[] pid = Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
+            RandomAccess.Write(_file, pid, 0);
+            RandomAccess.SetLength(_file, pid.Length);
+        }
+        catch (IOException)
+        {
+            Dispose();
+            throw;
+        }
     }
 
     /// <summary>The process that holds a state directory; null when none does.</summary>

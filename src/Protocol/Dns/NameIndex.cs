@@ -86,7 +86,7 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
 
     public ImmutableArray<EndpointView> Endpoints => endpoints;
 
-    /// <summary>A single container is returned in any state; of several, only the healthiest (libnetwork#2137).</summary>
+    /// <summary>A single container is returned unless it has exited; of several, only the healthiest (libnetwork#2137).</summary>
     public ImmutableArray<uint> Addresses => Answer.Addresses;
 
     /// <summary>None of them runs yet.</summary>
@@ -125,7 +125,8 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
     /// <summary>If two endpoints claim one address, only the winner is returned (R10).</summary>
     private Found Find()
     {
-        EndpointView[] best = [.. endpoints.Where(endpoint => endpoint.HasAddress).GroupBy(RankOf).MinBy(group => group.Key) ?? Enumerable.Empty<EndpointView>()];
+        EndpointView[] best =
+            [.. endpoints.Where(endpoint => endpoint.HasAddress && !endpoint.HasExited).GroupBy(RankOf).MinBy(group => group.Key) ?? Enumerable.Empty<EndpointView>()];
         return new(
             [.. best.Select(endpoint => endpoint.Address)],
             AreJoining: best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining),

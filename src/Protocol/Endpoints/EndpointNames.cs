@@ -12,16 +12,19 @@ public static class EndpointNames
 
     /// <summary>Why an endpoint of this host cannot have a name, in Docker's own wording because people search for it; null when it can.</summary>
     internal static string? Refusal(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
-        Rivals(context, network, self, name, kind).FirstOrDefault(other => !other.IsOnDeadHost) is { } holder && context.Table.Network(network) is { } view
+        Rivals(context, network, self, name, kind).FirstOrDefault(other => !Yields(context, other)) is { } holder && context.Table.Network(network) is { } view
             ? $"endpoint with name {name} already exists in network {view.Record.Name}{(holder.Name == name ? "" : $", as {holder.Name}")}"
                 + $", on host {context.Table.NameOf(holder.Owner)}{(holder.Name == name ? "" : ": names are case-insensitive")}"
             : null;
 
-    /// <summary>The stamp with which an endpoint takes a name over; null unless all its rivals for that name are on dead hosts.</summary>
+    /// <summary>The stamp with which an endpoint takes a name over; null unless all its rivals for that name yield.</summary>
     internal static ulong? TakeoverStamp(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
-        Rivals(context, network, self, name, kind) is [_, ..] others && others.All(other => other.IsOnDeadHost)
+        Rivals(context, network, self, name, kind) is [_, ..] others && others.All(other => Yields(context, other))
             ? Math.Max(others.Min(other => other.Record.Lamport), 1) - 1
             : null;
+
+    /// <summary>An exited container of this host does not: its endpoint is deleted when Docker starts another of that name.</summary>
+    private static bool Yields(MeshContext context, EndpointView holder) => holder.IsOnDeadHost || (holder.HasExited && holder.Owner != context.Self);
 
     private static EndpointView[] Rivals(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
     [

@@ -25,6 +25,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         _created.Values.Any(endpoint => endpoint.Network == network)
         || context.Journal.Log.OfKind(RecordKind.Endpoint, network).Any();
 
+    public bool Has(EndpointId id) => Find(id) is not null;
+
     public void Create(long request, BindAddress asked)
     {
         if (Find(asked.Endpoint) is { } known)
@@ -120,6 +122,35 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
+    public void Describe(long request, DescribeSharers asked)
+    {
+        if (Find(asked.Endpoint) is { } endpoint)
+        {
+            Publish(endpoint with { Record = endpoint.Record with { Sharers = [.. asked.Sharers.Take(StackSharer.PerStackMax)] } });
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    /// <summary>The endpoints stay, with their addresses, until Docker confirms their end (R4).</summary>
+    public void Report(long request, ReportExits asked)
+    {
+        foreach ((EndpointId id, string container) in asked.Exited)
+        {
+            if (Find(id) is { Record: var record } endpoint)
+            {
+                Publish(endpoint with
+                {
+                    Record = record.ContainerId == container
+                        ? record with { Health = EndpointHealth.Exited }
+                        : record with { Sharers = record.Sharers.RemoveAll(sharer => sharer.ContainerId == container) },
+                });
+            }
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
     /// <summary>Publishes the multicast groups that this host's endpoints listen to.</summary>
     public void Describe(long request, DescribeListening asked)
     {
@@ -156,6 +187,12 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     {
         if (Find(asked.Endpoint) is { } known)
         {
+            if (known.Record.Health == EndpointHealth.Exited)
+            {
+                // The container runs again, and may look up its own name before it is described.
+                Publish(known with { Record = known.Record with { Health = EndpointHealth.Joining } });
+            }
+
             Confirm(request, known);
             return;
         }

@@ -21,6 +21,7 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     internal static ImmutableArray<IngressService> AllOf(IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants) =>
     [
         .. from claimant in claimants
+           where !claimant.Endpoint.HasExited
            from port in claimant.Endpoint.Record.Ingress
            group new IngressMember(claimant.Network, claimant.Endpoint, port) by (port.Port, port.Protocol) into asked
            orderby asked.Key

@@ -44,7 +44,14 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return;
         }
 
-        if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Find(wanted) is { } mirrored)
+        if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Removed.FirstOrDefault(removed => removed.Record.Overlaps(wanted)) is { } former
+            && NetworkDifferences.OfPool(former.Record, wanted, range) is [_, ..] differences)
+        {
+            context.Outbox.Refuse(request, NetworkUsers.RefusalToRedefine(context, former, differences));
+            return;
+        }
+
+        if (wanted.Start != 0 && mirrors.Find(wanted) is { } mirrored)
         {
             Grant(request, mirrored.Id, wanted, mirrored.Record.Parts.First(part => part.Subnet == wanted).Gateway);
             return;
@@ -65,6 +72,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             else
             {
                 Limit(pool, range);
+                _pools[pool.Id] = (Find(pool.Id)! with { IsAutomatic = asked.Pool.Length == 0 }, context.Now);
                 Grant(request, pool.Id, pool.Subnet, pool.Gateway);
             }
         });

@@ -10,6 +10,9 @@ public sealed record ProvisionalPool(NetworkId Id, Block Subnet, uint Gateway, b
     /// <summary>The new network's additional subnets, each of which began as a separate pool.</summary>
     public ImmutableArray<NetworkSubnet> Further { get; init; } = [];
 
+    /// <summary>No subnet was asked for. Not stored: a pool lives for milliseconds.</summary>
+    public bool IsAutomatic { get; init; }
+
     public NetworkSubnets Subnets => new(Subnet, Further);
 
     public byte[] Encode()

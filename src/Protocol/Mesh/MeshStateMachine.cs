@@ -32,6 +32,7 @@ public sealed class MeshStateMachine
     private readonly EchoGuard _echo;
     private readonly ChangeFollower _follower;
     private readonly PendingJoin _join;
+    private readonly ReturningHosts _returning;
     private readonly TimeSpan _startedAt;
     private ImmutableSortedSet<NodeId> _dead = [];
 
@@ -66,6 +67,8 @@ public sealed class MeshStateMachine
         _echo = new EchoGuard(_context);
         _replicator.OwnLogAhead += _echo.OnOwnLogAhead;
         _replicator.DigestReceived += _context.Acknowledgements.Hear;
+        _returning = new ReturningHosts(_context);
+        _replicator.DigestReceived += _returning.Hear;
         MeshServices services = new(_context, epoch, rows.Read, secret);
         (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
         _views = new ViewBuilder(_context, services.Networks, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), () => services.Keys.Secret);
@@ -124,6 +127,9 @@ public sealed class MeshStateMachine
     /// <summary>Sentences about records that cannot be read.</summary>
     public ImmutableArray<Problem> Unreadable => UnreadableRecords.Describe(_context);
 
+    /// <summary>Why the store should not grow, or null. New containers and networks are then refused, which leaves its reserve to the mesh's own needs.</summary>
+    public string? StoreShortage { get => _requests.StoreShortage; set => _requests.StoreShortage = value; }
+
     /// <summary>The current view was published.</summary>
     public void NotePublished(TimeSpan now)
     {
@@ -181,6 +187,11 @@ public sealed class MeshStateMachine
         _context.Acknowledgements.Peers = peers;
         _context.Requester.Peers = [.. peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
         _replicator.Meet(fresh, Pace.IsChurning(now));
+        if (now - _startedAt >= s_contactTimeout)
+        {
+            _returning.Meet(fresh);
+        }
+
         Finish();
     }
 
@@ -345,7 +356,7 @@ public sealed class MeshStateMachine
     {
         if (IsSynced || _context.Now - _startedAt >= s_contactTimeout)
         {
-            _context.Table.Dead = _dead;
+            _context.Table.Dead = _returning.Advance(_dead);
         }
 
         Apply(_context.Journal.TakeChanges());

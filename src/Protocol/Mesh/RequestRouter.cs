@@ -8,6 +8,9 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
 
     private readonly List<(long Request, IMeshRequest Asked, TimeSpan Deadline)> _deferred = [];
 
+    /// <inheritdoc cref="MeshStateMachine.StoreShortage"/>
+    public string? StoreShortage { get; set; }
+
     public void Take(long request, IMeshRequest asked)
     {
         bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret;
@@ -32,6 +35,14 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         {
             context.Outbox.Refuse(request, excess, RefusalCode.Invalid);
         }
+        else if (StoreShortage is { } shortage && IsNewWork(asked))
+        {
+            context.Outbox.Refuse(request, shortage, RefusalCode.Unavailable);
+        }
+        else if (Redefinition(asked) is { } conflict)
+        {
+            context.Outbox.Refuse(request, conflict);
+        }
         else if (!isQuestion && MustWait(asked))
         {
             _deferred.Add((request, asked, context.Now + (WaitsForEncryption(asked) ? EncryptionTimeout : context.Settings.RequestTimeout)));
@@ -51,6 +62,11 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
                 _deferred.Remove(waiting);
                 context.Outbox.Refuse(waiting.Request, reason, RefusalCode.Quarantined);
             }
+            else if (Redefinition(waiting.Asked) is { } conflict)
+            {
+                _deferred.Remove(waiting);
+                context.Outbox.Refuse(waiting.Request, conflict);
+            }
             else if (!MustWait(waiting.Asked) || (context.Now >= waiting.Deadline && WaitsForEncryption(waiting.Asked)))
             {
                 _deferred.Remove(waiting);
@@ -66,11 +82,29 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         }
     }
 
+    /// <summary>Mirrors of other hosts' networks are not new, and neither are the labelled containers that a starting daemon attaches again.</summary>
+    private bool IsNewWork(IMeshRequest asked) => asked switch
+    {
+        RequestAddress { ForGateway: false } or CreateNetwork or ExposeNetwork => true,
+        BindNetwork network => services.Mirrors.Find(network) is null,
+        AttachContainer container => !services.Endpoints.Has(container.Endpoint),
+        _ => false,
+    };
+
+    /// <summary>Why a container cannot start on a network that was created here with another definition than the mesh has; null if it can.</summary>
+    private string? Redefinition(IMeshRequest asked) => asked switch
+    {
+        RequestAddress { ForGateway: false } address => services.Networks.Replace(services.Networks.DraftOf(address.PoolId)),
+        BindAddress endpoint => services.Networks.Replace(services.Networks.Find(endpoint.EngineNetworkId)?.Draft),
+        AttachContainer container when !services.Endpoints.Has(container.Endpoint) => services.Networks.Replace(services.Networks.DraftNamed(container.NetworkName)),
+        _ => null,
+    };
+
     /// <summary>A container may start before the engine's event has named its network: the start waits for the name.</summary>
     private bool MustWait(IMeshRequest asked) => services.Join.IsPending || asked switch
     {
         BindAddress endpoint => services.Networks.Find(endpoint.EngineNetworkId) is { Draft: not null },
-        RequestAddress { ForGateway: false } address => isAwaitingEcho() || services.Networks.IsDraft(address.PoolId)
+        RequestAddress { ForGateway: false } address => isAwaitingEcho() || services.Networks.DraftOf(address.PoolId) is not null
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
         RequestPool or CreateNetwork or AttachContainer or ExposeNetwork when isAwaitingEcho() => true,
         _ => WaitsForEncryption(asked),
@@ -112,6 +146,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case BindAddress endpoint: services.Endpoints.Create(request, endpoint); break;
             case JoinEndpoint endpoint: services.Endpoints.Join(request, endpoint); break;
             case DescribeEndpoint endpoint: services.Endpoints.Describe(request, endpoint); break;
+            case DescribeSharers sharers: services.Endpoints.Describe(request, sharers); break;
+            case ReportExits exits: services.Endpoints.Report(request, exits); break;
             case DescribeListening groups: services.Endpoints.Describe(request, groups); break;
             case DescribeIngress ports: services.Endpoints.Describe(request, ports); break;
             case DeleteEndpoint endpoint: services.Endpoints.Delete(request, endpoint); break;

@@ -10,6 +10,15 @@ public sealed class ExpectedMirrors(MeshContext context)
 {
     private readonly SortedSet<NetworkId> _expected = [];
 
+    /// <summary>Networks whose removal from the engine was refused, until this host asks for their mirror again. Any creation meanwhile is a user's.</summary>
+    private readonly SortedSet<NetworkId> _removed = [];
+
+    /// <inheritdoc cref="_removed"/>
+    public IEnumerable<NetworkView> Removed => _removed.Select(context.Table.Network).OfType<NetworkView>().Where(network => !network.Closing);
+
+    /// <summary>If the user creates the network again with its subnet, that is its mirror.</summary>
+    public void ExpectFromUser(NetworkId network) => _removed.Add(network);
+
     public void Load(NetworkId network) => _expected.Add(network);
 
     public void Expect(long request, ExpectMirror asked)
@@ -20,6 +29,7 @@ public sealed class ExpectedMirrors(MeshContext context)
             return;
         }
 
+        _removed.Remove(asked.Network);
         if (_expected.Add(asked.Network))
         {
             context.Outbox.WriteForHost(Buckets.Mirror, PoolService.Key(asked.Network), [1]);
@@ -30,17 +40,18 @@ public sealed class ExpectedMirrors(MeshContext context)
 
     /// <summary>The expected open network that has exactly this subnet.</summary>
     public NetworkView? Find(Block subnet) =>
-        _expected.Select(context.Table.Network).FirstOrDefault(network => network is { Closing: false } && network.Record.Ipv4Subnets.All.Contains(subnet));
+        All.FirstOrDefault(network => network is { Closing: false } && network.Record.Ipv4Subnets.All.Contains(subnet));
 
     /// <summary>The expected network for a bind request; an IPv6-only network is matched by its IPv6 subnet.</summary>
     public NetworkView? Find(BindNetwork asked) => asked.Subnet is { } subnet
         ? Find(subnet)
-        : _expected.Select(context.Table.Network).FirstOrDefault(network =>
+        : All.FirstOrDefault(network =>
             network is { Closing: false, Record: { HasIpv4: false, Ipv6: { } ipv6 } } && ipv6.ToString() == asked.Ipv6);
 
     /// <summary>Stops expecting a network that is bound or gone.</summary>
     public void End(NetworkId network)
     {
+        _removed.Remove(network);
         if (_expected.Remove(network))
         {
             context.Outbox.WriteForHost(Buckets.Mirror, PoolService.Key(network), null);
@@ -49,9 +60,11 @@ public sealed class ExpectedMirrors(MeshContext context)
 
     public void DropStale()
     {
-        foreach (NetworkId network in _expected.Where(id => context.Table.Network(id) is not { Closing: false }).ToArray())
+        foreach (NetworkId network in _expected.Union(_removed).Where(id => context.Table.Network(id) is not { Closing: false }).ToArray())
         {
             End(network);
         }
     }
+
+    private IEnumerable<NetworkView?> All => _expected.Concat(_removed).Select(context.Table.Network);
 }

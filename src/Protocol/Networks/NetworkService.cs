@@ -14,6 +14,8 @@ public sealed class NetworkService(
     private readonly NetworkBindings _bindings = new(context);
     private readonly LostNetworks _lost = new();
 
+    private Redefinitions Redefinitions => field ??= new(context, _bindings);
+
     /// <inheritdoc cref="NetworkBindings.Revision"/>
     public ulong Revision => _bindings.Revision;
 
@@ -35,11 +37,18 @@ public sealed class NetworkService(
     /// <summary>A network of our own log, at start: its VNI and its subnet are in use.</summary>
     public void Load(NetworkRecord record) => _drafts.ResumeAfter(record);
 
-    /// <summary>Whether a pool is that of a network whose name is not known yet.</summary>
-    public bool IsDraft(string poolId) =>
-        PoolName.TryParse(poolId, out PoolName name)
-        && _bindings.All.Any(binding => binding.Draft is { } draft
-            && (binding.Network == name.Network || draft.Further.Any(further => further.Subnet == name.Subnet)));
+    /// <summary>The unpublished network that a pool belongs to, if any.</summary>
+    public NetworkRecord? DraftOf(string poolId) => PoolName.TryParse(poolId, out PoolName name)
+        ? _bindings.All.FirstOrDefault(binding => binding.Draft is { } draft
+            && (binding.Network == name.Network || draft.Further.Any(further => further.Subnet == name.Subnet)))?.Draft
+        : null;
+
+    public NetworkRecord? DraftNamed(string name) => Redefinitions.Waiting.FirstOrDefault(draft => draft.Name == name);
+
+    /// <summary>Completes the user's removal of the network that a draft redefines, if nothing uses that any more.</summary>
+    /// <returns>Why the draft can take no container; null if it redefines no open network.</returns>
+    public string? Replace(NetworkRecord? draft) =>
+        draft is { Name.Length: > 0 } && Redefinitions.Redefined(draft) is { } present && TryClose(present) is not null ? Redefinitions.Refusal(present, draft) : null;
 
     /// <summary>Takes over another node's network record, byte for byte, and the duty to delete it later.</summary>
     public void Inherit(LogEntry entry)
@@ -65,6 +74,12 @@ public sealed class NetworkService(
         }
         else if (mirrors.Find(asked) is { } mirrored)
         {
+            if (mirrors.Removed.Any(removed => removed.Id == mirrored.Id) && NetworkDifferences.Of(mirrored.Record, asked) is [_, ..] differences)
+            {
+                context.Outbox.Refuse(request, NetworkUsers.RefusalToRedefine(context, mirrored with { Uses = mirrored.Uses.Remove(context.Self) }, differences));
+                return;
+            }
+
             BindMirror(request, asked.EngineNetworkId, mirrored);
         }
         else if ((DriverOptionRules.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.DriverOptions)) is { } wrong)
@@ -110,6 +125,10 @@ public sealed class NetworkService(
         else if (binding.Draft is null)
         {
             context.Outbox.Reply(request, new NetworkBound(binding.Network));
+        }
+        else if (Redefinitions.TryKeep(binding, binding.Draft with { Name = asked.Name, Labels = asked.Labels }) is { } conflict)
+        {
+            context.Outbox.Reply(request, new NetworkBound(binding.Network) { Conflict = conflict });
         }
         else if (NameTaken(asked.Name) is { } reason)
         {
@@ -159,6 +178,12 @@ public sealed class NetworkService(
 
         NetworkView? network = context.Table.Network(released);
         string? refusal = network is { Closing: false } ? TryClose(network) : null;
+        if (refusal is not null && !network!.NameLoses)
+        {
+            Redefinitions.NoteRefusedRemoval(released);
+            mirrors.ExpectFromUser(released);
+        }
+
         // A network that lost its name is removed from an engine without a user's request, and lives on where it has containers (R16).
         context.Outbox.Reply(request, refusal is null || network!.NameLoses ? Acknowledged.Instance : new Refused(refusal));
     }
@@ -230,12 +255,14 @@ public sealed class NetworkService(
     /// <summary>Publishes which networks this engine's containers refer to, and deletes stale references (R13).</summary>
     public void Report(long request, ReportNetworkUses asked)
     {
-        foreach (LogEntry over in context.Journal.Log.OfKind(RecordKind.NetworkUse).Where(entry => !asked.Uses.ContainsKey(entry.Key.NetworkId)))
+        ImmutableSortedDictionary<NetworkId, NetworkUse> uses =
+            asked.Uses.RemoveRange(Redefinitions.Waiting.Select(Redefinitions.Redefined).OfType<NetworkView>().Select(network => network.Id));
+        foreach (LogEntry over in context.Journal.Log.OfKind(RecordKind.NetworkUse).Where(entry => !uses.ContainsKey(entry.Key.NetworkId)))
         {
             context.Journal.Delete(over.Key);
         }
 
-        foreach ((NetworkId network, NetworkUse use) in asked.Uses)
+        foreach ((NetworkId network, NetworkUse use) in uses)
         {
             context.Journal.Put(RecordKey.NetworkUse(network), use.Encode());
         }
@@ -350,7 +377,7 @@ public sealed class NetworkService(
     {
         if (draft is not null)
         {
-            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) });
+            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) | (pool.IsAutomatic ? NetworkTraits.AnySubnet : NetworkTraits.None) });
         }
         else
         {
@@ -360,7 +387,7 @@ public sealed class NetworkService(
     });
 
     private void Publish(NetworkId id, NetworkRecord record) =>
-        context.Journal.Put(RecordKey.Network(id), (record with { Lamport = context.NextLamport() }).Encode());
+        context.Journal.Put(RecordKey.Network(id), (record with { Lamport = context.NextLamport(), Traits = record.Traits & ~NetworkTraits.AnySubnet }).Encode());
 
     private string? TryClose(NetworkView network)
     {

@@ -20,6 +20,19 @@ internal static class NetworkUsers
         };
     }
 
+    /// <summary>Why a network cannot get another definition, and how to change it.</summary>
+    public static string RefusalToRedefine(MeshContext context, NetworkView network, ImmutableArray<string> differences)
+    {
+        string name = network.Record.Name;
+        IEnumerable<NodeId> owners = network.Endpoints.Values.Select(endpoint => endpoint.Owner).Union(network.Uses.Keys);
+        string hosts = string.Join(", ", owners.Select(context.Table.NameOf).Order(StringComparer.Ordinal));
+        string changed = $"network {name} cannot be changed ({string.Join("; ", differences.Take(NamedMax))})";
+        return Refusal(context, network) is { } users
+            ? $"{changed} while its old definition is in use on {hosts}. Remove its containers there, as with 'docker compose down', then repeat this command. "
+                + $"To keep the old definition, undo the change. The old {users}"
+            : $"{changed} until its old definition is removed: run 'meshnet network rm {ShellCommand.Word(name)}', then repeat this command";
+    }
+
     /// <summary>Null unless this host has endpoints.</summary>
     public static string? RefusalToLeave(MeshContext context)
     {

@@ -46,6 +46,25 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     [Theory]
+    [InlineData("web")]
+    [InlineData("cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc")]
+    public void A_container_in_another_s_network_stack_is_published_in_that_one_s_endpoint(string owner)
+    {
+        Start();
+        Engine.Details[Mesh.EngineId('d')] = Mesh.Details('d', "app") with { NetworkMode = $"container:{owner}" };
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Mesh.EngineId('d')));
+        DescribeSharers described = Assert.Single(Questions<DescribeSharers>());
+        Assert.Equal((Endpoint, "app"), (described.Endpoint, Assert.Single(described.Sharers).Name));
+
+        // It stops before the view shows it.
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Mesh.EngineId('d')));
+        NetworkView demo = View.Networks[Demo];
+        EndpointView web = demo.Endpoints[Endpoint];
+        View = View.With(demo with { Endpoints = demo.Endpoints.Put(web with { Record = web.Record with { Sharers = described.Sharers } }) });
+        Assert.Empty(Questions<DescribeSharers>()[^1].Sharers);
+    }
+
+    [Theory]
     [InlineData("runsc", 1)]
     [InlineData("io.containerd.kata.v2", 1)]
     [InlineData("runc", 0)]

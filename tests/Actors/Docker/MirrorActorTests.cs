@@ -159,6 +159,8 @@ public sealed class MirrorActorTests : EngineTestKit
         // dockerd hides what it could not delete and tells nobody; the mesh drops the binding.
         Engine.Networks.Clear();
         View = open with { Revision = 9 };
+        Assert.Empty(Engine.Created);
+        Advance(TimeSpan.FromSeconds(4));
         Assert.Single(Engine.Created);
     }
 

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.Tests.Support;
@@ -19,6 +20,7 @@ public sealed class GossipActorTests : ActorTestKit
     private readonly FakeStore _store = new();
     private readonly TestProbe _transport;
     private readonly TestProbe _membership;
+    private readonly GossipSetup _setup;
     private readonly IActorRef _gossip;
 
     public GossipActorTests()
@@ -26,9 +28,9 @@ public sealed class GossipActorTests : ActorTestKit
         _transport = CreateTestProbe();
         _membership = CreateTestProbe();
         Advance(TimeSpan.FromSeconds(1));
-        GossipSetup setup = new(
+        _setup = new(
             Self, 1, Founds: true, new MeshSettings(), Record, new SplitMix64(1), _store, new ClusterSecret(new byte[ClusterSecret.Length]), _transport.Ref, _membership.Ref);
-        _gossip = Sys.ActorOf(PropsFactory.Create(() => new GossipActor(setup)), "gossip");
+        _gossip = Sys.ActorOf(PropsFactory.Create(() => new GossipActor(_setup)), "gossip");
         RunUntilIdle();
     }
 
@@ -166,6 +168,25 @@ public sealed class GossipActorTests : ActorTestKit
         _store.IsFull = false;
         Advance(TimeSpan.FromSeconds(5));
         Assert.Null(Error());
+    }
+
+    [Fact]
+    public void After_a_power_cut_even_the_first_view_shows_the_containers_as_exited()
+    {
+        AddressGranted address = Ask<AddressGranted>(new RequestAddress(Bind("").PoolId, null, ForGateway: false));
+        Ask<EndpointBound>(new BindAddress("engine-demo", new(7), address.Address, Mac: null));
+        Ask<EndpointBound>(new JoinEndpoint(new(7), "web", "container-web"));
+        Sys.Stop(_gossip);
+        Sys.EventStream.Subscribe<MeshView>(TestActor);
+
+        Sys.ActorOf(PropsFactory.Create(() => new GossipActor(_setup with { Epoch = 2, ProcessTable = new NoProcesses() })));
+
+        Assert.True(ExpectMsg<MeshView>().Networks.Values.Single().Endpoints[new(7)].HasExited);
+    }
+
+    private sealed class NoProcesses : IProcessTable
+    {
+        public IReadOnlySet<string> FindRunning(IReadOnlyCollection<string> containerIds) => ImmutableHashSet<string>.Empty;
     }
 
     private string? Error()

@@ -159,7 +159,7 @@ public sealed class RestartTests : IDisposable
         return copy;
     }
 
-    private static unsafe (string Text, int[] Descriptors) Receive(Socket socket)
+    internal static unsafe (string Text, int[] Descriptors) Receive(Socket socket)
     {
         const int ControlHeaderBytes = 16;
         byte* text = stackalloc byte[256];

@@ -14,13 +14,28 @@ public sealed class ContainerCatalogTests
     {
         (EndpointHealth Health, string Events)[] life =
         [
-            (EndpointHealth.Joining, ""), (EndpointHealth.Starting, "connect,start"), (EndpointHealth.Healthy, "health_status: healthy"), (EndpointHealth.Healthy, ""),
-            (EndpointHealth.Paused, "pause,health_status: unhealthy"), (EndpointHealth.None, "unpause,health_status: healthy"), (EndpointHealth.Stopping, "die,disconnect"),
+            (EndpointHealth.Joining, ""), (EndpointHealth.Starting, "connect,start"), (EndpointHealth.Healthy, "health_status: healthy,start"), (EndpointHealth.Healthy, ""),
+            (EndpointHealth.Paused, "pause,health_status: unhealthy,start"), (EndpointHealth.None, "unpause,health_status: healthy,start"),
+            (EndpointHealth.Exited, "die,disconnect"), (EndpointHealth.None, "connect,start"), (EndpointHealth.Stopping, "die,disconnect"),
         ];
 
         Assert.Equal(life.Select(step => step.Events), life.Select(step => Follow(View([Endpoint('a', "web", step.Health)]))));
         Assert.Empty(_catalog.Current!.Containers);
         Assert.Equal("", Follow(View([])));
+    }
+
+    [Fact]
+    public void A_container_that_shares_a_network_stack_has_its_own_health_and_the_owner_s_address()
+    {
+        EndpointView vpn = Endpoint('a', "vpn", EndpointHealth.Unhealthy);
+        EndpointView shared = vpn with { Record = vpn.Record with { Sharers = [new("b", "app", EndpointHealth.None, [new("tcp", 8080, 8080)], default)] } };
+        Follow(View([vpn]));
+
+        Assert.Equal("connect,start", Follow(View([shared])));
+        MeshContainer app = _catalog.Current!.Containers["b"];
+        Assert.Equal(("app", true, $"container:{vpn.Record.ContainerId}"), (app.Name, app.IsReady, app.NetworkMode));
+        Assert.Equal((vpn.Address, 8080), (Assert.Single(app.Attachments).Endpoint.Address, Assert.Single(app.ListedPorts).Number));
+        Assert.Equal("die,disconnect", Follow(View([vpn])));
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Akka.Event;
 using MeshNet.Node.Api;
+using MeshNet.Node.Dns;
 using MeshNet.Node.DockerApi;
 using MeshNet.Node.Tests.Storage;
 using static MeshNet.Node.Tests.DockerApi.TestMesh;
@@ -178,7 +180,28 @@ public sealed class DockerApiServerTests : IAsyncLifetime
         Assert.True(File.Exists(Path.Combine(directory, "witness")));
     }
 
-    private DockerApiServer NewServer() => new(SocketPath, new(Watch, TimeProvider.System), _defects.Enqueue);
+    [Fact]
+    public async Task A_call_between_two_daemons_waits_for_the_second()
+    {
+        await _server.DisposeAsync();
+        string notify = Path.Combine(_directory.Path, "notify");
+        using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        manager.Bind(new UnixDomainSocketEndPoint(notify));
+        using SocketHandover first = new(new(_ => notify, NoLogger.Instance), [], TimeProvider.System);
+        _server = NewServer(first);
+        await _server.StartAsync();
+        await _server.DisposeAsync();
+
+        Task<string> waiting = _client.GetStringAsync("/containers/json");
+        (string state, int[] stored) = Dns.RestartTests.Receive(manager);
+        using SocketHandover second = new(new(_ => notify, NoLogger.Instance), [(stored[0], state.Split("FDNAME=")[1])], TimeProvider.System);
+        _server = NewServer(second);
+        await _server.StartAsync();
+
+        Assert.Contains("web1", await waiting, StringComparison.Ordinal);
+    }
+
+    private DockerApiServer NewServer(SocketHandover? handover = null) => new(SocketPath, new(Watch, TimeProvider.System), _defects.Enqueue, handover);
 
     private void Watch(Action<MeshView?> changed)
     {

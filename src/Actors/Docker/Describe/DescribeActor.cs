@@ -22,6 +22,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     /// <summary>Running containers that attach by label, as last inspected. Docker sends no event when they are attached, which may be after the inspection.</summary>
     private readonly SortedDictionary<string, EngineContainerDetails> _labelled = new(StringComparer.Ordinal);
     private readonly ContainerInventory _inventory = new();
+    private readonly SharedStacks _stacks = new();
 
     /// <summary>The containers of the first listing that are still to be inspected; null while the engine is not connected.</summary>
     private SortedSet<string>? _awaited;
@@ -123,6 +124,10 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             case EngineEventKind.NetworkDestroyed:
                 _inventory.ForgetNetwork(happened.NetworkId);
                 break;
+            case EngineEventKind.ContainerSignalled when StopDrain.IsEnd(happened.Signal) && _stacks.Remove(happened.ContainerId):
+                // If it survives the signal, the next listing brings it back.
+                PublishSharers();
+                break;
             case EngineEventKind.ContainerSignalled when _drain.OnSignal(happened.ContainerId, happened.Signal):
                 EvaluateSignal(happened.ContainerId, happened.Signal);
                 break;
@@ -135,6 +140,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 _drain.Forget(happened.ContainerId);
                 _labelled.Remove(happened.ContainerId);
                 _inventory.Remove(happened.ContainerId);
+                _stacks.Remove(happened.ContainerId);
                 PublishInventory();
                 break;
         }
@@ -148,6 +154,21 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         if (_awaited is { Count: 0 })
         {
             Context.System.EventStream.Publish(_inventory.Current);
+            PublishSharers();
+        }
+    }
+
+    /// <summary>Waits for the first inspections, so that a restart of the daemon does not withdraw the containers that it has yet to see.</summary>
+    private void PublishSharers()
+    {
+        foreach (DescribeSharers change in _awaited is { Count: 0 } ? _stacks.Changes(_own.All.Select(own => own.Endpoint)) : [])
+        {
+            _mesh.Mesh.Tell(change);
+            if (change.Sharers.Length > StackSharer.PerStackMax)
+            {
+                Context.Parent.Tell(new Notice(ContainerProblems.NotUpdated.Raise(
+                    "", $"{change.Sharers.Length} containers share one network stack, and the Docker API shows only {StackSharer.PerStackMax} of them")));
+            }
         }
     }
 
@@ -157,12 +178,19 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private void See(MeshView view)
     {
         _view = view;
+        ImmutableArray<EndpointView> before = _stacks.WasUsed ? [.. _own.All.Select(own => own.Endpoint)] : [];
         foreach (string container in _own.Follow(view).Select(endpoint => endpoint.Record.ContainerId).Distinct())
         {
             if (_labelled.TryGetValue(container, out EngineContainerDetails? details))
             {
                 Describe(details);
             }
+        }
+
+        // An endpoint may be new, or show only now what was sent before a sharer stopped.
+        if (_stacks.WasUsed && !before.SequenceEqual(_own.All.Select(own => own.Endpoint)))
+        {
+            PublishSharers();
         }
     }
 
@@ -187,6 +215,8 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private void OnListed(EngineListing listing, MeshView view)
     {
         _wanted.UnionWith(_inventory.Compare(listing));
+        _wanted.UnionWith(_stacks.Compare(listing));
+        _wanted.UnionWith(_own.All.Where(own => own.Endpoint.HasExited).Select(own => own.Endpoint.Record.ContainerId).Where(_inventory.IsRunning));
         if (listing.First)
         {
             ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
@@ -276,6 +306,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         {
             _omitted.Forget(inspected.Id);
             _labelled.Remove(inspected.Id);
+            _stacks.Remove(inspected.Id);
             _inventory.Remove(inspected.Id);
         }
 
@@ -291,7 +322,13 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
             details.Labels.TryGetValue(EngineNames.AllowLabel, out string? label) ? AllowLabel.Read(label) : null;
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
-        LabelSelection labels = LabelSelection.Of(details.Labels, IsOnMesh(details) ? _options.LabelPrefixes : []);
+        bool sharesStack = SharedStacks.Shares(details.NetworkMode);
+        LabelSelection labels = LabelSelection.Of(details.Labels, IsOnMesh(details) || sharesStack ? _options.LabelPrefixes : []);
+        if (sharesStack)
+        {
+            _stacks.Put(details, [.. ports.Take(ExposedPorts.RangesMax)], labels.Replicated);
+        }
+
         _omitted.Put(details, labels.Omitted);
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];

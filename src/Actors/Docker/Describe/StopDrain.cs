@@ -24,6 +24,9 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
     private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
 
+    /// <summary>Whether a signal stops any container, whatever its own stop signal.</summary>
+    public static bool IsEnd(int signal) => signal is Terminate or Kill;
+
     public bool IsStopping(string id) => _stopping.ContainsKey(id);
 
     /// <summary>Docker is about to send a signal. That may turn out to be a reload, so only a container whose replicas can take over is drained this early.</summary>
@@ -46,7 +49,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
         }
 
         timers.Cancel(id);
-        if (signal is not (Terminate or Kill))
+        if (!IsEnd(signal))
         {
             return true;
         }

@@ -23,7 +23,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         _engine = engine;
         _mesh = mesh;
         _options = options;
-        _mirror = new(options.Again, options.MirrorStepsMax, options.Sabotage);
+        _mirror = new(options.Again, options.MirrorStepsMax, options.Sabotage, options.RedefinitionWindow);
         Receive<MeshView>(OnView);
         Receive<EngineListed>(listed => Step(() =>
         {
@@ -40,11 +40,15 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         Receive<EngineEvent>(happened => Inspect(happened.NetworkId), happened => happened.Kind == EngineEventKind.NetworkCreated);
         Receive<EngineEvent>(
             happened => Step(() => Vanish(happened)), happened => happened.Kind == EngineEventKind.NetworkDestroyed);
-        Receive<EngineEvent>(_ => { });
+        Receive<EngineEvent>(happened =>
+        {
+            _mirror.AdvanceTo(Now);
+            _mirror.Observe(happened);
+        });
         Receive<Appeared>(appeared => Step(() => Appear(appeared.Network)));
         Receive<MirrorExpected>(expected => Make(expected.Step));
         Receive<Created>(made => Step(() => _mirror.Created(made.Step, made.EngineNetworkId)));
-        Receive<MirrorDone>(done => Step(() => OnDone(done.Step)));
+        Receive<MirrorDone>(done => Step(() => OnDone(done.Step, done.Conflict)));
         Receive<MirrorGone>(gone => Step(() => OnGone(gone.Step, gone.EngineNetworkId)));
         Receive<MirrorFailed>(failed => Step(() => OnFailed(failed)));
         Receive<Retry>(_ => Step(() => { }));
@@ -81,6 +85,7 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
 
     private void Step(Action observe)
     {
+        _mirror.AdvanceTo(Now);
         observe();
         if (!_away && !_lacksPlugins)
         {
@@ -89,9 +94,9 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
                 Execute(step);
             }
 
-            if (_mirror.NextAttempt is { } next && next > Now)
+            if (_mirror.NextAttempt is { } next)
             {
-                Timers.StartSingleTimer(RetryTimer, new Retry(), next - Now);
+                Timers.StartSingleTimer(RetryTimer, new Retry(), TimeSpan.FromTicks(Math.Max(0, (next - Now).Ticks)));
             }
         }
 
@@ -157,8 +162,14 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         return new(network.Id, network.Name, network.Labels, attachable | gateway);
     }
 
-    private void OnDone(MirrorStep step)
+    private void OnDone(MirrorStep step, string? conflict)
     {
+        if (step is MirrorStep.Announce announce && conflict is not null)
+        {
+            _mirror.Redefines(announce, conflict);
+            return;
+        }
+
         if (step is MirrorStep.Discard discard)
         {
             Context.Parent.Tell(new Notice(DockerProblems.NetworkDiscarded.Raise(discard.Name, discard.Name, discard.Reason)));

@@ -17,7 +17,7 @@ internal sealed class MirrorRequestActor(
             }
             else
             {
-                Ask<NetworkBound>(mesh, inspected.Request, _ => End(new MirrorDone(step)));
+                Ask<NetworkBound>(mesh, inspected.Request, bound => End(new MirrorDone(step, bound.Conflict)));
             }
         });
     }

@@ -96,7 +96,8 @@ public abstract record MirrorStep
 /// <summary>The engine's calls for the network will be recognised.</summary>
 internal sealed record MirrorExpected(MirrorStep.Create Step);
 
-internal sealed record MirrorDone(MirrorStep Step);
+/// <param name="Conflict">See <see cref="NetworkBound.Conflict"/>.</param>
+internal sealed record MirrorDone(MirrorStep Step, string? Conflict = null);
 
 internal sealed record MirrorFailed(MirrorStep Step, string Reason);
 

@@ -9,7 +9,8 @@ namespace MeshNet.Actors.Docker.Mirror;
 /// mesh, and closed ones are removed. Level-triggered, and a failing network blocks no other.
 /// </summary>
 /// <remarks>Pure: takes views, lists and results of steps, gives steps.</remarks>
-public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage = Sabotage.None)
+/// <param name="redefinitionWindow">See <see cref="DockerOptions.RedefinitionWindow"/>.</param>
+public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage = Sabotage.None, TimeSpan redefinitionWindow = default)
 {
     /// <summary>A host that joins a large mesh lacks thousands of networks at first.</summary>
     private const int MissingReportedMax = 8;
@@ -22,12 +23,18 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     /// <summary>Networks reported to the mesh, by engine id, with the view's revision at the time. A later view shows the result.</summary>
     private readonly SortedDictionary<string, ulong> _reported = new(StringComparer.Ordinal);
 
+    /// <summary>User-created networks that redefine one that is still in use, by engine id. They keep the name, so that no container starts on the old definition.</summary>
+    private readonly SortedDictionary<string, Redefinition> _redefinitions = new(StringComparer.Ordinal);
+    private readonly UserRemovals _removals = new(redefinitionWindow);
     private MirrorState _state = new();
+    private TimeSpan _now;
 
-    /// <summary>When the next failed step may be retried; null if none is waiting.</summary>
+    /// <summary>When the next step that has failed or is held back may begin; null if none is waiting.</summary>
     public TimeSpan? NextAttempt => _attempts.Values
         .Where(attempt => attempt.Running is null)
         .Select(attempt => (TimeSpan?)attempt.NotBefore)
+        .Concat(_redefinitions.Values.Select(waiting => waiting.NotBefore).Append(_removals.NextEnd(_now)))
+        .Where(at => at > _now)
         .Min();
 
     /// <summary>The failed steps, and the networks that the engine lacks although no step has failed.</summary>
@@ -35,9 +42,23 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         from id in _state.Unbound.Take(MissingReportedMax)
         let name = _state.View!.Networks[id].Record.Name
         where _attempts.GetValueOrDefault(MirrorStep.KeyOf(id))?.Problem is null && !_state.EngineNamed(name).Any(engine => engine.Driver == EngineNames.Driver)
-        select DockerProblems.NetworkMissing.Raise(name, name));
+        select DockerProblems.NetworkMissing.Raise(name, name)).Concat(_redefinitions.Values.Where(waiting => waiting.NotBefore is null).Select(waiting => waiting.Problem));
 
-    public void Observe(MeshView view) => _state = _state.With(view);
+    /// <summary>Sets the time of the observations that follow.</summary>
+    public void AdvanceTo(TimeSpan now) => _now = now;
+
+    public void Observe(MeshView view)
+    {
+        foreach (string engineId in _state.View is { } last ? view.Bindings.KeysChangedSince(last.Bindings, (former, now) => former == now) : [])
+        {
+            NoteRemoval(engineId);
+        }
+
+        _state = _state.With(view);
+    }
+
+    /// <summary>Takes an event about containers.</summary>
+    public void Observe(EngineEvent happened) => _removals.Observe(happened, _now);
 
     /// <summary>False if the view changes only endpoints, as any container start does, and no step is pending.</summary>
     public bool HasRelevantChange(MeshView view) =>
@@ -65,6 +86,9 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     {
         _losers.Remove(engineNetworkId);
         _reported.Remove(engineNetworkId);
+        _redefinitions.Remove(engineNetworkId);
+        NoteRemoval(engineNetworkId);
+        _removals.End(engineNetworkId, _now);
         if (!_state.Engine.ContainsKey(engineNetworkId))
         {
             return;
@@ -80,7 +104,22 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     }
 
     /// <summary>The engine disconnected: steps in progress are dropped and do not count as failures.</summary>
-    public void Interrupt() => _attempts.Clear();
+    public void Interrupt()
+    {
+        _attempts.Clear();
+        _redefinitions.Clear();
+        _removals.Interrupt();
+    }
+
+    /// <summary>The mesh has kept an announced network back, because it redefines one that is in use.</summary>
+    public void Redefines(MirrorStep.Announce step, string reason)
+    {
+        _attempts.Remove(step.Key);
+        if (_state.Engine.ContainsKey(step.Engine.Id))
+        {
+            _redefinitions[step.Engine.Id] = new(Rival(_state.View!, step.Engine)?.Id, step.Failure(reason, namesake: null));
+        }
+    }
 
     /// <summary>The steps to begin now. Each is in progress until its result is reported.</summary>
     public ImmutableArray<MirrorStep> Begin(TimeSpan now)
@@ -90,6 +129,8 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
             return [];
         }
 
+        _now = now;
+        ReviewRedefinitions(_state.View);
         foreach (string key in _attempts.Where(entry => entry.Value.Running is null && entry.Value.Wanted() is null).Select(entry => entry.Key).ToArray())
         {
             _attempts.Remove(key);
@@ -164,10 +205,11 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
 
     public void Failed(MirrorStep step, string reason, TimeSpan now)
     {
-        if (step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && Rival(view, loser) is not null)
+        if (step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && Rival(view, loser) is { } winner)
         {
             // Another network owns the name, so a retry cannot help. The next step discards this one.
             _losers[loser.Id] = reason;
+            _removals.Release(winner.Id);
             _attempts.Remove(step.Key);
             return;
         }
@@ -199,27 +241,62 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
 
     /// <summary>The networks that may need a step, by key, each with a function that computes its current step.</summary>
     private IEnumerable<(string Key, Func<MirrorStep?> Wanted)> Unmatched() =>
-        _state.Unsettled.Select(id => (MirrorStep.KeyOf(id), (Func<MirrorStep?>)(() => StepFor(id))))
+        _state.Unsettled.Union(_redefinitions.Values.SelectMany(waiting => waiting.Old is { } old ? _state.CopiesOf(old) : []))
+            .Select(id => (MirrorStep.KeyOf(id), (Func<MirrorStep?>)(() => StepFor(id))))
             .Concat(_state.Unbound.Select(id => (MirrorStep.KeyOf(id), (Func<MirrorStep?>)(() => CreationOf(id)))));
 
     private MirrorStep.Create? CreationOf(NetworkId id)
     {
-        if (!_state.Unbound.Contains(id))
+        if (!_state.Unbound.Contains(id) || _removals.Holds(id, _now))
         {
             return null;
         }
 
         NetworkView network = _state.View!.Networks[id];
         bool isThere = _state.EngineNamed(network.Record.Name)
-            .Any(engine => engine.Driver == EngineNames.Driver && !_state.View.Bindings.ContainsKey(engine.Id) && IsCopy(engine, network));
+            .Any(engine => engine.Driver == EngineNames.Driver && !_state.View.Bindings.ContainsKey(engine.Id)
+                && (IsCopy(engine, network) || _redefinitions.ContainsKey(engine.Id) || _removals.IsRecent(id, _now)));
         return isThere ? null : new(id, Spec(network));
     }
 
+    /// <summary>A bound network is leaving the engine. Unless that is one of our own steps, a user is removing it.</summary>
+    private void NoteRemoval(string engineId)
+    {
+        if (_state.Engine.TryGetValue(engineId, out EngineNetwork? engine) && _state.View?.Bindings.TryGetValue(engineId, out NetworkId id) == true
+            && !_state.Unsettled.Contains(engineId))
+        {
+            _removals.Begin(id, engine, _now);
+        }
+    }
+
+    /// <summary>A redefinition is announced again a little after the old network has gone, because whoever removed that may be creating the new one too.</summary>
+    private void ReviewRedefinitions(MeshView view)
+    {
+        foreach ((string id, Redefinition waiting) in _redefinitions.ToArray())
+        {
+            if (!_state.Engine.TryGetValue(id, out EngineNetwork? engine) || waiting.NotBefore <= _now)
+            {
+                _redefinitions.Remove(id);
+            }
+            else if (waiting.NotBefore is null && (waiting.Old is null || Rival(view, engine)?.Id != waiting.Old))
+            {
+                _redefinitions[id] = waiting with { NotBefore = _now + redefinitionWindow };
+            }
+        }
+    }
+
     private MirrorStep? StepFor(string engineId) =>
-        !_state.Unsettled.Contains(engineId) ? null
+        !_state.Unsettled.Contains(engineId) ? Superseded(engineId)
         : _state.Engine[engineId].Driver == EngineNames.Driver ? StepFor(_state.View!, _state.Engine[engineId])
         : AwaitsView(engineId) ? null
         : new MirrorStep.RegisterIpamOnly(_state.Engine[engineId]);
+
+    /// <summary>Engines before 25 accept a mirror and a redefinition if both are created at once, and then call the name ambiguous.</summary>
+    private MirrorStep.Evict? Superseded(string engineId) =>
+        _state.Engine.TryGetValue(engineId, out EngineNetwork? engine) && _state.View!.Bindings.TryGetValue(engineId, out NetworkId id)
+        && _redefinitions.Values.Any(waiting => waiting.Old == id)
+            ? new(engine, $"network {engine.Name} was created on this host with another definition while its old one was being restored", "the old one was removed here")
+            : null;
 
     private bool AwaitsView(string engineId) => _reported.TryGetValue(engineId, out ulong revision) && _state.View!.Revision <= revision;
 
@@ -236,7 +313,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
             // The network was deleted before the others knew of this host, so they did not wait for it to close here.
             return view.IsSynced ? new MirrorStep.Remove(engine) : null;
         }
-        if (AwaitsView(engine.Id))
+        if (AwaitsView(engine.Id) || _redefinitions.ContainsKey(engine.Id))
         {
             return null;
         }
@@ -294,6 +371,10 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         new(engine, $"network {engine.Name} existed twice in Docker on this host", "the one without containers was removed");
 
     private EngineNetwork? Namesake(string name) => _state.EngineNamed(name).FirstOrDefault(network => network.Driver != EngineNames.Driver);
+
+    /// <param name="Old">The network that has its name.</param>
+    /// <param name="NotBefore">When it is announced again; null while the old network is open.</param>
+    private sealed record Redefinition(NetworkId? Old, Problem Problem, TimeSpan? NotBefore = null);
 
     private sealed class Attempt(Func<MirrorStep?> wanted)
     {

@@ -1,0 +1,85 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Mirror;
+
+namespace MeshNet.Actors.Tests.Docker;
+
+/// <summary>A user removes a network from the engine that the mesh keeps, and may create it again.</summary>
+public sealed class RedefinitionTests
+{
+    private static readonly NetworkId s_demo = Mesh.Net(7);
+    private static readonly TimeSpan s_window = TimeSpan.FromSeconds(3);
+    private static readonly EngineNetwork s_old = Mesh.Engine(Mesh.EngineId('a'), "demo") with { Labels = Mesh.NoText.Add("com.docker.compose.project", "shop") };
+    private static readonly EngineNetwork s_new = Mesh.Engine(Mesh.EngineId('b'), "demo") with { Internal = true, Subnets = ["10.51.0.0/24"] };
+    private static readonly MeshView s_unbound = Mesh.Empty.With(Mesh.Network(s_demo, "demo"));
+
+    private readonly NetworkMirror _mirror = new(new BackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2, redefinitionWindow: s_window);
+
+    public RedefinitionTests()
+    {
+        _mirror.Observe(s_unbound.Bound(s_old.Id, s_demo));
+        _mirror.Observe([s_old]);
+        _mirror.Observe(new EngineEvent(EngineEventKind.NetworkDisconnected, s_old.Id, EngineNames.Driver, "web", 0));
+    }
+
+    [Fact]
+    public void The_mirror_returns_only_after_the_window()
+    {
+        Remove();
+        Assert.Empty(_mirror.Begin(s_window / 2));
+        Assert.Equal(s_window, _mirror.NextAttempt);
+        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(s_window)));
+    }
+
+    [Fact]
+    public void After_compose_down_it_returns_before_a_following_up()
+    {
+        _mirror.Observe(new EngineEvent(EngineEventKind.ContainerDestroyed, "", "", "web", 0));
+        Remove();
+        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(TimeSpan.FromMilliseconds(50))));
+    }
+
+    [Fact]
+    public void A_redefinition_keeps_the_name_and_is_announced_again_once_the_old_network_is_gone()
+    {
+        Remove();
+        Redefine();
+        TimeSpan later = TimeSpan.FromHours(1);
+        Assert.Empty(_mirror.Begin(later));
+        Assert.Contains("it differs", Assert.Single(_mirror.Problems).Message, StringComparison.Ordinal);
+
+        _mirror.Observe(s_unbound.Without(s_demo));
+        Assert.Empty(_mirror.Begin(later));
+        Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(later + s_window)));
+        Assert.Empty(_mirror.Problems);
+    }
+
+    [Fact]
+    public void A_mirror_beside_a_redefinition_is_removed()
+    {
+        Redefine();
+        Assert.Equal(s_old, Assert.IsType<MirrorStep.Evict>(Assert.Single(_mirror.Begin(TimeSpan.Zero))).Engine);
+    }
+
+    [Fact]
+    public void A_network_that_is_created_again_unchanged_gives_way_to_the_mirror_at_once()
+    {
+        Remove();
+        _mirror.Appeared(s_new);
+        _mirror.Failed(Assert.Single(_mirror.Begin(TimeSpan.Zero)), "it exists", TimeSpan.Zero);
+        _mirror.Succeeded(Assert.IsType<MirrorStep.Discard>(Assert.Single(_mirror.Begin(TimeSpan.Zero))));
+        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(TimeSpan.Zero)));
+    }
+
+    private void Remove()
+    {
+        _mirror.Observe(s_unbound);
+        Assert.DoesNotContain(_mirror.Begin(TimeSpan.Zero), step => step is MirrorStep.Create);
+        _mirror.Vanished(s_old.Id);
+    }
+
+    private void Redefine()
+    {
+        _mirror.Appeared(s_new);
+        _mirror.Redefines(Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(TimeSpan.Zero))), "it differs");
+    }
+}
