@@ -39,7 +39,7 @@ internal sealed class MockCheckout : IDisposable
             Write(program, "#!/bin/sh");
         }
 
-        foreach (string file in (string[])["lab/lib/packages.sh", "lab/lib/engine.sh", "lab/lib/image.sh", "lab/lib/traefik.sh", "tests/Lab/MeshNet.Lab.Tests.csproj", "runs"])
+        foreach (string file in (string[])["lab/lib/packages.sh", "lab/lib/engine.sh", "lab/lib/image.sh", "lab/lib/conda.sh", "tests/Lab/MeshNet.Lab.Tests.csproj", "runs"])
         {
             Write(file, "");
         }
@@ -47,7 +47,7 @@ internal sealed class MockCheckout : IDisposable
         string[] functions =
         [
             "ensure_packages", "check_engines", "ensure_engines", "build_image", "publish_product", "share_compiler", "stop_compiler", "remove_labs",
-            "remove_machines", "remove_old_leftovers", "ensure_traefik",
+            "remove_machines", "remove_old_leftovers", "ensure_conda_programs",
         ];
         Write("tests/lib/leftovers.sh", string.Concat(functions.Select(name => $"{name}() {{ :; }}\n")));
         Write("tests/Deploy/SlowTests.cs", "[LongFact]");
