@@ -50,7 +50,7 @@ public static class DockerProblems
     public static readonly ProblemType NetworkStray = new(
         "network-not-in-mesh", Severity.Critical, "network {network} on this host is not part of the mesh: {error}", "docker network rm {id}")
     {
-        Help = "The network is left over, or the mesh refused it, for example as a changed definition of a network in use. Remove its containers first.",
+        Help = "The network is left over, or the mesh refused it. Remove its containers first.",
     };
 
     public static readonly ProblemType IpamRefused = new(

@@ -108,7 +108,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             engine,
             ContainerProcesses.OfThisHost(_current.Driver.StartTimeout),
             new HostRoutes(),
-            opened.Add(new IngressKernel(gatewayHost)),
+            new ForwardingFallback(opened.Add(new IngressKernel(gatewayHost)), gatewayHost.Namespace),
             new BridgeKernel(gatewayHost),
             tunnel,
             tunnel,

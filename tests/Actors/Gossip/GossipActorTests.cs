@@ -177,7 +177,7 @@ public sealed class GossipActorTests : ActorTestKit
         Ask<EndpointBound>(new BindAddress("engine-demo", new(7), address.Address, Mac: null));
         Ask<EndpointBound>(new JoinEndpoint(new(7), "web", "container-web"));
         Sys.Stop(_gossip);
-        Sys.EventStream.Subscribe<MeshView>(TestActor);
+        Sys.EventStream.Subscribe(TestActor, typeof(MeshView));
 
         Sys.ActorOf(PropsFactory.Create(() => new GossipActor(_setup with { Epoch = 2, ProcessTable = new NoProcesses() })));
 
