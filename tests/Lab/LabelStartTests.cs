@@ -12,34 +12,34 @@ public sealed class LabelStartTests(DockerLab lab) : LabTest(lab)
         new(StringComparer.Ordinal) { ["docker restart"] = Restart, ["docker run"] = Run, ["docker start"] = Start };
 
     [Fact]
-    public Task The_first_instruction_of_a_labelled_container_has_both_interfaces_and_names() => Count(Kinds.Keys, 10, leastOf100: 100);
+    public Task The_first_instruction_of_a_labelled_container_has_both_interfaces_and_names() => Count(Kinds.Keys, 10);
 
     [LongTheory]
     [InlineData("docker run")]
     [InlineData("docker start")]
     [InlineData("docker restart")]
-    public Task Of_a_hundred_starts_hardly_one_is_without_its_network(string kind) => Count([kind], 100, leastOf100: 99);
+    public Task Of_a_hundred_starts_none_is_without_its_network(string kind) => Count([kind], 100);
 
     /// <summary>On one host of each engine, all at once: that is how busy a host may be.</summary>
-    private async Task Count(IReadOnlyCollection<string> kinds, int times, int leastOf100)
+    private async Task Count(IReadOnlyCollection<string> kinds, int times)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.66.0.0/24");
         await Node1.RunIdle("server", "--network", "demo");
         string server = await Node1.AddressOf("server", "demo");
         foreach (string kind in kinds)
         {
-            await Task.WhenAll(Hosts.Skip(1).Append(Node1).DistinctBy(host => host.Engine).Select(host => Count(host, kind, server, times, leastOf100)));
+            await Task.WhenAll(Hosts.Skip(1).Append(Node1).DistinctBy(host => host.Engine).Select(host => Count(host, kind, server, times)));
         }
     }
 
-    private static async Task Count(LabHost host, string kind, string server, int times, int leastOf100)
+    private static async Task Count(LabHost host, string kind, string server, int times)
     {
         string[] seen = await Kinds[kind](host, times);
-        string[] lacking = [.. seen.Where(text => !HasAll(text, server))];
+        string[] lacking = [.. seen.Index().Where(start => !HasAll(start.Item, server)).Select(start => $"start {start.Index + 1} saw:\n{start.Item}")];
         Figures.Print($"label, Docker {host.Engine}: {seen.Length - lacking.Length} of {times} times '{kind}' had interfaces, "
             + "routes and names at the first instruction");
         Assert.Equal(times, seen.Length);
-        Assert.True((times - lacking.Length) * 100 >= leastOf100 * times, string.Join("\n\n", lacking));
+        Assert.True(lacking.Length == 0, $"'{kind}' on {host.Name}: {string.Join("\n\n", lacking)}\n\n{await host.Status()}");
     }
 
     private static async Task<string[]> Run(LabHost host, int times)

@@ -49,6 +49,9 @@ public interface IContainerProcesses
 
     /// <summary>Like <see cref="FindAsync"/>, but holds the process before its first instruction until disposal or a short timeout.</summary>
     Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken);
+
+    /// <summary>Whether a process exists. A container's is gone before the engine reports its exit.</summary>
+    bool IsRunning(int process);
 }
 
 /// <summary>A container's own line in its hosts file.</summary>
@@ -62,5 +65,8 @@ public sealed record HostsEntry(string Address, string Hostname, string Domainna
 /// <param name="HasResumed">Whether the hold timed out and the process resumed; null if it is not held.</param>
 public sealed record StartingProcess(int Id, string Error = "", IDisposable? Hold = null, Func<bool>? HasResumed = null) : IDisposable
 {
+    /// <summary>It was found too late: the runtime had already executed the container's program.</summary>
+    public bool HasRun { get; init; }
+
     public void Dispose() => Hold?.Dispose();
 }

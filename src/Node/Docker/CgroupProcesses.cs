@@ -12,6 +12,10 @@ public sealed partial class CgroupProcesses
     /// <summary>runc's second stage is already in the new namespace but exits at once; its child is the container's process.</summary>
     private const string PassingStage = "runc:[1:CHILD]";
 
+    /// <summary>PF_FORKNOEXEC, and the index of the flags in /proc/PID/stat, from 0 after the process's name (proc(5): field 9).</summary>
+    private const uint ForkedWithoutExec = 0x40;
+    private const int FlagsField = 6;
+
     /// <summary>Any v1 hierarchy would do; every runtime uses the first of these.</summary>
     private static readonly string[] Hierarchies = ["devices", "pids", "cpu", "memory", "systemd"];
 
@@ -59,6 +63,15 @@ public sealed partial class CgroupProcesses
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         return MountedRoots.Find(Lines(Path.Combine(_options.ProcRoot, "self", "mountinfo")), containerIds);
     }
+
+    public bool IsRunning(int process) => NetworkOf(process.ToString(CultureInfo.InvariantCulture)).Length != 0;
+
+    /// <summary>Whether a container's process runs the container's program. Until then it is a fork of the runtime, which the kernel marks as such.</summary>
+    public bool HasExecuted(int process) =>
+        // The name may hold blanks, brackets and newlines; what follows its last bracket holds none.
+        Lines(Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture), "stat")) is [.., var line]
+        && uint.TryParse(line.Split(')')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries).ElementAtOrDefault(FlagsField), CultureInfo.InvariantCulture, out uint flags)
+        && (flags & ForkedWithoutExec) == 0;
 
     private string? Guess(string containerId)
     {

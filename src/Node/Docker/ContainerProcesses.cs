@@ -50,6 +50,8 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken) =>
         processes.FindMountedAsync(containerIds, cancellationToken);
 
+    public bool IsRunning(int process) => processes.IsRunning(process);
+
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
     {
         int process = await processes.FindAsync(containerId, cancellationToken).ConfigureAwait(false);
@@ -61,7 +63,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
         try
         {
             ProcessHold hold = await ProcessHold.TakeAsync(process, timeout).ConfigureAwait(false);
-            return new(process, Hold: hold, HasResumed: () => hold.HasExpired);
+            return new(process, Hold: hold, HasResumed: () => hold.HasExpired) { HasRun = processes.HasExecuted(process) };
         }
         catch (SystemCallException refused)
         {

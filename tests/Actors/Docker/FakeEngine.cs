@@ -6,6 +6,7 @@ namespace MeshNet.Actors.Tests.Docker;
 internal sealed class FakeEngine : IEngine, IContainerProcesses
 {
     private readonly SortedDictionary<string, TaskCompletionSource> _held = new(StringComparer.Ordinal);
+    private readonly HashSet<int> _running = [];
     private Action<EngineEvent>? _handler;
     private Action<string>? _starting;
     private Action<string>? _unwatched;
@@ -43,6 +44,12 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     /// <summary>Whether the limit comes before whoever holds a process lets it go.</summary>
     public bool HoldExpires { get; set; }
 
+    /// <summary>Whether processes are found only after their first instruction.</summary>
+    public bool HoldIsLate { get; set; }
+
+    /// <summary>The token of each search for a process.</summary>
+    public List<CancellationToken> Searches { get; } = [];
+
     public bool Watched => _watch is not null;
 
     public long? Since { get; private set; }
@@ -62,6 +69,22 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     }
 
     public void Emit(EngineEventKind kind, string networkId = "", string driver = "", string containerId = "", long time = 1)
+    {
+        if (kind == EngineEventKind.ContainerDied)
+        {
+            EndProcess(containerId);
+        }
+
+        EmitLate(kind, networkId, driver, containerId, time);
+    }
+
+    /// <summary>The container's process exits, and no event says so yet.</summary>
+    public void EndProcess(string containerId) => _running.Remove(Processes.GetValueOrDefault(containerId));
+
+    public bool IsRunning(int process) => _running.Contains(process);
+
+    /// <summary>An event about something that happened a while ago, so no process changes.</summary>
+    public void EmitLate(EngineEventKind kind, string networkId = "", string driver = "", string containerId = "", long time = 1)
     {
         Assert.NotNull(_handler);
         _handler(new EngineEvent(kind, networkId, driver, containerId, time));
@@ -184,21 +207,25 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public void AddHost(string engineRoot, string containerId, HostsEntry entry) => HostsEntries.Add(entry);
 
-    public Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken) =>
-        Answer($"process {containerId[0]}", () => Held(containerId, Processes.GetValueOrDefault(containerId)));
+    public Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
+    {
+        Searches.Add(cancellationToken);
+        return Answer($"process {containerId[0]}", () => Held(containerId, Processes.GetValueOrDefault(containerId)));
+    }
 
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) =>
         Answer($"process {containerId[0]}", () => Processes.GetValueOrDefault(containerId));
 
     private StartingProcess Held(string containerId, int process)
     {
+        _running.Add(process);
         if (process == 0 || HoldError.Length != 0)
         {
             return new(process, HoldError);
         }
 
         StandStill.Add(containerId);
-        return new(process, Hold: new Undo(() => StandStill.Remove(containerId)), HasResumed: () => HoldExpires);
+        return new(process, Hold: new Undo(() => StandStill.Remove(containerId)), HasResumed: () => HoldExpires) { HasRun = HoldIsLate };
     }
 
     /// <summary>A held call goes on within <see cref="Release"/>, whatever context the test runs in: virtual time waits for no thread.</summary>

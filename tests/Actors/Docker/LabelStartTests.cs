@@ -104,6 +104,59 @@ public sealed class LabelStartTests : EngineTestKit
         Assert.Equal([Web], Engine.StandStill);
     }
 
+    [Fact]
+    public void A_restart_is_held_although_the_exit_of_the_run_before_is_reported_late()
+    {
+        Start();
+        Do(() => Engine.Begin(Web));
+        Engine.EndProcess(Web);
+        Engine.Processes[Web] = 42;
+        Answers[typeof(ServeSandbox)] = _ => null;
+
+        Do(() => Engine.Begin(Web));
+        Assert.Equal(42, Questions<AttachLink>().Last().ProcessId);
+        Asked.Clear();
+        Do(() => Engine.EmitLate(EngineEventKind.ContainerDied, containerId: Web));
+
+        Assert.Equal([Web], Engine.StandStill);
+        Assert.Empty(Asked);
+    }
+
+    [Fact]
+    public void A_late_event_of_its_own_start_does_not_take_the_network_from_a_running_container()
+    {
+        Start();
+        Do(() => Engine.Begin(Web));
+        Asked.Clear();
+
+        Do(() => Engine.EmitLate(EngineEventKind.NetworkConnected, Mesh.EngineId('0'), "null", Web));
+
+        Assert.Empty(Asked);
+    }
+
+    /// <summary>Only one tracer can hold a process, so a search that went on would keep the next start from being held.</summary>
+    [Fact]
+    public void A_search_that_is_given_up_ends()
+    {
+        Engine.Hold($"process {Web[0]}");
+        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full");
+        Start();
+
+        Do(() => Engine.Begin(Web));
+
+        Assert.True(Assert.Single(Engine.Searches).IsCancellationRequested);
+    }
+
+    [Fact]
+    public void A_process_that_is_found_after_its_first_instruction_leaves_a_notice()
+    {
+        Engine.HoldIsLate = true;
+        Start();
+        Do(() => Engine.Begin(Web));
+        Assert.Equal("attached", Assert.Single(Status.Containers).State);
+        Assert.Contains("had already begun", Assert.Single(Notices), StringComparison.Ordinal);
+    }
+
     /// <summary>A late word of the start that it already knows must not stop a container that runs.</summary>
     [Fact]
     public void An_attached_container_is_not_held()

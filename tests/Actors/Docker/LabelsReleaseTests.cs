@@ -65,6 +65,7 @@ public sealed class LabelsReleaseTests : LabelsTestKit
     {
         Attached();
         Asked.Clear();
+        Engine.EndProcess(Web);
         Connect();
         Assert.Equal(
             [typeof(DeleteEndpoint), typeof(AttachContainer)],
@@ -120,6 +121,7 @@ public sealed class LabelsReleaseTests : LabelsTestKit
     private void Ended()
     {
         Engine.Containers[0] = Created;
+        Engine.EndProcess(Web);
         Engine.Processes.Remove(Web);
         Engine.Details[Web] = Mesh.Details('c', "web", process: 0);
     }

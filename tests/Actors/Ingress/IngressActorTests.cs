@@ -168,6 +168,8 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
 
     Task<StartingProcess> IContainerProcesses.HoldAsync(string containerId, CancellationToken cancellationToken) => throw new NotSupportedException();
 
+    bool IContainerProcesses.IsRunning(int process) => throw new NotSupportedException();
+
     private IActorRef Serve()
     {
         _process.SetResult(Process);

@@ -47,6 +47,17 @@ public sealed class CgroupProcessesTests : IDisposable
         Assert.Equal(44, await Processes(Deadline).FindAsync(Id, CancellationToken.None));
     }
 
+    [Theory]
+    [InlineData("41 (runc:[2:INIT]) t 7 41 41 0 -1 4194624 0", false)]
+    [InlineData("41 (a) 1 2\n(b) S 7 41 41 0 -1 4194560 0", true)]
+    [InlineData("41 (cut", false)]
+    public void A_process_has_executed_once_it_is_no_longer_a_fork_of_the_runtime(string statistics, bool hasExecuted)
+    {
+        Process("41", "net:[2]", "any");
+        File.WriteAllText(Path.Combine(_root, "proc", "41", "stat"), statistics);
+        Assert.Equal(hasExecuted, Processes(Deadline).HasExecuted(41));
+    }
+
     /// <summary>Podman's conmon stands outside, in a group whose name has the container's id as well.</summary>
     [Fact]
     public async Task Podmans_monitor_is_not_the_container()

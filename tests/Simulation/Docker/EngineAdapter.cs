@@ -73,6 +73,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken) =>
         new(await FindAsync(containerId, cancellationToken));
 
+    public bool IsRunning(int process) => engine.Containers.Values.Any(container => container.ProcessId == process);
+
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.TryGetValue(containerId, out Container? container) ? container.ProcessId : 0);
 

@@ -9,11 +9,11 @@ namespace MeshNet.Actors.Docker.Labels;
 /// </summary>
 /// <param name="process">The search for a starting container's process; null if it is already running.</param>
 internal sealed class AttachRequestActor(
-    IEngine engine, IContainerProcesses processes, EngineDescription description, MeshActors mesh, DockerOptions options, LabelTarget container, Task<StartingProcess>? process)
+    IEngine engine, IContainerProcesses processes, EngineDescription description, MeshActors mesh, DockerOptions options, LabelTarget container, ProcessSearch? process)
     : RequestActor(options.Timeout)
 {
     private readonly LabelTarget _container = container;
-    private readonly Task<StartingProcess> _process = process ?? Task.FromResult(new StartingProcess(0));
+    private readonly Task<StartingProcess> _process = process?.Result ?? Task.FromResult(new StartingProcess(0));
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly List<string> _problems = [];
     private readonly List<EndpointBound> _created = [];
@@ -28,7 +28,7 @@ internal sealed class AttachRequestActor(
     private string? ResolverFile =>
         _container.HasEngineResolver ? null : _details is { ResolverFile.Length: > 0 } details ? details.ResolverFile : description.ResolverFile(_container.Id);
 
-    protected override void PostStop() => Starts.ResumeProcess(_process);
+    protected override void PostStop() => process?.Dispose();
 
     protected override void Begin() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
     {
@@ -111,6 +111,11 @@ internal sealed class AttachRequestActor(
         {
             WarnRanEarly($"it could not be paused during its start ({found.Error})");
         }
+        else if (found.HasRun && !description.IsPodman)
+        {
+            // Podman reports nearly every start too late, as the manual says.
+            WarnRanEarly("its program had already begun when the daemon found it");
+        }
 
         if (found.Id == 0)
         {
@@ -133,7 +138,7 @@ internal sealed class AttachRequestActor(
             WarnRanEarly("attaching it took longer than driver.start-timeout");
         }
 
-        Starts.ResumeProcess(_process);
+        process?.Dispose();
         engine.InspectContainerAsync(_container.Id, CancellationToken.None).PipeTo(NextReply, success: details => new Inspected(details));
         Await<Inspected>("the engine", inspected =>
         {
@@ -152,9 +157,9 @@ internal sealed class AttachRequestActor(
 
     private void AttachInspected() => Attach(_details!.ProcessId, 0, Fail);
 
-    private void Attach(int process, int index, Action<string> otherwise)
+    private void Attach(int processId, int index, Action<string> otherwise)
     {
-        _processId = process;
+        _processId = processId;
         if (index == _created.Count)
         {
             Connect(() => Serve(0));
@@ -163,7 +168,7 @@ internal sealed class AttachRequestActor(
 
         (NetworkId network, EndpointId endpoint, uint address, MacAddress mac) = _created[index];
         Ask<LinkReady>(
-            mesh.Driver, new AttachLink(network, new(endpoint, address, mac), process), _ => Attach(process, index + 1, otherwise), otherwise);
+            mesh.Driver, new AttachLink(network, new(endpoint, address, mac), processId), _ => Attach(processId, index + 1, otherwise), otherwise);
     }
 
     /// <summary>Sets up one egress for all networks, on the first that is not internal. A port conflict loses the published ports but not egress.</summary>
@@ -303,6 +308,7 @@ internal sealed class AttachRequestActor(
         Context.Parent.Tell(new AttachDone(_container.Id, string.Join(',', _created.Select(created => created.AddressText)), error)
         {
             HasEnded = _hasEnded,
+            ProcessId = _details?.ProcessId ?? _processId,
         });
         Finish();
     }
@@ -316,4 +322,7 @@ internal sealed record AttachDone(string ContainerId, string Address, string Err
 {
     /// <summary>The engine says that the container does not run.</summary>
     public bool HasEnded { get; init; }
+
+    /// <summary>The container's process; 0 if the attach failed before it was known.</summary>
+    public int ProcessId { get; init; }
 }

@@ -19,6 +19,12 @@ internal sealed class LabelledContainer(LabelTarget target)
 
     public IActorRef RequestActor { get; set; } = ActorRefs.Nobody;
 
+    /// <summary>While attaching a container that starts: the search for its process.</summary>
+    public ProcessSearch? Search { get; set; }
+
+    /// <summary>The process that was attached last; 0 if none is known.</summary>
+    public int ProcessId { get; set; }
+
     /// <summary>While releasing: it was started again meanwhile.</summary>
     public bool Again { get; set; }
 

@@ -173,7 +173,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             return;
         }
 
-        container.Address = done.Address;
+        (container.Address, container.ProcessId, container.Search) = (done.Address, done.ProcessId, null);
         if (done.HasEnded)
         {
             // Its die event may have preceded its start event, so no other will follow. A listing finds any newer run.
@@ -217,7 +217,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         // Look it up again: it may have been renamed or stopped. If it is starting, its process appears shortly.
         if (container.Again)
         {
-            LookUp(container.Id, container.Target.IsBare ? StartPhase.Begun : StartPhase.Started);
+            LookUp(container.Id, _starts.IsWaiting(container.Id) ? StartPhase.Begun : StartPhase.Started);
         }
 
         Schedule();
@@ -269,7 +269,9 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             return;
         }
         Enter(container, LabelState.Attaching, container.Error);
-        Task<StartingProcess>? process = starting ? _starts.Take(container.Id) : null;
+        ProcessSearch? process = container.Search = starting || _starts.IsWaiting(container.Id) ? _starts.Take(container.Id) : null;
+        // Any other search is that of a run which has ended.
+        _starts.ResumeProcess(container.Id);
         EngineDescription description = _description;
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
@@ -289,6 +291,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
 
         Enter(container, LabelState.Releasing, "");
+        (container.ProcessId, container.Search) = (0, null);
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
             PropsFactory.Create(() => new ReleaseRequestActor(_mesh, _options.Timeout, target.Id, target.Endpoints))));
@@ -352,6 +355,9 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
                 when !_containers.TryGetValue(id, out LabelledContainer? known) || known.State == LabelState.Releasing:
                 Recall(id, StartPhase.Started);
                 break;
+            case EngineEventKind.ContainerDied when _starts.IsWaiting(id) || (_containers.TryGetValue(id, out LabelledContainer? running) && _starts.IsLive(running)):
+                // An earlier run has died. The start of this one has released it.
+                break;
             case EngineEventKind.ContainerDied or EngineEventKind.ContainerDestroyed when _containers.TryGetValue(id, out LabelledContainer? ended):
                 // Short runs can outpace a release: the run that was waiting for it has ended too.
                 ended.Again = false;
@@ -362,16 +368,16 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
     }
 
-    /// <summary>Called about 70 ms before the first instruction. Ignored for a container that is not known to have stopped.</summary>
+    /// <summary>Called about 70 ms before the first instruction, and perhaps twice. The event that the run before has died may still be on its way.</summary>
     private void OnStarting(string id)
     {
         if (!_containers.TryGetValue(id, out LabelledContainer? known))
         {
             Recall(id, StartPhase.Begun);
         }
-        else if (known.State == LabelState.Releasing)
+        else if (known.State == LabelState.Releasing || (known.Target.IsBare && !_starts.IsLive(known)))
         {
-            Restarts(known);
+            Restarts(known, StartPhase.Begun);
         }
     }
 
@@ -425,24 +431,21 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             _containers.Add(target.Id, known);
             Attach(known, starting: phase != StartPhase.Started);
         }
-        else if (known.State == LabelState.Releasing)
+        else if (known.State == LabelState.Releasing || (phase == StartPhase.Connected && known.State is LabelState.Attached or LabelState.Failed && !_starts.IsLive(known)))
         {
-            Restarts(known);
-        }
-        else if (phase == StartPhase.Connected && known.State is LabelState.Attached or LabelState.Failed)
-        {
-            // The container is starting, so this state is from a previous run whose exit was missed.
-            known.Again = true;
-            Release(known);
+            // The container is starting, so this state is from a previous run, whose exit may have been missed.
+            Restarts(known, phase);
         }
         ReportStatus();
     }
 
-    /// <summary>The container restarts while its previous run is being released.</summary>
-    private void Restarts(LabelledContainer known)
+    /// <summary>The container starts again: its previous run is released first.</summary>
+    private void Restarts(LabelledContainer known, StartPhase phase)
     {
+        Release(known);
+        _died[known.Id] = Now;
         known.Again = true;
-        if (known.Target.IsBare)
+        if (known.Target.IsBare && phase != StartPhase.Started)
         {
             _starts.Begin(known.Id);
         }

@@ -8,7 +8,7 @@ internal sealed class Starts(IContainerProcesses processes)
     /// <summary>By id; null for a container that carries no label of ours.</summary>
     private readonly SortedDictionary<string, LabelTarget?> _known = new(StringComparer.Ordinal);
 
-    private readonly SortedDictionary<string, Task<StartingProcess>> _processes = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, ProcessSearch> _processes = new(StringComparer.Ordinal);
 
     /// <summary>What the container asks for; null when it asks for nothing.</summary>
     public LabelTarget? Learn(EngineContainer container) =>
@@ -37,27 +37,39 @@ internal sealed class Starts(IContainerProcesses processes)
     /// <summary>Starts looking for a starting container's process, which is then held until it is released.</summary>
     public void Begin(string id)
     {
-        if (!_processes.ContainsKey(id))
+        if (!IsWaiting(id))
         {
-            _processes[id] = processes.HoldAsync(id, CancellationToken.None);
+            ResumeProcess(id);
+            _processes[id] = new(processes, id);
         }
     }
 
+    /// <summary>Whether a run has begun that nobody attaches yet, and has not ended.</summary>
+    public bool IsWaiting(string id) => _processes.TryGetValue(id, out ProcessSearch? search) && IsLive(search);
+
+    /// <summary>
+    /// Whether the run that is being attached, or was, still lasts. The engine's events can arrive after the next run has begun, and do not say which run they are about.
+    /// </summary>
+    public bool IsLive(LabelledContainer container) => container.Search is { } search ? IsLive(search) : IsRunning(container.ProcessId);
+
+    private bool IsLive(ProcessSearch search) => !search.Result.IsCompleted || IsRunning(search.ProcessId);
+
+    private bool IsRunning(int process) => process != 0 && processes.IsRunning(process);
+
     /// <summary>The caller must release the process.</summary>
-    public Task<StartingProcess> Take(string id)
+    public ProcessSearch Take(string id)
     {
         Begin(id);
-        Task<StartingProcess> process = _processes[id];
+        ProcessSearch process = _processes[id];
         _processes.Remove(id);
         return process;
     }
 
     public void ResumeProcess(string id)
     {
-        if (_processes.TryGetValue(id, out Task<StartingProcess>? process))
+        if (_processes.Remove(id, out ProcessSearch? process))
         {
-            _processes.Remove(id);
-            ResumeProcess(process);
+            process.Dispose();
         }
     }
 
@@ -68,13 +80,6 @@ internal sealed class Starts(IContainerProcesses processes)
             ResumeProcess(id);
         }
     }
-
-    /// <summary>Releases the process once it is found. A failed search holds nothing.</summary>
-    public static void ResumeProcess(Task<StartingProcess> process) => process.ContinueWith(
-        found => found.Result.Dispose(),
-        CancellationToken.None,
-        TaskContinuationOptions.OnlyOnRanToCompletion | TaskContinuationOptions.ExecuteSynchronously,
-        TaskScheduler.Default);
 }
 
 /// <summary>The phases of a container's start.</summary>
