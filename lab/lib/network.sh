@@ -29,7 +29,8 @@ make_switch() {
   flock /run/lock ip netns add "$switch"
   ip netns exec "$switch" sysctl -q -w net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
   # No snooping: the switch must not drop neighbour discovery before it has learnt who listens.
-  ip -n "$switch" link add "${prefix}br" up mtu "$mtu" type bridge stp_state 0 forward_delay 0 mcast_snooping 0
+  # Without a MAC of its own, a bridge takes its ports' lowest. That changes when a host boots, and the others send to the old one for seconds.
+  ip -n "$switch" link add "${prefix}br" address 02:00:c0:a8:cd:01 up mtu "$mtu" type bridge stp_state 0 forward_delay 0 mcast_snooping 0
   ip -n "$switch" link set lo up
   if has_ipv4; then ip -n "$switch" address add "$switch_ipv4/24" dev "${prefix}br"; fi
   if has_ipv6; then ip -n "$switch" address add "$switch_ipv6/64" dev "${prefix}br" nodad; fi
