@@ -1,6 +1,7 @@
 # Builds meshnet, once per change of the sources.
 
 artifacts=$repository/artifacts
+build_directory=$artifacts/build
 
 # The directory that holds dotnet and its shared frameworks. sudo's PATH may leave out where it is.
 dotnet_root() {
@@ -70,7 +71,7 @@ publish() {
   # Without the analyzers, which take longer than the compiler, and in a place of its own: a build that skipped them must not pass
   # for the one that did not. No build server stays behind: the lab promises to leave no process.
   local shared=${SharedCompilationId:+true}
-  "$(dotnet_root)/dotnet" publish "$repository/src/Node" -c Release -o "$1" --artifacts-path "$artifacts/build" -v q --nologo \
+  "$(dotnet_root)/dotnet" publish "$repository/src/Node" -c Release -o "$1" --artifacts-path "$build_directory" -v q --nologo \
     -nodeReuse:false -p:UseSharedCompilation="${shared:-false}" -p:RunAnalyzers=false -p:SourceHash="$(source_hash)" "${@:2}" </dev/null
 }
 

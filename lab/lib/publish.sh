@@ -11,6 +11,8 @@ program=$(program_directory "$architecture")
 target=(--use-current-runtime)
 if [ "$architecture" != "$(own_architecture)" ]; then
   native=yes tools=$(machine_name "$architecture")-linux-gnu
+  # The libraries are compiled for the program's processor, but into a folder whose name does not say for which.
+  build_directory+=-$architecture
   target=(-r "linux-${architecture/amd/x}" -p:CppCompilerAndLinker="$tools-gcc" -p:ObjCopyName="$tools-objcopy")
 fi
 sources=$(source_stamp) built=$(cat "$program.stamp" 2>/dev/null || true)
