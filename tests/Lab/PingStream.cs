@@ -15,6 +15,7 @@ public sealed partial class PingStream : IAsyncDisposable
     /// <summary>What a machine without time for the sender missed is not made up for all at once: queues on the way have bounds.</summary>
     private const int BurstMax = 10;
 
+    private const int GapsShownMax = 5;
     private const int EchoRequest = 8;
     private const int EchoReply = 0;
     private const int IcmpHeaderBytes = 8;
@@ -25,7 +26,7 @@ public sealed partial class PingStream : IAsyncDisposable
     private readonly Socket _socket;
     private readonly EndPoint _address;
     private readonly ushort _identifier = (ushort)Random.Shared.Next(1, ushort.MaxValue);
-    private readonly ConcurrentDictionary<ulong, byte> _unanswered = [];
+    private readonly ConcurrentDictionary<ulong, SentPacket> _unanswered = [];
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly Task _sending;
     private readonly Task _receiving;
@@ -63,7 +64,7 @@ public sealed partial class PingStream : IAsyncDisposable
         await DisposeAsync();
         Figures.Print($"1 ms ping through {meanwhile}: {_sent} sent in {took.TotalSeconds:0.0} s ({_sent / took.TotalSeconds:0}/s), {lost} lost");
         Assert.True(_sent > 0, "no packet was sent");
-        Assert.Equal(0, lost);
+        Assert.True(lost == 0, lost == 0 ? "" : $"{lost} of {_sent} pings to {_address} were lost through {meanwhile}\n{await DescribeLosses()}");
     }
 
     /// <summary>Waits for an answer to a packet sent from now on, for fifty times as long as it may take, so that a failure tells how long it took.</summary>
@@ -87,6 +88,23 @@ public sealed partial class PingStream : IAsyncDisposable
         await _sending;
         _socket.Dispose();
         await _receiving;
+    }
+
+    /// <summary>Each run of consecutive losses, with the time of day that the daemons' logs use, and what the kernel dropped during the longest.</summary>
+    private async Task<string> DescribeLosses()
+    {
+        KeyValuePair<ulong, SentPacket>[][] gaps =
+        [
+            .. _unanswered.OrderBy(packet => packet.Key).Index().GroupBy(lost => lost.Item.Key - (ulong)lost.Index, lost => lost.Item)
+                .Select(gap => gap.ToArray()).OrderByDescending(gap => gap.Length),
+        ];
+        return $"in {gaps.Length} gaps; the longest:\n{string.Concat(gaps.Take(GapsShownMax).Select(Describe))}{await KernelDrops.Between(gaps[0][0].Value.At, gaps[0][^1].Value.At)}";
+
+        static string Describe(KeyValuePair<ulong, SentPacket>[] gap) =>
+            $"{gap.Length} from number {gap[0].Key} on, at {DateTime.UtcNow - (KernelDrops.Now - gap[0].Value.At):HH:mm:ss.fff} UTC, "
+            + $"for {Figures.Milliseconds(gap[^1].Value.At - gap[0].Value.At)}"
+            + string.Concat(gap.CountBy(packet => packet.Value.Error).Where(error => error.Key != SocketError.Success).Select(error => $"; {error.Value} not sent: {error.Key}"))
+            + "\n";
     }
 
     private void Send()
@@ -114,15 +132,15 @@ public sealed partial class PingStream : IAsyncDisposable
         BinaryPrimitives.WriteUInt16BigEndian(packet[6..], (ushort)number);
         BinaryPrimitives.WriteUInt64BigEndian(packet[IcmpHeaderBytes..], number);
         BinaryPrimitives.WriteUInt16BigEndian(packet[2..], Checksum(packet));
-        _unanswered[number] = 0;
+        SentPacket sent = _unanswered[number] = new(KernelDrops.Now, SocketError.Success);
         try
         {
             _socket.SendTo(packet, _address);
         }
-        catch (SocketException)
+        catch (SocketException refused)
         {
             // A packet that the kernel did not take is not answered, and so counts as lost.
-            return;
+            _unanswered[number] = sent with { Error = refused.SocketErrorCode };
         }
     }
 
@@ -171,4 +189,7 @@ public sealed partial class PingStream : IAsyncDisposable
 
         return (ushort)~sum;
     }
+
+    /// <param name="At">On the clock of <see cref="KernelDrops"/>.</param>
+    private readonly record struct SentPacket(TimeSpan At, SocketError Error);
 }

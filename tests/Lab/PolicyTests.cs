@@ -20,7 +20,7 @@ public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(1, (await Node3.In("other", "ping", "-c", "1", "-W", "1", "db")).ExitCode);
 
         // The way out, the way in by a published port, and names are as on any network.
-        _ = (await Node1.In("db", "ping", "-c", "1", "-W", "5", "203.0.113.10")).Output;
+        await FirstPingLeaves(Node1, "db");
         _ = (await Lab.Outside("curl", "-s", "-m", "5", "-o", "/dev/null", $"http://{Node1.Address}:8432/")).Output;
 
         string refused = (await Node2.MeshNet("policy", "ls", "--all")).Output;
@@ -51,6 +51,17 @@ public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
         await Refuses(Node3, "other", address, 80);
         _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
         await Refuses(Node3, "other", "db", 80);
+    }
+
+    private async Task FirstPingLeaves(LabHost host, string container)
+    {
+        (TimeSpan from, DateTime at) = (KernelDrops.Now, DateTime.UtcNow);
+        CommandResult ping = await host.In(container, "ping", "-c", "1", "-W", "5", "203.0.113.10");
+        if (!ping.Ok)
+        {
+            Assert.Fail($"the egress ping of {at:HH:mm:ss.fff} UTC was lost: {ping}\n{await KernelDrops.Between(from, KernelDrops.Now)}\n"
+                + $"neighbours of {host.Name}:\n{(await host.Exec("ip", "neighbour")).Stdout}the router's links:\n{(await Lab.Router("ip", "-brief", "link")).Stdout}");
+        }
     }
 
     /// <summary>Listens on both ports that the tests try.</summary>

@@ -14,6 +14,15 @@ remove_machines() {
   if [ -d "/var/tmp/${prefix}machines" ]; then "$repository/tests/Deploy/machine" --prefix "$prefix" down; fi
 }
 
+# A test that loses packets reads this trace. Not every kernel has the tracepoint, and no result depends on it.
+trace_drops() {
+  if "$repository/tests/drops" start; then export MESHNET_TESTS_DROPS=$repository/tests/drops; else say "tests that lose packets will not say where"; fi
+}
+
+remove_drop_trace() {
+  if [ -n "${MESHNET_TESTS_DROPS:-}" ]; then "$MESHNET_TESTS_DROPS" stop; fi
+}
+
 # Directories and namespaces that are at least an hour old: another clone's tests may be running.
 remove_old_leftovers() {
   local left mounted
