@@ -1,0 +1,35 @@
+name: Release tests
+
+on:
+  schedule:
+    - cron: 17 2 * * 6
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  # One job for each stage: together they take longer than a hosted job may.
+  stage:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [long, lab, demo, compose-lab, chaos, docker-26, docker-28, guest, arm64, simulator, simulator-nat]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: .ci/in-debian tests/run --release "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.stage }}
+          path: |
+            artifacts/release
+            artifacts/tests*
