@@ -14,7 +14,7 @@ internal sealed class MockCheckout : IDisposable
 
     public MockCheckout()
     {
-        foreach (string file in (string[])["tests/run", "tests/lib/stages.sh", "tests/lib/tiers.sh", "lab/lib/common.sh"])
+        foreach (string file in (string[])["tests/run", "tests/release", "tests/lib/stages.sh", "tests/lib/tiers.sh", "lab/lib/common.sh"])
         {
             Write(file, File.ReadAllText(Path.Combine(Repository.Root, file)));
         }
@@ -47,7 +47,7 @@ internal sealed class MockCheckout : IDisposable
         string[] functions =
         [
             "ensure_packages", "check_engines", "ensure_engines", "build_image", "publish_product", "share_compiler", "stop_compiler", "remove_labs",
-            "remove_machines", "remove_old_leftovers", "ensure_conda_programs",
+            "remove_machines", "remove_old_leftovers", "ensure_conda_programs", "trace_drops", "remove_drop_trace",
         ];
         Write("tests/lib/leftovers.sh", string.Concat(functions.Select(name => $"{name}() {{ :; }}\n")));
         Write("tests/Deploy/SlowTests.cs", "[LongFact]");
@@ -68,9 +68,16 @@ internal sealed class MockCheckout : IDisposable
         ],
         TimeSpan.FromMinutes(4));
 
+    /// <summary>Commits all files, and gives the commit's short name.</summary>
+    public async Task<string> Commit() => (await Command.Run("sh", ["-ec", """
+        cd "$0"; git init -q; printf '%s\n' artifacts runs >.gitignore; git add -A
+        git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -q --allow-empty -m test
+        git rev-parse --short=8 HEAD
+        """, _root])).Output;
+
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    private void Write(string path, string text)
+    public void Write(string path, string text)
     {
         string file = Path.Combine(_root, path);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);

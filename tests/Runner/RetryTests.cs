@@ -22,6 +22,7 @@ public sealed class RetryTests : IDisposable
         CommandResult run = await _checkout.Run("pass flaky", []);
         run.EndsWith(0, "1 retried", "8 passed, 0 failed, 0 skipped");
         Assert.Contains("failed at first: MeshNet.Lab.Tests.NetworkTests.Selected(kind: \"flaky\")", run.Stdout, StringComparison.Ordinal);
+        Assert.Matches("(?s)failed at first: .*as it was told to.*all checks done", run.Stdout);
         Assert.Matches(@"(?m)^\.\.\. +Lab", run.Stdout);
     }
 

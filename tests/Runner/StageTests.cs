@@ -26,13 +26,35 @@ public sealed class StageTests : IDisposable
             """, Repository.Root])).Output.Split(',', '\n');
         Assert.Contains("MachineTests", dealt);
         Assert.DoesNotContain("ComposeLabTests", dealt);
+        Assert.DoesNotContain("UpgradeTests", dealt);
         Assert.Contains("DocsTests", dealt);
         Assert.Distinct(dealt);
+    }
+
+    /// <summary>A test that was renamed would otherwise be skipped in silence.</summary>
+    [Fact]
+    public async Task The_long_tests_of_every_run_exist()
+    {
+        string[] named = (await Command.Run("bash", ["-ec", """. "$0/tests/lib/tiers.sh"; printf '%s\n' "${long_always[@]}" """, Repository.Root])).Lines;
+        Assert.NotEmpty(named);
+        Assert.All(named.Select(name => name.Split('.')), name => Assert.Matches(
+            $@"\[Long(Fact|Theory)\][^{{]* Task {name.ElementAtOrDefault(1) ?? @"\w+"}\(",
+            File.ReadAllText(Assert.Single(Directory.GetFiles(Path.Combine(Repository.Root, "tests"), $"{name[0]}.cs", SearchOption.AllDirectories)))));
+    }
+
+    [Fact]
+    public async Task A_repeated_test_counts_in_each_round_and_gets_no_retry()
+    {
+        CommandResult run = await _checkout.Run("flaky", ["--only", "Lab", "--filter", "NetworkTests", "--without", "OtherTests", "--repeat", "2"]);
+        run.EndsWith(1, "0 retried", "6 passed, 1 failed, 0 skipped");
+        Assert.Matches("(?s)FAILED +Lab-1: 1 passed, 1 failed.*ok +Lab-2: 2 passed", run.Stdout);
     }
 
     [Theory]
     [InlineData("--quick --long", "--quick goes only with")]
     [InlineData("--all --no-lab", "--all runs everything")]
+    [InlineData("--repeat 2", "--repeat works only with --filter")]
+    [InlineData("--long --release", "--release comes first")]
     [InlineData("--share 2", "--share works only with --all")]
     [InlineData("--all --share 32", "give 1 to 31")]
     public async Task Options_that_contradict_each_other_are_refused(string options, string expected) =>

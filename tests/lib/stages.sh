@@ -2,7 +2,7 @@
 # The stages of tests/run: each is run, shown while it lasts, and counted. Sourced after $results, $dotnet and the limits are set.
 # shellcheck disable=SC2154 # tests/run sets them
 
-progress_seconds=30
+progress_seconds=30 first_failure_lines_max=150
 passed=0 failed=0 skipped=0 retried=0 tests_seen=0 failures=()
 
 # with_progress NAME LOG COMMAND...: runs the command with its output in the log, and says every so often how far it is.
@@ -70,11 +70,12 @@ count() { names "$1" "$2" | wc -l; }
 
 # test_project PROJECT NAME FILTER: runs tests and counts them in $pass, $fail and $skip. An aborted run, in $aborted, is one more failure.
 test_project() {
-  local log=$results/$2.log result=0
+  local log=$results/$2.log result=0 wanted=$3
+  if [ -n "$without" ]; then wanted="${wanted:+($wanted)&}FullyQualifiedName!~.$without."; fi
   # --blame-hang names a test that never ends, and ends it.
   with_progress "$2" "$log" exec timeout --kill-after=10 "${minutes_max}m" "${guest[@]}" \
     "$dotnet" test "$(dirname "$1")/bin/Release/net10.0/$(basename "$1" .csproj).dll" --nologo --results-directory "$results" \
-    --logger "trx;LogFileName=$2.trx" --logger 'console;verbosity=normal' ${3:+--filter "$3"} \
+    --logger "trx;LogFileName=$2.trx" --logger 'console;verbosity=normal' ${wanted:+--filter "$wanted"} \
     --blame-hang --blame-hang-timeout "${hang_minutes_max}m" --blame-hang-dump-type none || result=$?
   pass=$(count Passed "$log") fail=$(count Failed "$log") skip=$(count Skipped "$log") aborted=no
   # A test host that is told to end can exit with 0, so only the runner's own verdict shows that it saw the end.
@@ -110,7 +111,8 @@ retry() {
   test_project "$1" "$2-retry" "($again)&Category=Lab"
   retried=$((retried + $(comm -12 <(names Failed "$first" | sort) <(names 'Passed|Failed' "$second" | sort) | wc -l)))
   if [ "$aborted" = no ]; then recovered=$(comm -12 <(names Failed "$first" | sort) <(names Passed "$second" | sort) | wc -l); fi
-  names Failed "$first" >>"$results/retried"
+  # The summary is all that some CI servers keep, and a retry that passes leaves no other trace of the failure.
+  { names Failed "$first" | sed 's/^/failed at first: /' && show_failures "$first" | cut -c 1-400 | sed -n "1,${first_failure_lines_max}s/^/  /p"; } >>"$results/retried"
   # The other cases of a theory have run again too, and may have failed this time.
   fail=$((first_fail - recovered > fail ? first_fail - recovered : fail)) pass=$((first_pass + recovered)) skip=$first_skip
 }
@@ -133,6 +135,13 @@ run_project() {
   name_failures "$2" "$log" >>"$results/failures"
   if [ -e "$results/$2-retry.log" ]; then log=$results/$2-retry.log; fi
   show_failures "$log"
+}
+
+# run_repeatedly PROJECT NAME FILTER: as run_project, $repeat times. Each round keeps its log.
+run_repeatedly() {
+  local round
+  if [ -z "$repeat" ]; then run_project "$@" && return; fi
+  for ((round = 1; round <= repeat; round++)); do run_project "$1" "$2-$round" "$3"; done
 }
 
 # run_side_by_side PROJECT...: three at a time, as many of their tests wait for sockets and timers. None of them is retried.
@@ -158,7 +167,7 @@ run_side_by_side() {
 run_and_save_counts() {
   local passed=0 failed=0 skipped=0 name
   name=$(project_name "$1")
-  run_project "$1" "$name" "$filter"
+  run_repeatedly "$1" "$name" "$filter"
   echo "$passed $failed $skipped" >"$results/$name.counts"
 }
 
@@ -174,7 +183,7 @@ add_counts() {
 summarize() {
   if [ -e "$results/failures" ]; then sed 's/^/failed: /' "$results/failures"; fi
   if [ ${#failures[@]} -gt 0 ]; then say "failed: ${failures[*]} (logs in $results)"; fi
-  if [ -e "$results/retried" ]; then sed 's/^/failed at first: /' "$results/retried"; fi
+  if [ -e "$results/retried" ]; then cat "$results/retried"; fi
   report "$1"
   say "$retried retried"
   say "$passed passed, $failed failed, $skipped skipped"

@@ -2,7 +2,15 @@
 # Which tests belong to which tier of tests/run.
 # shellcheck disable=SC2154 # lab/lib/common.sh sets $repository
 
-# The long tests are dealt out to so many shares, by class. CI has time for about one class.
+# The long tests of the main promises, which every CI run takes: classes, and single tests as CLASS.TEST.
+long_always=(
+  UpgradeTests
+  NatHealingTests
+  MachineTests.At_boot_the_plugin_is_there_before_dockerd_and_containers_come_back
+  MachineTests.An_upgrade_and_the_way_back_lose_no_packet
+)
+
+# The other long tests are dealt out to so many shares, by class. CI has time for about one class.
 long_shares=31
 
 selected_tests() { sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/MeshNet.Lab.Tests.\1/p' "$repository/tests/Lab/selection.txt"; }
@@ -26,8 +34,8 @@ current_share() {
 }
 
 # long_classes SHARE: the classes whose long tests belong to a share, with commas. ComposeLabTests is in none: it compiles the native
-# program twice more, which does not fit into CI's 40 minutes.
+# program twice more, which does not fit into CI's 60 minutes.
 long_classes() {
   grep -rlE --include='*Tests.cs' --exclude=ComposeLabTests.cs '^\s*\[Long(Fact|Theory)' "$repository/tests" | sed 's#.*/##; s/\.cs$//' | LC_ALL=C sort |
-    awk -v share="$1" -v shares="$long_shares" '(NR - 1) % shares + 1 == share' | paste -sd ,
+    awk -v share="$1" -v shares="$long_shares" -v always=" ${long_always[*]} " '!index(always, " " $0 " ") && dealt++ % shares + 1 == share' | paste -sd ,
 }

@@ -1,0 +1,54 @@
+# shellcheck shell=bash
+# The stages of tests/run --release.
+# shellcheck disable=SC2034,SC2154 # tests/release reads the lists, and lab/lib/common.sh sets $repository
+
+stages=(long lab demo compose-lab chaos docker-26 docker-28 guest arm64 simulator simulator-nat)
+declare -A described=(
+  [long]='format, linters and all tests without a lab, also the long ones and those under systemd'
+  [lab]='all tests on Docker 20.10, also the long ones'
+  [demo]='lab/demo on the native program'
+  [compose-lab]='the lab of docker-compose.lab.yml'
+  [chaos]='ten minutes of random faults on five engines'
+  [docker-26]='the tests on real engines, on Docker 26'
+  [docker-28]='the tests on real engines, on Docker 28'
+  [guest]="Linux 6.1 and its WireGuard in a virtual machine, also through NAT"
+  [arm64]='the arm64 package in a mesh with an x86-64 host'
+  [simulator]='1,000 simulated histories with fresh seeds'
+  [simulator-nat]='1,000 more, with hosts behind NAT'
+)
+
+# Gets what a stage needs. If that fails, the stage could not run, which says nothing about MeshNet.
+prepare_stage() {
+  case $1 in simulator*) return ;; esac
+  MESHNET_TESTS_LONG=1 ensure_packages
+  case $1 in
+    compose-lab) ensure_engines 28 ;;
+    docker-*) ensure_engines "${1#docker-}" ;;
+    guest) "$repository/tests/Guest/run" --minutes 10 true ;;
+    arm64) "$repository/tests/Guest/arm64" --prepare --prefix "ma$(cksum <<<"$repository" | cut -c 1-4)-" ;;
+  esac
+}
+
+test_stage() {
+  local run=$repository/tests/run
+  case $1 in
+    long) "$run" --long --no-lab --without ComposeLabTests ;;
+    lab) "$run" --long --only Lab ;;
+    demo) "$repository/lab/demo" --native ;;
+    compose-lab) "$run" --long --only Deploy --filter FullyQualifiedName~.ComposeLabTests. ;;
+    chaos) "$run" --chaos 10m ;;
+    docker-*) "$run" --only Lab --engine "${1#docker-}" ;;
+    guest) "$run" --guest ;;
+    arm64) "$run" --arm64 ;;
+    simulator) simulate_fresh --nodes 3 5 9 ;;
+    simulator-nat) simulate_fresh --nodes 3 4 --nat ;;
+  esac
+}
+
+# The last line, which the table shows, repeats the run.
+simulate_fresh() {
+  local first=$SRANDOM result=0
+  "$repository/tests/simulate" --seeds 1000 --base-seed "$first" "$@" || result=$?
+  say "seeds $first to $((first + 999)), $*"
+  return "$result"
+}
