@@ -148,7 +148,7 @@ public sealed class UnderlayTests : IAsyncLifetime
     }
 
     [LongFact]
-    public async Task A_narrow_path_between_two_hosts_limits_only_them_until_a_host_of_the_last_release_is_there()
+    public async Task A_narrow_path_between_two_hosts_limits_only_them_until_a_host_of_the_first_release_is_there()
     {
         await StartOneEach();
         await Task.WhenAll(_lab.Hosts.Select(Serve));
@@ -162,9 +162,9 @@ public sealed class UnderlayTests : IAsyncLifetime
         await Carries(Node1, Node3, await Node3.AddressOf("c3", "demo"), 1450, 1350);
         await Carries(Node2, Node3, await Node3.AddressOf("c3", "demo"), 1450, 1450);
 
-        await LastRelease.Install(_lab);
+        await Release.First.Install(_lab);
         _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
-        await LastRelease.Start(_lab, Node2, isRelease: true);
+        await Release.Start(_lab, Node2, isRelease: true);
         foreach (LabHost host in _lab.Hosts)
         {
             await Eventually.Prints($"{host.Name} has the smallest MTU", () => Inside(host, "ip", "route", "show", "dev", "eth0"),

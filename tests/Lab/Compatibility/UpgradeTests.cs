@@ -30,7 +30,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await using PingStream first = await Ping(Hosts[0], Hosts[1]), second = await Ping(Hosts[1], Hosts[2]);
         await Switch(Hosts[0], toRelease: false);
         string[] versions = [.. JsonNode.Parse((await Hosts[0].MeshNet("node", "ls", "--json")).Output)!.AsArray().Select(row => $"{row!["Version"]}").Distinct()];
-        Assert.Equal(["0.1.0", (await Hosts[0].MeshNet("--version")).Output], versions.Order(StringComparer.Ordinal));
+        Assert.Equal([Release.Last.Version, (await Hosts[0].MeshNet("--version")).Output], versions.Order(StringComparer.Ordinal));
         await WorkTogether(Hosts[0], Hosts[1]);
         await Switch(Hosts[1], toRelease: false);
         await Switch(Hosts[2], toRelease: false);
@@ -38,8 +38,8 @@ public sealed class UpgradeTests : IAsyncLifetime
         await WorkTogether(Hosts[1], Hosts[2]);
         await Switch(Hosts[1], toRelease: false);
 
-        await first.LostNothing($"an upgrade from {LastRelease.Commit}");
-        await second.LostNothing($"an upgrade from {LastRelease.Commit}");
+        await first.LostNothing($"an upgrade from {Release.Last.Version}");
+        await second.LostNothing($"an upgrade from {Release.Last.Version}");
         await ClusterOracle.Agrees(Hosts);
     }
 
@@ -54,11 +54,11 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     private async Task FoundMeshOfRelease()
     {
-        await LastRelease.Install(_lab);
+        await Release.Last.Install(_lab);
         foreach (LabHost host in Hosts)
         {
             _ = (await host.MeshNet("reset", "--force")).Output;
-            await LastRelease.Start(_lab, host, isRelease: true);
+            await Release.Start(_lab, host, isRelease: true);
         }
 
         _ = (await Hosts[0].MeshNet("init")).Output;
@@ -73,7 +73,7 @@ public sealed class UpgradeTests : IAsyncLifetime
     {
         string[] before = await Listings(host);
         _ = (await _lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
-        await LastRelease.Start(_lab, host, toRelease);
+        await Release.Start(_lab, host, toRelease);
         await Eventually.Prints($"{host.Name} is ready", () => host.MeshNet("status"), status => status.Contains("ready", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
         foreach ((string then, string now) in before.Zip(await Listings(host)))
         {

@@ -65,14 +65,14 @@ public sealed class NatMembershipTests
     }
 
     [LongFact]
-    public async Task A_host_of_the_last_release_works_with_the_public_hosts_and_is_named_behind_nat()
+    public async Task A_host_of_the_first_release_works_with_the_public_hosts_and_is_named_behind_nat()
     {
         await using NatLab nat = new(3, "--site", "home=3");
         await nat.Lab.InitializeAsync();
-        await LastRelease.Install(nat.Lab);
+        await Release.First.Install(nat.Lab);
         _ = (await nat[2].MeshNet("leave")).Output;
         _ = (await nat[2].MeshNet("reset", "--force")).Output;
-        await LastRelease.Start(nat.Lab, nat[2], isRelease: true);
+        await Release.Start(nat.Lab, nat[2], isRelease: true);
         _ = (await nat[2].Join()).Output;
         await nat.StartServers();
 

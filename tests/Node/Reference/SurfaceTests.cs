@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Architecture.Tests;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Tests.Api;
 
@@ -26,6 +27,16 @@ public sealed class SurfaceTests
     [Fact]
     public void No_route_parameter_or_json_field_is_lost() => Surface.Check("http.txt", _openApi["paths"]!.AsObject().SelectMany(
         path => path.Value!.AsObject().SelectMany(method => Route($"{method.Key.ToUpperInvariant()} {path.Key}", method.Value!))));
+
+    /// <summary>Otherwise deleting a line from a list would make the other tests pass.</summary>
+    [Fact]
+    public void The_lists_keep_every_line_that_was_recorded_with_a_release()
+    {
+        string folder = Path.Combine(Repository.Root, "tests", "Compatibility");
+        string[] recorded = Directory.GetFiles(Path.Combine(folder, "stores"), "*.txt", SearchOption.AllDirectories);
+        Assert.NotEmpty(recorded);
+        Assert.All(recorded, list => Assert.Empty(File.ReadLines(list).Except(File.ReadLines(Path.Combine(folder, "surface", Path.GetFileName(list))))));
+    }
 
     private static IEnumerable<string> Usages(Command command, string name) =>
     [

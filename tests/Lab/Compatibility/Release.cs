@@ -1,18 +1,23 @@
 namespace MeshNet.Lab.Tests.Compatibility;
 
-/// <summary>The program of the last release, beside this version's on the hosts of a lab.</summary>
-internal static class LastRelease
+/// <summary>The program of an earlier release, beside this version's on the hosts of a lab.</summary>
+/// <param name="Version">As <c>meshnet node ls</c> shows it.</param>
+internal sealed record Release(string Commit, string Version)
 {
-    public const string Commit = "4fdc1cb4";
+    /// <summary>Where upgrade tests start.</summary>
+    public static Release Last { get; } = new("384aca21", "0.2.0+384aca21");
 
-    public static async Task Install(DockerLab lab)
+    /// <summary>It has neither NAT traversal nor an MTU for each path.</summary>
+    public static Release First { get; } = new("4fdc1cb4", "0.1.0");
+
+    public async Task Install(DockerLab lab)
     {
         string built = (await Command.Run(Path.Combine(DockerLab.RepositoryRoot(), "tests", "Compatibility", "release"), [Commit], TimeSpan.FromMinutes(15))).Output;
         // All hosts share this directory.
         _ = (await Command.Run("cp", ["-a", $"{built}/artifacts/meshnet", $"{lab.Hosts[0].Root}/run/lab/product/release"])).Output;
     }
 
-    /// <summary>Starts a host's daemon, as the release or as this version. Its command line is the same program.</summary>
+    /// <summary>Starts a host's daemon, as the installed release or as this version. Its command line is the same program.</summary>
     public static async Task Start(DockerLab lab, LabHost host, bool isRelease)
     {
         _ = (await host.Exec("sed", "-i", $"s#/run/lab/product/[a-z/]*meshnet#/run/lab/product/{(isRelease ? "release/" : "")}meshnet#", "/run/lab/bin/meshnet")).Output;
