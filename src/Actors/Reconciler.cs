@@ -1,5 +1,6 @@
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol;
 using MeshNet.Protocol.Random;
 
 namespace MeshNet.Actors;
@@ -23,19 +24,17 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     private readonly IActorRef? _mesh;
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly ProblemReporter _stall = new(Context.System);
-    private readonly RepairCounters _counters = RepairCounters.Of(Context.System);
+    private readonly RepairLog _repairs;
     private readonly SplitMix64 _jitter = new SplitMix64(0).Child(Context.Self.Path.Name);
     private bool _hasRun;
     private int _failures;
-    private long _repairs;
-    private Problem? _repaired;
     private Problem? _stalled;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>. Null for a child whose parent answers that and passes the views on.</param>
     protected Reconciler(ReconcilerOptions options, IActorRef? mesh)
     {
         (_options, _mesh) = (options, mesh);
-        _counters.Add(options.Part, 0);
+        _repairs = new(Context.System, Log, options.Part);
         Receive<MeshView>(OnView);
         Receive<KernelChanged>(_ => StartOnce(DebounceTimer, Pass.Resync, options.Debounce));
         Receive<FirewallChanged>(_ => StartOnce(DebounceTimer, Pass.Resync, options.Debounce));
@@ -175,16 +174,8 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
         return result;
     }
 
-    /// <summary>Call it only after the effect of the edits was read back from the kernel (I10).</summary>
-    protected void CountRepair(KernelResult repair)
-    {
-        _repairs += repair.Count;
-        _counters.Add(_options.Part, repair.Count);
-        _repaired = ReconcilerProblems.Repaired.Raise(Title, Title, _repairs.ToString(CultureInfo.InvariantCulture), repair.ToString());
-        string text = $"{Title}: kernel state was changed outside meshnet and repaired: {repair}";
-        Log.Warning("{0}", text);
-        Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, Subject, text));
-    }
+    /// <inheritdoc cref="RepairLog.Add"/>
+    protected void CountRepair(KernelResult repair) => _repairs.Add(Title, Subject, repair);
 
     /// <summary>Starts a timer unless it is running.</summary>
     protected void StartOnce(string timer, object message, TimeSpan delay)
@@ -271,7 +262,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
 
         string[] errors = [.. Faults.Where(fault => fault.Object != KernelObject.Engine && Explain(fault) is null).Select(fault => fault.Message).Distinct()];
         Problem? error = errors.Length == 0 ? null : ReconcilerProblems.KernelError.Raise(Title, Title, KernelResult.Summary("; ", errors));
-        _problems.Report(Faults.Select(Explain).Prepend(error).Prepend(_repaired).OfType<Problem>().Concat(Problems()).Take(ProblemsMax));
+        _problems.Report(Faults.Select(Explain).Prepend(error).Prepend(_repairs.Notice).OfType<Problem>().Concat(Problems()).Take(ProblemsMax));
         OnSettled();
     }
 }

@@ -1,16 +1,16 @@
 using MeshNet.Actors.Health;
+using MeshNet.Protocol;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Dns;
 
 /// <summary>
 /// Runs a DNS server in every local sandbox that has an endpoint, and publishes a new table to it whenever the view changes. Servers answer from their tables, so no
-/// query waits for this actor.
+/// query waits for this actor. The work queue's keys are sandbox paths, and a step starts a server, stops it, or applies its rules for DNS and virtual IPs.
 /// </summary>
-public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
+public sealed class DnsActor : WorkQueueActor, IBlocks
 {
-    /// <summary>The retry delay after a failure.</summary>
-    public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
+    public static readonly BackOff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5));
 
     /// <summary>Limit on requests waiting for one sandbox's server; more than a sandbox ever has endpoints.</summary>
     public const int RequestsPerSandboxMax = 64;
@@ -19,52 +19,50 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private static readonly TimeSpan s_healthInterval = TimeSpan.FromSeconds(2);
 
     private readonly INameServers _servers;
-    private readonly ISandboxMemory _memory;
+    private readonly SavedSandboxes _saved;
     private readonly IActorRef _mesh;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
     private readonly NameTables _tables = new();
     private readonly DnsHealth _health = new();
     private readonly ProblemReporter _problems = new(Context.System);
-    private readonly ProblemReporter _memoryProblems = new(Context.System);
+    private readonly RepairLog _dnsRepairs;
+    private readonly RepairLog _virtualIpRepairs;
     private RunningContainers _running = RunningContainers.None;
-    private long _attempts;
-
-    private readonly SortedDictionary<EndpointId, ServeSandbox> _remembered = [];
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DnsActor(INameServers servers, ISandboxMemory memory, IActorRef mesh)
+        : base(new(Retries))
     {
         _servers = servers;
-        _memory = memory;
+        _saved = new(memory, new(Context.System), _log);
         _mesh = mesh;
+        _dnsRepairs = new(Context.System, _log, "dns");
+        _virtualIpRepairs = new(Context.System, _log, "virtual-ips");
 
         Receive<MeshView>(OnView);
         Receive<ServeSandbox>(OnServe);
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
         Receive<RunningContainers>(OnRunning);
-        Receive<CheckHealth>(_ =>
-        {
-            _problems.Report(_health.Problems(_sandboxes.Values, _running));
-            ReportRepairs();
-        });
+        Receive<CheckHealth>(_ => OnCheckHealth());
+        Receive<Drifted>(OnDrifted);
+        Receive<Applied>(OnApplied);
         Receive<Started>(OnStarted);
         Receive<StartFailed>(OnStartFailed);
         Receive<Ended>(OnEnded);
         Receive<Stopped>(OnStopped);
-        Receive<Retry>(OnRetry);
         Receive<GetDnsStatus>(_ => Sender.Tell(Status()));
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(INameServers servers, ISandboxMemory memory, IActorRef mesh) =>
         PropsFactory.Create(() => new DnsActor(servers, memory, mesh));
 
     protected override void PreStart()
     {
-        ReadMemory();
+        IActorRef self = Self;
+        _servers.WatchRules(path => self.Tell(new Drifted(path), ActorRefs.NoSender));
+        _saved.Read();
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
         Timers.StartPeriodicTimer(nameof(CheckHealth), new CheckHealth(), s_healthInterval);
@@ -76,11 +74,19 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     {
         Context.System.EventStream.Unsubscribe(Self);
         _problems.Clear();
-        _memoryProblems.Clear();
+        _saved.ClearProblem();
         foreach (Sandbox sandbox in _sandboxes.Values.Where(sandbox => sandbox.State is SandboxState.Starting or SandboxState.Serving))
         {
             sandbox.Start?.Cancel();
             _ = SuspendServerAsync(sandbox.Place.Path, sandbox.Starting!, _log);
+        }
+    }
+
+    protected override void StartSteps()
+    {
+        foreach (string path in Queue.Due(Now))
+        {
+            Advance(_sandboxes[path]);
         }
     }
 
@@ -110,7 +116,13 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     {
         IReadOnlySet<NetworkId> changed = _tables.Update(view);
         _health.Follow(view);
-        ResumeRemembered(view);
+        foreach (ServeSandbox request in _saved.TakeInherited(view))
+        {
+            Sandbox sandbox = Want(request);
+            sandbox.Container ??= new() { Servers = request.Servers, IsPending = request.HasLocalNetworks, AreLocalNamesPending = request.HasLocalNetworks };
+            TakeReport(sandbox);
+        }
+
         foreach (Sandbox sandbox in _sandboxes.Values.ToList())
         {
             if (sandbox.Endpoints.Values.Any(changed.Contains))
@@ -125,7 +137,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private void OnServe(ServeSandbox request)
     {
         Sandbox sandbox = Want(request);
-        Remember(sandbox.RequestFor(request.Endpoint));
+        _saved.Save(sandbox.RequestFor(request.Endpoint));
         TakeReport(sandbox);
         if (sandbox.AwaitingServer.Count < RequestsPerSandboxMax)
         {
@@ -136,7 +148,12 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             Sender.Tell(new Refused($"{RequestsPerSandboxMax} requests are already waiting for the DNS server in {request.SandboxPath}: try again"));
         }
 
-        sandbox.Pausing = false;
+        // Somebody waits, so a failed start is tried again at once.
+        if (sandbox.State is SandboxState.Waiting)
+        {
+            Queue.Add(request.SandboxPath);
+        }
+
         Publish(sandbox);
         Advance(sandbox);
     }
@@ -177,25 +194,18 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         }
     }
 
-    /// <summary>A repair counts once the container's DNS probe passes again (I10).</summary>
-    private void ReportRepairs()
+    private void OnCheckHealth()
     {
         foreach (Sandbox sandbox in _sandboxes.Values)
         {
-            if (sandbox.Server is { Error: null, Repairs: var repairs } && repairs != sandbox.ReportedRepairs)
+            if (sandbox is { UnverifiedRepair: { } repair, Server.Error: null })
             {
-                // A new server counts from zero again.
-                if (repairs > sandbox.ReportedRepairs)
-                {
-                    string text = $"the DNS rules in the sandbox {sandbox.Place.Path} were deleted outside meshnet and repaired";
-                    RepairCounters.Of(Context.System).Add("dns", repairs - sandbox.ReportedRepairs);
-                    _log.Warning("{0}", text);
-                    Context.System.EventStream.Publish(new MeshEvent(EventKind.Repaired, "dns", text));
-                }
-
-                sandbox.ReportedRepairs = repairs;
+                _dnsRepairs.Add("DNS", "dns", repair);
+                sandbox.UnverifiedRepair = null;
             }
         }
+
+        _problems.Report(_health.Problems(_sandboxes.Values, _running).Concat(new[] { _dnsRepairs.Notice, _virtualIpRepairs.Notice }.OfType<Problem>()));
     }
 
     /// <summary>Takes the engine's report on the sandbox's container.</summary>
@@ -217,7 +227,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         {
             foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
             {
-                Remember(sandbox.RequestFor(endpoint));
+                _saved.Save(sandbox.RequestFor(endpoint));
             }
         }
 
@@ -236,7 +246,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
 
     private void OnRelease(ReleaseSandbox request)
     {
-        ForgetMemory(request.Endpoint);
+        _saved.Delete(request.Endpoint);
         Sandbox? sandbox = Forget(request.Endpoint, except: null);
         if (sandbox is { Endpoints.Count: 0, State: not SandboxState.Waiting })
         {
@@ -267,6 +277,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     /// <summary>Takes the next step, if any, towards the sandbox's desired state.</summary>
     private void Advance(Sandbox sandbox)
     {
+        string path = sandbox.Place.Path;
         bool wanted = sandbox.Endpoints.Count > 0;
         if (sandbox.State is SandboxState.Waiting || (sandbox.State is SandboxState.Serving && wanted))
         {
@@ -276,20 +287,25 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         switch (sandbox.State)
         {
             case SandboxState.Waiting when !wanted:
-                _sandboxes.Remove(sandbox.Place.Path);
-                Timers.Cancel(sandbox.Place.Path);
-                Answer(sandbox.AwaitingServer, new Refused($"the container in {sandbox.Place.Path} was released before its DNS server started"));
+                _sandboxes.Remove(path);
+                Queue.Remove(path);
+                Answer(sandbox.AwaitingServer, new Refused($"the container in {path} was released before its DNS server started"));
                 break;
-            case SandboxState.Waiting when _tables.AreKnown && !sandbox.Pausing:
+            case SandboxState.Waiting when _tables.AreKnown && Queue.TryStart(path, Now):
                 Start(sandbox);
                 break;
             case SandboxState.Starting when !wanted:
                 sandbox.Start?.Cancel();
                 break;
             case SandboxState.Serving when wanted && sandbox.Place == sandbox.ServedPlace:
+                if (!sandbox.AreRulesCurrent && Queue.TryStart(path, Now))
+                {
+                    Apply(sandbox);
+                }
+
                 Answer(sandbox.AwaitingServer, Acknowledged.Instance);
                 break;
-            case SandboxState.Serving:
+            case SandboxState.Serving when !Queue.IsRunning(path):
                 Stop(sandbox);
                 break;
         }
@@ -298,22 +314,86 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private void Start(Sandbox sandbox)
     {
         string path = sandbox.Place.Path;
-        long attempt = sandbox.Attempt = ++_attempts;
         sandbox.State = SandboxState.Starting;
         sandbox.ServedPlace = sandbox.Place;
         sandbox.Start = new CancellationTokenSource();
         sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox, _running), sandbox.Start.Token);
-        Await(sandbox.Starting, server => new Started(path, attempt, server), cause => new StartFailed(path, cause));
+        Await(sandbox.Starting, server => new Started(path, server), cause => new StartFailed(path, cause));
     }
 
     private void Stop(Sandbox sandbox)
     {
         string path = sandbox.Place.Path;
+        Queue.Start(path);
         sandbox.State = SandboxState.Stopping;
         Await(sandbox.Server!.DisposeAsync().AsTask(), () => new Stopped(path, null), cause => new Stopped(path, cause));
     }
 
-    private void Publish(Sandbox sandbox) => sandbox.Server?.Publish(_tables.Table(sandbox, _running));
+    private void Apply(Sandbox sandbox)
+    {
+        (string path, INameServer server) = (sandbox.Place.Path, sandbox.Server!);
+        // Set first, so that drift which is reported during the step causes another.
+        sandbox.AppliedVirtualIps = sandbox.VirtualIps;
+        Await(
+            server.ApplyAsync(sandbox.VirtualIps),
+            repairs => new Applied(path, server, repairs),
+            cause => new Applied(path, server, new(new(), new KernelResult().Failed(KernelObject.Rules, path, cause.Message))));
+    }
+
+    private void Publish(Sandbox sandbox)
+    {
+        if (sandbox.Server is { } server)
+        {
+            NameTable table = _tables.Table(sandbox, _running);
+            server.Publish(table);
+            sandbox.VirtualIps = table.VirtualIps;
+        }
+    }
+
+    private void OnDrifted(Drifted drifted)
+    {
+        if (_sandboxes.TryGetValue(drifted.Path, out Sandbox? sandbox))
+        {
+            sandbox.AppliedVirtualIps = null;
+            Advance(sandbox);
+        }
+    }
+
+    private void OnApplied(Applied applied)
+    {
+        if (Serving(applied.Path, applied.Server) is not { } sandbox)
+        {
+            return;
+        }
+
+        (KernelResult dns, KernelResult virtualIps) = applied.Repairs;
+        sandbox.VirtualIpError = virtualIps.Faults.FirstOrDefault()?.Message;
+        if (dns.Count > 0)
+        {
+            sandbox.UnverifiedRepair = dns.Add(sandbox.UnverifiedRepair ?? new());
+        }
+
+        if (virtualIps.Count > 0)
+        {
+            _virtualIpRepairs.Add("virtual IPs", "virtual-ips", virtualIps);
+        }
+
+        if (dns.Succeeded && virtualIps.Succeeded)
+        {
+            Queue.Succeeded(applied.Path);
+        }
+        else
+        {
+            sandbox.AppliedVirtualIps = null;
+            Queue.Failed(applied.Path, Now);
+        }
+
+        Advance(sandbox);
+    }
+
+    /// <summary>Null if a message is from a server that the sandbox no longer has.</summary>
+    private Sandbox? Serving(string path, INameServer server) =>
+        _sandboxes.GetValueOrDefault(path) is { State: SandboxState.Serving } sandbox && sandbox.Server == server ? sandbox : null;
 
     private void OnStarted(Started started)
     {
@@ -321,12 +401,10 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         sandbox.State = SandboxState.Serving;
         sandbox.Server = started.Server;
         sandbox.Failure = null;
+        Queue.Succeeded(started.Path);
         _log.Info("endpoint {0}: DNS server started in {1}", string.Join(", ", sandbox.Endpoints.Keys.Select(id => id.ToShortString())), started.Path);
         EndStart(sandbox);
-        Await(
-            started.Server.Ended,
-            () => new Ended(started.Path, started.Attempt, null),
-            cause => new Ended(started.Path, started.Attempt, cause));
+        Await(started.Server.Ended, () => new Ended(started.Path, started.Server, null), cause => new Ended(started.Path, started.Server, cause));
         // The view may have changed since the start.
         Publish(sandbox);
         Advance(sandbox);
@@ -341,7 +419,11 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         {
             OnGone(sandbox, failed.Cause.Message);
         }
-        else if (failed.Cause is not OperationCanceledException)
+        else if (failed.Cause is OperationCanceledException)
+        {
+            Queue.Remove(failed.Path);
+        }
+        else
         {
             OnFailed(sandbox, failed.Cause);
         }
@@ -352,15 +434,12 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
 
     private void OnEnded(Ended ended)
     {
-        if (!_sandboxes.TryGetValue(ended.Path, out Sandbox? sandbox)
-            || sandbox.Attempt != ended.Attempt
-            || sandbox.State != SandboxState.Serving)
+        if (Serving(ended.Path, ended.Server) is not { } sandbox)
         {
             return;
         }
 
-        sandbox.State = SandboxState.Waiting;
-        sandbox.Server = null;
+        sandbox.LoseServer();
         if (ended.Cause is null)
         {
             OnGone(sandbox, $"the sandbox {ended.Path} no longer exists");
@@ -381,18 +460,9 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
             WarnOfIncompleteCleanup(_log, stopped.Path, stopped.Cause);
         }
 
-        sandbox.State = SandboxState.Waiting;
-        sandbox.Server = null;
+        Queue.Succeeded(stopped.Path);
+        sandbox.LoseServer();
         Advance(sandbox);
-    }
-
-    private void OnRetry(Retry retry)
-    {
-        if (_sandboxes.TryGetValue(retry.Path, out Sandbox? sandbox) && sandbox.Attempt == retry.Attempt)
-        {
-            sandbox.Pausing = false;
-            Advance(sandbox);
-        }
     }
 
     private static void EndStart(Sandbox sandbox)
@@ -406,7 +476,7 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         _log.Info("DNS server stopped in {0}: {1}", sandbox.Place.Path, reason);
         foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
         {
-            ForgetMemory(endpoint);
+            _saved.Delete(endpoint);
         }
 
         sandbox.Endpoints.Clear();
@@ -417,10 +487,9 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
     private void OnFailed(Sandbox sandbox, Exception cause)
     {
         string path = sandbox.Place.Path;
-        _log.Warning("DNS server failed in {0}: {1}; retrying in {2} s", path, cause.Message, RetryPause.TotalSeconds);
+        int failures = Queue.Failed(path, Now);
+        _log.Warning("DNS server failed in {0}: {1}; retrying in {2} s", path, cause.Message, Retries.After(failures).TotalSeconds);
         sandbox.Failure = cause.Message;
-        sandbox.Pausing = true;
-        Timers.StartSingleTimer(path, new Retry(path, sandbox.Attempt), RetryPause);
         Answer(sandbox.AwaitingServer, new Refused(cause.Message));
     }
 
@@ -434,78 +503,19 @@ public sealed class DnsActor : TaskActor, IWithTimers, IBlocks
         askers.Clear();
     }
 
-    private void ReadMemory() => WithMemory("read", () =>
-    {
-        RememberedSandboxes found = _memory.Read();
-        foreach (string sentence in found.Damaged)
-        {
-            _log.Warning("{0}", sentence);
-        }
-
-        foreach (ServeSandbox request in found.Requests)
-        {
-            _remembered[request.Endpoint] = request;
-        }
-    });
-
-    private void Remember(ServeSandbox request)
-    {
-        _remembered.Remove(request.Endpoint);
-        WithMemory("written", () => _memory.Remember(request));
-    }
-
-    private void ForgetMemory(EndpointId endpoint)
-    {
-        _remembered.Remove(endpoint);
-        WithMemory("updated", () => _memory.Forget(endpoint));
-    }
-
-    /// <summary>Resumes DNS for the persisted endpoints that are still in the first view, and forgets the rest.</summary>
-    private void ResumeRemembered(MeshView view)
-    {
-        foreach (ServeSandbox request in _remembered.Values.ToList())
-        {
-            NetworkView? network = view.Networks.GetValueOrDefault(request.Network);
-            if (network?.Endpoints.GetValueOrDefault(request.Endpoint)?.Owner == view.Self)
-            {
-                Sandbox sandbox = Want(request);
-                sandbox.Container ??= new() { Servers = request.Servers, IsPending = request.HasLocalNetworks, AreLocalNamesPending = request.HasLocalNetworks };
-                TakeReport(sandbox);
-            }
-            else
-            {
-                ForgetMemory(request.Endpoint);
-            }
-        }
-
-        _remembered.Clear();
-    }
-
-    /// <summary>DNS works even if persistence fails: the error shows in the status until the next success.</summary>
-    private void WithMemory(string what, Action action)
-    {
-        try
-        {
-            action();
-            _memoryProblems.Clear();
-        }
-        catch (IOException failure)
-        {
-            _memoryProblems.Report(DnsProblems.StateUnsaved.Raise("", what, failure.Message));
-        }
-    }
-
     private sealed record CheckHealth;
 
-    private sealed record Started(string Path, long Attempt, INameServer Server);
+    private sealed record Drifted(string Path);
+
+    private sealed record Applied(string Path, INameServer Server, SandboxRepairs Repairs);
+
+    private sealed record Started(string Path, INameServer Server);
 
     private sealed record StartFailed(string Path, Exception Cause);
 
     /// <param name="Cause">Null: the sandbox is gone.</param>
-    private sealed record Ended(string Path, long Attempt, Exception? Cause);
+    private sealed record Ended(string Path, INameServer Server, Exception? Cause);
 
     /// <param name="Cause">Null: the cleanup succeeded.</param>
     private sealed record Stopped(string Path, Exception? Cause);
-
-    private sealed record Retry(string Path, long Attempt);
 }

@@ -38,7 +38,7 @@ internal sealed class DnsHealth
             yield return DnsProblems.Bypassed.Raise(name, name, server.ToString());
         }
 
-        if (sandbox?.Server?.VirtualIpError is { } error)
+        if (sandbox?.VirtualIpError is { } error)
         {
             yield return DnsProblems.VirtualIpsFailed.Raise(name, name, error);
         }

@@ -28,7 +28,7 @@ public static class DnsProblems
         "virtual-ips-failed", Severity.Critical, "container {container} cannot reach virtual IPs: {reason}", "meshnet doctor")
     {
         Delay = s_delay,
-        Help = "The rules could not be installed in the container, usually because the kernel lacks a module. The daemon retries every second.",
+        Help = "The rules could not be installed in the container, usually because the kernel lacks a module. The daemon retries every few seconds.",
     };
 
     public static readonly ProblemType StateUnsaved = new(

@@ -10,8 +10,7 @@ public sealed record DnsStatus(NameCounts Counts, ImmutableArray<SandboxStatus> 
 /// <summary>The DNS state of one sandbox.</summary>
 /// <param name="Networks">In the order of their ids.</param>
 /// <param name="Error">Null while it is healthy.</param>
-/// <param name="Repairs">How often its missing rules were restored.</param>
-public sealed record SandboxStatus(string Path, ImmutableArray<NetworkId> Networks, SandboxState State, string? Error, long Repairs);
+public sealed record SandboxStatus(string Path, ImmutableArray<NetworkId> Networks, SandboxState State, string? Error);
 
 /// <summary>The lifecycle state of a sandbox's DNS server.</summary>
 public enum SandboxState

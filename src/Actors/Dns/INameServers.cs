@@ -8,6 +8,10 @@ public interface INameServers
     /// <summary>Totals of all servers since the daemon started.</summary>
     NameCounts Counts { get; }
 
+    /// <summary>Reports each sandbox in which a check has missed a server's rules. It replaces an earlier watch.</summary>
+    /// <param name="drifted">Called with the sandbox's path, from any thread; must not block.</param>
+    void WatchRules(Action<string> drifted);
+
     /// <summary>Waits for the sandbox, with a timeout, then serves DNS in it, adopting what a previous daemon left.</summary>
     /// <exception cref="SandboxGoneException">The sandbox did not appear, or ended meanwhile.</exception>
     /// <exception cref="IOException">The kernel returned an error.</exception>
@@ -20,14 +24,8 @@ public interface INameServer : IAsyncDisposable
     /// <summary>Why the container's queries are not answered; null while they are.</summary>
     string? Error { get; }
 
-    /// <summary>Why the rules for virtual IPs are not in place; null while they are.</summary>
-    string? VirtualIpError { get; }
-
     /// <summary>A server in the container's resolv.conf that gets its queries instead of this one; null if there is none.</summary>
     IPAddress? Bypass { get; }
-
-    /// <summary>How often its rules in the sandbox were restored after being removed or damaged.</summary>
-    long Repairs { get; }
 
     /// <summary>Completes when the sandbox is gone; faults when the server has failed and closed. Does neither after a dispose.</summary>
     Task Ended { get; }
@@ -35,9 +33,15 @@ public interface INameServer : IAsyncDisposable
     /// <summary>The next query is answered from this table.</summary>
     void Publish(NameTable table);
 
+    /// <summary>Restores the rules that are missing in the sandbox, and installs these virtual IPs. One call at a time.</summary>
+    Task<SandboxRepairs> ApplyAsync(ImmutableArray<VirtualIp> virtualIps);
+
     /// <summary>Closes it for a successor. Until that one starts, other resolvers answer, but cannot return NXDOMAIN.</summary>
     Task SuspendAsync();
 }
+
+/// <summary>What could not be installed in a sandbox, and what was installed again because something else had removed it.</summary>
+public sealed record SandboxRepairs(KernelResult Dns, KernelResult VirtualIps);
 
 /// <summary>A sandbox in which MeshNet serves DNS.</summary>
 /// <param name="Path">The network namespace's file.</param>

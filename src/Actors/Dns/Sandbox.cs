@@ -6,9 +6,6 @@ namespace MeshNet.Actors.Dns;
 internal sealed class Sandbox(NameSandbox place)
 {
     /// <summary>How the next server will be started.</summary>
-    /// <summary>How many of its server's repairs have been reported.</summary>
-    public long ReportedRepairs { get; set; }
-
     public NameSandbox Place { get; set; } = place;
 
     /// <summary>The endpoints in it. A sandbox without any needs no server.</summary>
@@ -21,9 +18,6 @@ internal sealed class Sandbox(NameSandbox place)
     public ContainerDns? Container { get; set; }
 
     public SandboxState State { get; set; } = SandboxState.Waiting;
-
-    /// <summary>Distinguishes the current server's messages from a previous one's.</summary>
-    public long Attempt { get; set; }
 
     /// <summary>The settings that the current server was started with.</summary>
     public NameSandbox? ServedPlace { get; set; }
@@ -39,15 +33,27 @@ internal sealed class Sandbox(NameSandbox place)
     /// <summary>Why there is no server; null while there is one or none was tried.</summary>
     public string? Failure { get; set; }
 
-    /// <summary>A failed start is not retried until the delay has passed or a new request arrives.</summary>
-    public bool Pausing { get; set; }
+    /// <summary>Those of its networks.</summary>
+    public ImmutableArray<VirtualIp> VirtualIps { get; set; } = [];
+
+    /// <summary>Those that its server has installed; null if its rules must be checked, because they were missed or could not be installed.</summary>
+    public ImmutableArray<VirtualIp>? AppliedVirtualIps { get; set; } = [];
+
+    public bool AreRulesCurrent => AppliedVirtualIps is { } applied && applied.SequenceEqual(VirtualIps, HaveSameRule);
+
+    /// <summary>Why the rules for virtual IPs are not in place; null while they are.</summary>
+    public string? VirtualIpError { get; set; }
+
+    /// <summary>Restored DNS rules, which count as repaired once the container's queries are answered again (I10).</summary>
+    public KernelResult? UnverifiedRepair { get; set; }
 
     public List<IActorRef> AwaitingServer { get; } = [];
 
     public List<IActorRef> AwaitingRelease { get; } = [];
 
-    public SandboxStatus Status => new(
-        Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Error, Server?.Repairs ?? 0);
+    public SandboxStatus Status => new(Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Error);
+
+    public void LoseServer() => (State, Server, AppliedVirtualIps, VirtualIpError, UnverifiedRepair) = (SandboxState.Waiting, null, [], null, null);
 
     /// <summary>The request from which the next daemon resumes serving one of its endpoints.</summary>
     public ServeSandbox RequestFor(EndpointId endpoint) => new(endpoint, Endpoints[endpoint], Place.Path, Place.EngineResolver, Place.ResolverFile)
@@ -56,4 +62,6 @@ internal sealed class Sandbox(NameSandbox place)
         Servers = Container?.Servers ?? [],
         HasLocalNetworks = Container is { LocalNetworks.IsEmpty: false },
     };
+
+    private static bool HaveSameRule(VirtualIp one, VirtualIp other) => one.Address == other.Address && one.Containers.SequenceEqual(other.Containers);
 }

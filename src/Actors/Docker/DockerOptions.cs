@@ -1,3 +1,4 @@
+using MeshNet.Protocol;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker;

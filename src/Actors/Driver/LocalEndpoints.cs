@@ -9,7 +9,7 @@ internal sealed class LocalEndpoints
     private ImmutableSortedSet<EndpointId> _replicated = [];
     private ImmutableSortedDictionary<EndpointId, OverlayLink> _claimed = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
     private ImmutableSortedSet<EndpointId> _ended = [];
-    private ImmutableSortedSet<string> _doomed = [];
+    private ImmutableSortedSet<string> _obsolete = [];
     private ImmutableSortedSet<string> _idle = [];
 
     public ImmutableSortedSet<EndpointId> Current =>
@@ -22,7 +22,7 @@ internal sealed class LocalEndpoints
     public bool IsSettled => _replicated.IsEmpty && _claimed.IsEmpty;
 
     /// <summary>Ports that are to be removed and may still exist.</summary>
-    public ImmutableSortedSet<string> Doomed => _doomed;
+    public ImmutableSortedSet<string> Obsolete => _obsolete;
 
     /// <summary>Takes the replica's endpoints, and marks the ports of those that it dropped for removal.</summary>
     public void Replicate(ImmutableSortedSet<EndpointId> endpoints)
@@ -34,7 +34,7 @@ internal sealed class LocalEndpoints
 
         foreach (EndpointId gone in _replicated.Except(endpoints).Except(_claimed.Keys))
         {
-            _doomed = _doomed.Add(OverlayLinks.NameOf(gone));
+            _obsolete = _obsolete.Add(OverlayLinks.NameOf(gone));
         }
 
         _claimed = _claimed.RemoveRange(endpoints);
@@ -47,7 +47,7 @@ internal sealed class LocalEndpoints
     {
         EndpointId endpoint = link.Endpoint;
         _ended = _ended.Remove(endpoint);
-        _doomed = _doomed.Remove(OverlayLinks.NameOf(endpoint));
+        _obsolete = _obsolete.Remove(OverlayLinks.NameOf(endpoint));
         _idle = _idle.Remove(OverlayLinks.NameOf(endpoint));
         if (!_replicated.Contains(endpoint))
         {
@@ -59,14 +59,14 @@ internal sealed class LocalEndpoints
     public void End(EndpointId endpoint)
     {
         _claimed = _claimed.Remove(endpoint);
-        _doomed = _doomed.Add(OverlayLinks.NameOf(endpoint));
+        _obsolete = _obsolete.Add(OverlayLinks.NameOf(endpoint));
         if (_replicated.Contains(endpoint))
         {
             _ended = _ended.Add(endpoint);
         }
     }
 
-    public void Removed(string port) => _doomed = _doomed.Remove(port);
+    public void Removed(string port) => _obsolete = _obsolete.Remove(port);
 
     /// <summary>
     /// Classifies an overlay's ports. A port with no endpoint and no container is left over from an aborted start, and is removed at the second periodic resync that
@@ -83,26 +83,26 @@ internal sealed class LocalEndpoints
         {
             foreach (string abandoned in idle.Intersect(_idle))
             {
-                _doomed = _doomed.Add(abandoned);
+                _obsolete = _obsolete.Add(abandoned);
                 _claimed = _claimed.RemoveRange(_claimed.Keys.Where(endpoint => OverlayLinks.NameOf(endpoint) == abandoned));
             }
 
             _idle = idle;
         }
 
-        _doomed = _doomed.Intersect(present);
+        _obsolete = _obsolete.Intersect(present);
         return new(
             [.. replicated.Where(pair => !present.Contains(pair.Key)).Select(pair => pair.Value)],
-            _doomed,
-            present.Except(_doomed).Except(idle).Except(claimed).Except(replicated.Keys));
+            _obsolete,
+            present.Except(_obsolete).Except(idle).Except(claimed).Except(replicated.Keys));
     }
 }
 
 /// <summary>The result of reviewing an overlay's ports.</summary>
 /// <param name="Missing">Replicated endpoints of this host without a port: their containers are cut off.</param>
-/// <param name="Doomed">Ports to remove.</param>
+/// <param name="Obsolete">Ports to remove.</param>
 /// <param name="Unknown">Ports that some container holds although no endpoint accounts for them. They are kept.</param>
 internal sealed record PortReview(
     ImmutableSortedSet<EndpointId> Missing,
-    ImmutableSortedSet<string> Doomed,
+    ImmutableSortedSet<string> Obsolete,
     ImmutableSortedSet<string> Unknown);

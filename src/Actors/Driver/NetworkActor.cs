@@ -109,7 +109,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
     protected override void OnDue(Pass pass)
     {
         Replicate();
-        RemoveDoomed();
+        RemoveObsoletePorts();
         if (!_locals.Current.IsEmpty)
         {
             Follow(pass);
@@ -189,8 +189,8 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
 
         PortReview review = _locals.Review(_state.Ports, periodic);
         _unknownPorts = review.Unknown;
-        _hasPorts = _state.Ports.Any(port => !review.Doomed.Contains(port.Name));
-        RemoveDoomed();
+        _hasPorts = _state.Ports.Any(port => !review.Obsolete.Contains(port.Name));
+        RemoveObsoletePorts();
 
         // A missing veth may belong to a container that is just ending; only one that stays missing is recreated. The host's own comes with a resync.
         _missing = review.Missing.Where(endpoint => endpoint != _plan?.Host?.Endpoint)
@@ -267,9 +267,9 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         OnDue(Pass.Change);
     }
 
-    private void RemoveDoomed()
+    private void RemoveObsoletePorts()
     {
-        foreach (string port in _locals.Doomed)
+        foreach (string port in _locals.Obsolete)
         {
             _programmed = _programmed.Except(_programmed.Where(endpoint => OverlayLinks.NameOf(endpoint) == port));
             if (Record(_kernel.RemoveLink(_network, port)).Succeeded)

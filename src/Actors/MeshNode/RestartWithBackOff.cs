@@ -1,4 +1,5 @@
 using Akka.Actor.Internal;
+using MeshNet.Protocol;
 
 namespace MeshNet.Actors.MeshNode;
 

@@ -9,7 +9,7 @@ namespace MeshNet.Linux.Links;
 public sealed class LinkOperations(NetlinkSocket socket)
 {
     /// <summary>The link group used for batch deletion: the kernel deletes a group at the cost of one link.</summary>
-    private const uint DoomedGroup = 0x6d6e_dead;
+    private const uint DeletionGroup = 0x6d6e_dead;
 
     public IReadOnlyList<Link> List()
     {
@@ -197,7 +197,7 @@ public sealed class LinkOperations(NetlinkSocket socket)
     {
         List<BatchFailure<int>> failures = socket.ExecuteBatch(
             indices,
-            (request, index) => WriteChange(request, index, new LinkChange { Group = DoomedGroup }),
+            (request, index) => WriteChange(request, index, new LinkChange { Group = DeletionGroup }),
             index => $"mark link {index} for deletion");
         BatchFailure<int>? failure = failures.Find(failure => failure.Error.Errno != ENODEV);
         if (failure is not null)
@@ -209,7 +209,7 @@ public sealed class LinkOperations(NetlinkSocket socket)
         using (request.Message(RTM_DELLINK, 0))
         {
             request.Structure(new LinkHeader());
-            request.Attribute(IFLA_GROUP, DoomedGroup);
+            request.Attribute(IFLA_GROUP, DeletionGroup);
         }
         Delete(request, "delete marked links");
     }

@@ -6,6 +6,7 @@ using MeshNet.Actors;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Events;
+using MeshNet.Protocol;
 
 namespace MeshNet.Node.AdminCluster;
 

@@ -5,7 +5,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The DNS server of one sandbox.</summary>
+/// <summary>The DNS server of one sandbox. Its heartbeat and its checks only report missing rules; <see cref="DnsActor"/> has them restored.</summary>
 internal sealed class NameServer : INameServer
 {
     /// <summary>Heartbeats between two checks of the sandbox; a check costs ten times as much as a heartbeat.</summary>
@@ -31,10 +31,11 @@ internal sealed class NameServer : INameServer
     private readonly DatagramService _datagrams;
     private readonly SandboxServers _servers;
     private readonly DnsProbe _probe;
-    private Task _repair = Task.CompletedTask;
+    private readonly SharedParts _shared;
+    private Task _applying = Task.CompletedTask;
     private int _beats;
     private int _absences;
-    private long _repairs;
+    private volatile bool _areRulesMissing;
     private volatile string? _error;
     private volatile bool _isProbeLost;
     private volatile IPAddress? _bypass;
@@ -44,6 +45,7 @@ internal sealed class NameServer : INameServer
     private NameServer(NetworkNamespace @namespace, NameSandbox sandbox, SandboxServers servers, NameTable table, SharedParts shared)
     {
         (NameServerSettings settings, NameCounters counters, UpstreamForwarder upstreams, ConcurrencyLimit connections, _, _handover) = shared;
+        _shared = shared;
         _sandbox = sandbox;
         _namespace = @namespace;
         _engine = sandbox.EngineResolver ? new EngineForwarder(@namespace) : null;
@@ -51,7 +53,7 @@ internal sealed class NameServer : INameServer
         _servers = servers;
         _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, servers.Fallbacks, settings.FailOpen);
         _probe = new DnsProbe(@namespace);
-        _virtual = new VirtualIpRules(@namespace);
+        _virtual = new VirtualIpRules(@namespace, sandbox.Path);
         CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
         _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token)
         {
@@ -66,14 +68,10 @@ internal sealed class NameServer : INameServer
 
     public string? Error => _error ?? (_isProbeLost ? "its loopback is down, or a firewall inside it drops queries to 127.0.0.12 or their replies" : null);
 
-    public string? VirtualIpError => _virtual.Error;
-
     public IPAddress? Bypass => _bypass;
 
     /// <summary>The container's resolv.conf, if we may write to it.</summary>
     private string? OwnResolverFile => _sandbox.IsResolverFileForeign ? null : _sandbox.ResolverFile;
-
-    public long Repairs => Interlocked.Read(ref _repairs);
 
     public Task Ended => _ended.Task;
 
@@ -88,7 +86,6 @@ internal sealed class NameServer : INameServer
             server._datagrams.Begin(shared.Loop);
             server._rules.Install();
             installed = true;
-            server._virtual.Follow(table.VirtualIps);
             if (server.OwnResolverFile is { } own)
             {
                 ContainerResolverFile.Redirect(own);
@@ -114,17 +111,25 @@ internal sealed class NameServer : INameServer
         }
     }
 
-    public void Publish(NameTable table)
+    public void Publish(NameTable table) => _resolver.Publish(table);
+
+    public Task<SandboxRepairs> ApplyAsync(ImmutableArray<VirtualIp> virtualIps)
     {
-        _resolver.Publish(table);
-        _virtual.Follow(table.VirtualIps);
+        lock (_lock)
+        {
+            // A closed server's namespace may be gone, or be another server's.
+            Task<SandboxRepairs> applying = _closed ? Task.FromResult(new SandboxRepairs(new(), new()))
+                : OwnThread.RunAsync(() => new SandboxRepairs(RestoreRules(), _virtual.Apply(virtualIps)));
+            _applying = applying;
+            return applying;
+        }
     }
 
     public ValueTask DisposeAsync() => new(CloseAsync(Undo));
 
     public Task SuspendAsync() => CloseAsync(Suspend);
 
-    /// <summary>Sends the heartbeat that keeps the rules active, restores missing rules, and stops the server if the sandbox is gone.</summary>
+    /// <summary>Sends the heartbeat that keeps the rules active, reports missing rules, and stops the server if the sandbox is gone.</summary>
     public void Beat()
     {
         if (IsClosed)
@@ -142,19 +147,18 @@ internal sealed class NameServer : INameServer
 
         lock (_lock)
         {
-            if (_closed || !_repair.IsCompleted)
+            if (_closed || _areRulesMissing)
             {
                 return;
             }
 
-            _virtual.Tend();
             switch (_rules.Beat())
             {
                 case BeatOutcome.InPlace:
                     _error = null;
                     break;
                 case BeatOutcome.Missing:
-                    StartRepair();
+                    ReportMissingRules();
                     break;
                 case BeatOutcome.Unsent:
                     _error = "its loopback interface is down";
@@ -163,13 +167,13 @@ internal sealed class NameServer : INameServer
         }
     }
 
-    /// <summary>Tests the effect of the rules with packets, restores them if that fails, and looks for a resolv.conf that bypasses them.</summary>
+    /// <summary>Tests the effect of the rules with packets, and looks for a resolv.conf that bypasses them.</summary>
     public void Check()
     {
         _bypass = _servers.FindBypass(_sandbox.ResolverFile ?? _resolver.Table.Container.ResolverFile);
         lock (_lock)
         {
-            if (_closed || !_repair.IsCompleted)
+            if (_closed || _areRulesMissing)
             {
                 return;
             }
@@ -179,21 +183,23 @@ internal sealed class NameServer : INameServer
             // Only once: new rules do not help against the container's own firewall.
             if (_isProbeLost && !wasLost)
             {
-                StartRepair();
+                ReportMissingRules();
                 return;
             }
 
             _probe.Send();
-            _virtual.Check();
+            if (_virtual.AreMissing())
+            {
+                _shared.Drifted?.Invoke(Path);
+            }
         }
     }
 
-    /// <summary>Whatever removed the DNS rules has probably removed the VIP rules too.</summary>
-    private void StartRepair()
+    private void ReportMissingRules()
     {
         _probe.Cancel();
-        _virtual.Reinstall();
-        _repair = OwnThread.RunAsync(Repair);
+        _areRulesMissing = true;
+        _shared.Drifted?.Invoke(Path);
     }
 
     private bool IsGone()
@@ -202,18 +208,22 @@ internal sealed class NameServer : INameServer
         return _absences == AbsencesMax;
     }
 
-    private void Repair()
+    private KernelResult RestoreRules()
     {
-        try
+        KernelResult result = new();
+        if (!_areRulesMissing)
         {
-            _rules.Install();
-            Interlocked.Increment(ref _repairs);
+            return result;
         }
-        catch (Exception exception) when (exception is IOException or ObjectDisposedException)
+
+        if (result.Try(KernelObject.Rules, SandboxRules.Table, _rules.Install))
         {
-            // Retried at the next heartbeat.
-            _error = $"its nftables rules were removed and cannot be restored: {exception.Message}";
+            _areRulesMissing = false;
+            return result.Edited($"restored its rules in the sandbox {Path}");
         }
+
+        _error = $"its nftables rules were removed and cannot be restored: {result.Faults[0].Message}";
+        return result;
     }
 
     private async Task WatchAsync(params Task[] services)
@@ -257,8 +267,8 @@ internal sealed class NameServer : INameServer
 
         try
         {
-            _repair.Wait();
-            _virtual.Wait();
+            // Its failure is its caller's to report.
+            Task.WaitAny(_applying);
             lastStep?.Invoke();
         }
         finally

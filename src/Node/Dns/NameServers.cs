@@ -49,6 +49,8 @@ public sealed class NameServers : INameServers, IAsyncDisposable
 
     public NameCounts Counts => _counters.Counts;
 
+    public void WatchRules(Action<string> drifted) => _shared.Drifted = drifted;
+
     /// <summary>Starts the server for the host itself, which the caller disposes of first.</summary>
     /// <exception cref="IOException">The port is taken, or the kernel refused.</exception>
     internal HostDnsServer StartForHost(IPEndPoint address, NameTable table) => new(address, table, _shared);

@@ -7,4 +7,8 @@ namespace MeshNet.Node.Dns;
 /// <param name="Handover">Null if sockets are closed with their server.</param>
 internal sealed record SharedParts(
     NameServerSettings Settings, NameCounters Counters, UpstreamForwarder Upstreams, ConcurrencyLimit Connections, DatagramLoop Loop,
-    SocketHandover? Handover = null);
+    SocketHandover? Handover = null)
+{
+    /// <summary>Called with the path of a sandbox in which rules are missing.</summary>
+    public Action<string>? Drifted { get; set; }
+}

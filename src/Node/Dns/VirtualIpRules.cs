@@ -10,7 +10,8 @@ namespace MeshNet.Node.Dns;
 /// DNAT rules that balance a sandbox's new connections to a virtual IP (VIP) across its containers (ADR 44), also those that it forwards. Established connections
 /// keep their backend, even while the daemon is down.
 /// </summary>
-internal sealed class VirtualIpRules(NetworkNamespace sandbox)
+/// <param name="path">The sandbox's name in messages.</param>
+internal sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
 {
     /// <summary>The nftables table's name, the same in every sandbox.</summary>
     public const string Table = "meshnet-services";
@@ -23,75 +24,51 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
     /// <summary>The rules drop a datagram to this address, and the sender's error proves that they are in place.</summary>
     private static readonly IPEndPoint s_canary = new(IPAddress.Parse("127.0.0.13"), 9);
 
-    private readonly Lock _lock = new();
-    private ImmutableArray<VirtualIp> _addresses = [];
-    private string _wanted = "";
+    /// <summary>The rules that were installed last; null if that failed. Empty at first, so that a sandbox without VIPs costs no nftables call.</summary>
+    private volatile string? _installed = "";
 
-    /// <summary>The installed rules; null if unknown, since a previous daemon may have left some.</summary>
-    private string? _installed = "";
-    private bool _working;
-    private Task _work = Task.CompletedTask;
-
-    /// <summary>Why the kernel's rules differ from the desired ones; null if they match.</summary>
-    public string? Error { get; private set; }
-
-    public void Follow(ImmutableArray<VirtualIp> addresses)
+    /// <summary>Whether something in the container has removed the rules.</summary>
+    public bool AreMissing()
     {
-        lock (_lock)
+        if (_installed is not { Length: > 0 })
         {
-            _addresses = addresses;
-            _wanted = addresses.IsEmpty ? "" : Rules(addresses);
-            // A sandbox that never had VIPs skips the nftables call at each start.
-            _installed = _wanted.Length > 0 && _installed?.Length == 0 ? null : _installed;
-        }
-
-        Tend();
-    }
-
-    /// <summary>Starts applying pending changes, or retries after a failure.</summary>
-    public void Tend()
-    {
-        lock (_lock)
-        {
-            if (!_working && _wanted != _installed)
-            {
-                _working = true;
-                _work = OwnThread.RunAsync(Work);
-            }
-        }
-    }
-
-    /// <summary>Restores the rules if something in the container has removed them.</summary>
-    public void Check()
-    {
-        lock (_lock)
-        {
-            if (_working || _wanted.Length == 0)
-            {
-                return;
-            }
+            return false;
         }
 
         try
         {
             using Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
             socket.SendTo([0], s_canary);
-            Reinstall();
+            return true;
         }
         catch (Exception failure) when (failure is SocketException or IOException)
         {
             // Dropped as it should be. If it could not be sent at all, the next check decides.
+            return false;
         }
     }
 
-    public void Reinstall()
+    /// <summary>Installs the rules, unless they are in place.</summary>
+    /// <returns>Has an edit only if they were removed by somebody else, and work again.</returns>
+    public KernelResult Apply(ImmutableArray<VirtualIp> addresses)
     {
-        lock (_lock)
+        KernelResult result = new();
+        string wanted = addresses.IsEmpty ? "" : Rules(addresses);
+        bool wereRemoved = AreMissing();
+        if (wanted == _installed && !wereRemoved)
         {
-            _installed = _wanted.Length > 0 ? null : _installed;
+            return result;
         }
 
-        Tend();
+        _installed = null;
+        if (!result.Try(KernelObject.Rules, Table, () => Install(wanted, addresses)))
+        {
+            return result;
+        }
+
+        _installed = wanted;
+        return AreMissing() ? result.Failed(KernelObject.Rules, Table, "their rules have no effect: a firewall inside the container removes or bypasses them")
+            : result.Edited(wereRemoved ? $"restored their rules in the sandbox {path}" : null);
     }
 
     /// <summary>The VIPs that the kernel has in a sandbox, whatever the daemon meant to install.</summary>
@@ -124,51 +101,13 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox)
         _ => [],
     };
 
-    /// <summary>Blocks until the update in progress has finished.</summary>
-    public void Wait() => _work.Wait();
-
-    private void Work()
+    private void Install(string rules, ImmutableArray<VirtualIp> addresses)
     {
-        while (true)
+        NftablesRunner.Run($"add table ip {Table}\ndelete table ip {Table}\n{rules}", sandbox);
+        if (!addresses.IsEmpty)
         {
-            string wanted;
-            ImmutableArray<VirtualIp> addresses;
-            lock (_lock)
-            {
-                (wanted, addresses) = (_wanted, _addresses);
-                if (wanted == _installed)
-                {
-                    _working = false;
-                    return;
-                }
-            }
-
-            try
-            {
-                NftablesRunner.Run($"add table ip {Table}\ndelete table ip {Table}\n{wanted}", sandbox);
-                if (!addresses.IsEmpty)
-                {
-                    KeepHalfClosedConnections();
-                    DeleteStaleUdpFlows(sandbox, addresses);
-                }
-
-                Error = null;
-                lock (_lock)
-                {
-                    _installed = wanted;
-                }
-            }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ObjectDisposedException)
-            {
-                // Retried at the next heartbeat.
-                Error = failure.Message;
-                lock (_lock)
-                {
-                    _working = false;
-                }
-
-                return;
-            }
+            KeepHalfClosedConnections();
+            DeleteStaleUdpFlows(sandbox, addresses);
         }
     }
 

@@ -18,9 +18,6 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     /// <summary>In a large mesh only so many members report the dead: each report becomes part of the state that all members gossip.</summary>
     private const int ObserversMax = 3;
 
-    /// <summary>How often restarts double the time over which the hosts' joins are spread.</summary>
-    private const int BackOffsMax = 2;
-
     /// <summary>A wake-up that is later than this shows that the host is short of CPU time.</summary>
     private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(1);
 
@@ -50,7 +47,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
     private bool _isDivided;
     private bool _knowsCluster;
     private int _joins;
-    private int _backOffs;
+    private int _restarts;
 
     /// <summary>Null while only an input can change anything.</summary>
     public TimeSpan? NextWakeUp { get; private set; }
@@ -204,8 +201,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         }
     }
 
-    /// <summary>How long this host waits before it joins or founds. The uid is random, so this spreads the hosts evenly.</summary>
-    private TimeSpan Turn() => _timing.HoldDown * (2 << _backOffs) * (SplitMix64.Mix(_place.Start) / (double)ulong.MaxValue);
+    /// <summary>How long this host waits before it joins or founds. The uid is random, so this spreads the hosts evenly, over more time after restarts.</summary>
+    private TimeSpan Turn() => new BackOff(2 * _timing.HoldDown, 8 * _timing.HoldDown).After(_restarts + 1) * (SplitMix64.Mix(_place.Start) / (double)ulong.MaxValue);
 
     /// <summary>Tries the members of a partition in turn, since some may be unreachable. The oldest is first: joins through one member need no merging.</summary>
     private void Join(uint partition)
@@ -243,7 +240,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
 
         if (HasHeldFor(ref _stableSince, _hasConverged && IsWhole(), _timing.Calm))
         {
-            (Interval, _backOffs) = (_timing.IdleInterval, 0);
+            (Interval, _restarts) = (_timing.IdleInterval, 0);
         }
 
         if (HasHeldFor(ref _elsewhereSince, Largest() != _place.Partition, _timing.Settle))
@@ -295,7 +292,7 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         if (_place != AdminPosition.None)
         {
             Move(AdminPosition.None);
-            _backOffs = Math.Min(_backOffs + 1, BackOffsMax);
+            _restarts++;
             _effects.Add(new AdminSupervisorEffect.Restart());
         }
     }

@@ -4,19 +4,19 @@ namespace MeshNet.Protocol.Dns;
 public sealed class NameIndex
 {
     public static readonly NameIndex Empty =
-        new(EndpointView.None, ImmutableSortedDictionary.Create<NameText, Namesakes>(NameText.Order), new(endpoint => endpoint.Address));
+        new(EndpointView.None, ImmutableSortedDictionary.Create<NameText, NamedEndpoints>(NameText.Order), new(endpoint => endpoint.Address));
 
     private readonly SharedDictionary<EndpointId, EndpointView> _endpoints;
-    private readonly ImmutableSortedDictionary<NameText, Namesakes> _names;
+    private readonly ImmutableSortedDictionary<NameText, NamedEndpoints> _names;
     private readonly SharedDictionary<uint, EndpointView> _holders;
 
     private NameIndex(
         SharedDictionary<EndpointId, EndpointView> endpoints,
-        ImmutableSortedDictionary<NameText, Namesakes> names,
+        ImmutableSortedDictionary<NameText, NamedEndpoints> names,
         SharedDictionary<uint, EndpointView> holders) => (_endpoints, _names, _holders) = (endpoints, names, holders);
 
     /// <param name="name">In lower case.</param>
-    public Namesakes this[NameText name] => _names.GetValueOrDefault(name, Namesakes.None);
+    public NamedEndpoints this[NameText name] => _names.GetValueOrDefault(name, NamedEndpoints.None);
 
     public EndpointView? HolderOf(uint address) => _holders.GetValueOrDefault(address);
 
@@ -34,7 +34,7 @@ public sealed class NameIndex
     /// <summary>The index for a new set of endpoints; cheapest for a later state of the same network.</summary>
     public NameIndex Next(SharedDictionary<EndpointId, EndpointView> endpoints)
     {
-        ImmutableSortedDictionary<NameText, Namesakes>.Builder names = _names.ToBuilder();
+        ImmutableSortedDictionary<NameText, NamedEndpoints>.Builder names = _names.ToBuilder();
         SharedDictionary<uint, EndpointView> holders = _holders;
         foreach ((_, EndpointView? old, EndpointView? now) in endpoints.ChangesSince(_endpoints))
         {
@@ -45,7 +45,7 @@ public sealed class NameIndex
 
             foreach (string name in now is null ? [] : NamesOf(now))
             {
-                Put(names, name, names.GetValueOrDefault(name, Namesakes.None).With(now!));
+                Put(names, name, names.GetValueOrDefault(name, NamedEndpoints.None).With(now!));
             }
 
             if (old is not null && holders.GetValueOrDefault(old.Address)?.Id == old.Id)
@@ -62,27 +62,27 @@ public sealed class NameIndex
         return new(endpoints, names.ToImmutable(), holders);
     }
 
-    private static void Put(ImmutableSortedDictionary<NameText, Namesakes>.Builder names, string name, Namesakes namesakes)
+    private static void Put(ImmutableSortedDictionary<NameText, NamedEndpoints>.Builder names, string name, NamedEndpoints named)
     {
-        if (namesakes.Endpoints.IsEmpty)
+        if (named.Endpoints.IsEmpty)
         {
             names.Remove(name);
         }
         else
         {
-            names[name] = namesakes;
+            names[name] = named;
         }
     }
 }
 
 /// <summary>The endpoints that share one DNS name.</summary>
 /// <param name="endpoints">In the order of their ids.</param>
-public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
+public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints)
 {
-    public static readonly Namesakes None = new();
+    public static readonly NamedEndpoints None = new();
 
     /// <summary>A cache. A race between threads may lose an entry.</summary>
-    private ImmutableSortedDictionary<NodeId, Namesakes> _byHost = ImmutableSortedDictionary<NodeId, Namesakes>.Empty;
+    private ImmutableSortedDictionary<NodeId, NamedEndpoints> _byHost = ImmutableSortedDictionary<NodeId, NamedEndpoints>.Empty;
 
     public ImmutableArray<EndpointView> Endpoints => endpoints;
 
@@ -99,14 +99,14 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
     private Found Answer => field ??= Find();
 
     /// <summary>Those on one host.</summary>
-    public Namesakes On(NodeId host)
+    public NamedEndpoints On(NodeId host)
     {
         if (endpoints.IsEmpty)
         {
             return this;
         }
 
-        if (!_byHost.TryGetValue(host, out Namesakes? found))
+        if (!_byHost.TryGetValue(host, out NamedEndpoints? found))
         {
             found = Select(host);
             _byHost = _byHost.SetItem(host, found);
@@ -115,12 +115,12 @@ public sealed class Namesakes(params ImmutableArray<EndpointView> endpoints)
         return found;
     }
 
-    public Namesakes With(EndpointView endpoint) => new(endpoints.Insert(IndexOf(endpoint), endpoint));
+    public NamedEndpoints With(EndpointView endpoint) => new(endpoints.Insert(IndexOf(endpoint), endpoint));
 
     /// <param name="endpoint">One of them.</param>
-    public Namesakes Without(EndpointView endpoint) => new(endpoints.RemoveAt(IndexOf(endpoint)));
+    public NamedEndpoints Without(EndpointView endpoint) => new(endpoints.RemoveAt(IndexOf(endpoint)));
 
-    private Namesakes Select(NodeId host) => new([.. endpoints.Where(endpoint => endpoint.Owner == host)]);
+    private NamedEndpoints Select(NodeId host) => new([.. endpoints.Where(endpoint => endpoint.Owner == host)]);
 
     /// <summary>If two endpoints claim one address, only the winner is returned (R10).</summary>
     private Found Find()

@@ -108,10 +108,10 @@ public sealed class NetworkNames
 
     private bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
 
-    private Namesakes SelectPlain(NameText name) =>
+    private NamedEndpoints SelectPlain(NameText name) =>
         !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]] : _index.Value[name];
 
-    private Namesakes Select(NameText name)
+    private NamedEndpoints Select(NameText name)
     {
         if (SelectPlain(name) is { Addresses.IsEmpty: false } plain)
         {
@@ -124,12 +124,12 @@ public sealed class NetworkNames
         }
 
         int dot = name.Span.LastIndexOf('.');
-        return dot > 0 && _hosts.TryFind(name[(dot + 1)..], out NodeId host) ? SelectPlain(name[..dot]).On(host) : Namesakes.None;
+        return dot > 0 && _hosts.TryFind(name[(dot + 1)..], out NodeId host) ? SelectPlain(name[..dot]).On(host) : NamedEndpoints.None;
     }
 
     private NameAnswer OfContainers(NameText name)
     {
-        Namesakes found = Select(name);
+        NamedEndpoints found = Select(name);
         bool isList = !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal);
         return (_answersOne && !isList ? NameAnswer.OneOf(found.Addresses) : NameAnswer.Of(found.Addresses)) with { IsEarly = !isList && found.AreJoining };
     }

@@ -8,8 +8,7 @@ public sealed class EpochProposer(NodeId self, uint start, IRandomSource random,
 {
     private static readonly TimeSpan AttemptTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(300);
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
-    private const int PauseDoublingsMax = 5;
+    private static readonly BackOff s_pauses = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1600));
 
     private Attempt? _attempt;
     private ulong _round;
@@ -151,8 +150,7 @@ public sealed class EpochProposer(NodeId self, uint start, IRandomSource random,
     private void Fail(TimeSpan now)
     {
         _attempt = null;
-        TimeSpan pause = PauseMin * (1 << Math.Min(_failures++, PauseDoublingsMax));
-        _pausedUntil = now + (pause * (1 + random.NextFraction()));
+        _pausedUntil = now + (s_pauses.After(++_failures) * (1 + random.NextFraction()));
     }
 
     private sealed class Attempt(EpochRecord decided, EpochRecord value, EpochQuorum quorum, Ballot ballot, TimeSpan deadline)

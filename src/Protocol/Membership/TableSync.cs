@@ -6,14 +6,17 @@ namespace MeshNet.Protocol.Membership;
 /// </summary>
 internal sealed class TableSync(SwimContext context, MembershipRules rules)
 {
-    private TimeSpan _interval = context.Options.SyncInterval;
+    private readonly BackOff _intervals = new(context.Options.SyncInterval, context.Options.SyncIntervalMax);
+
+    /// <summary>Exchanges since the tables were last equal.</summary>
+    private int _syncs;
     private TimeSpan? _lastAt;
 
     public void Compare(NodeId from, IPEndPoint source, ulong hash)
     {
         if (hash == context.Table.Hash)
         {
-            _interval = context.Options.SyncInterval;
+            _syncs = 0;
             return;
         }
 
@@ -23,7 +26,7 @@ internal sealed class TableSync(SwimContext context, MembershipRules rules)
         }
 
         _lastAt = context.Now;
-        _interval = _interval * 2 < context.Options.SyncIntervalMax ? _interval * 2 : context.Options.SyncIntervalMax;
+        _syncs++;
         context.Send(from, source, new MemberSync(WantsReply: true, AllClaims()));
     }
 
@@ -48,7 +51,7 @@ internal sealed class TableSync(SwimContext context, MembershipRules rules)
         }
 
         TimeSpan since = context.Now - last;
-        return since >= context.Options.SyncIntervalMax || (since >= _interval && IsQuiet());
+        return since >= context.Options.SyncIntervalMax || (since >= _intervals.After(_syncs + 1) && IsQuiet());
     }
 
     private bool IsQuiet() => context.Now - context.Table.ChangedAt >= context.Options.SyncQuiet;

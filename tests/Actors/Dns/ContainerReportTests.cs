@@ -61,6 +61,7 @@ public sealed class ContainerReportTests : ActorTestKit
         FakeNameServer server = Served();
         server.Bypass = IPAddress.Parse("192.0.2.1");
         server.VirtualIpError = "no module";
+        Do(_servers.Drift);
         Assert.Equal([("dns-bypassed", "web"), ("virtual-ips-failed", "web")], Checked.Select(problem => problem.Key));
         server.Error = "its loopback interface is down";
         Assert.Equal([("dns-missing", "web"), ("virtual-ips-failed", "web")], Checked.Select(problem => problem.Key));

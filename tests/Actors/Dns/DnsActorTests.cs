@@ -36,15 +36,48 @@ public sealed class DnsActorTests : ActorTestKit
     }
 
     [Fact]
-    public void Restored_rules_are_one_repair_event()
+    public void Restored_dns_rules_are_one_repair_once_queries_are_answered_again()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(MeshEvent));
-        Served(1).Repairs = 1;
+        FakeNameServer server = Served(1);
+        (server.Error, server.Missing) = ("no answer", new(new KernelResult().Edited("restored"), new()));
 
+        Do(_servers.Drift);
+        Advance(TimeSpan.FromSeconds(30));
+        ExpectNoMsg(TimeSpan.Zero);
+        server.Error = null;
         Advance(TimeSpan.FromSeconds(30));
 
         Assert.Equal(EventKind.Repaired, ExpectMsg<MeshEvent>().Kind);
         ExpectNoMsg(TimeSpan.Zero);
+        Assert.Equal(1, RepairCounters.Of(Sys).ByPart["dns"]);
+    }
+
+    [Fact]
+    public void Restored_rules_of_virtual_ips_are_an_event_and_are_counted()
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(MeshEvent));
+        Served(1).Missing = new(new(), new KernelResult().Edited("restored"));
+
+        Do(_servers.Drift);
+
+        Assert.Equal("virtual-ips", ExpectMsg<MeshEvent>().Subject);
+        Assert.Equal(1, RepairCounters.Of(Sys).ByPart["virtual-ips"]);
+    }
+
+    [Fact]
+    public void Rules_that_cannot_be_installed_are_retried_with_back_off_until_they_can()
+    {
+        FakeNameServer server = Served(1);
+        server.VirtualIpError = "no module";
+
+        Do(_servers.Drift);
+        Advance(TimeSpan.FromSeconds(8));
+        Assert.Equal(4, server.Applied.Count);
+        server.VirtualIpError = null;
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(5, server.Applied.Count);
     }
 
     [Fact]
@@ -200,7 +233,7 @@ public sealed class DnsActorTests : ActorTestKit
         Publish(View(2, DemoView));
         Assert.Single(_servers.Starts);
 
-        Advance(DnsActor.RetryPause);
+        Advance(DnsActor.Retries.First);
         Assert.Equal(2, _servers.Starts.Count);
         Do(_servers.Last.Succeed);
         RunUntilIdle();
@@ -230,7 +263,7 @@ public sealed class DnsActorTests : ActorTestKit
 
         ExpectMsg<Refused>(refused => Assert.Equal("nothing appeared", refused.Reason));
         Assert.Empty(Status().Sandboxes);
-        Advance(DnsActor.RetryPause);
+        Advance(DnsActor.Retries.First);
         Assert.Single(_servers.Starts);
     }
 
@@ -252,7 +285,7 @@ public sealed class DnsActorTests : ActorTestKit
         RunUntilIdle();
         Assert.Equal("broken", Assert.Single(Status().Sandboxes).Error);
 
-        Advance(DnsActor.RetryPause);
+        Advance(DnsActor.Retries.First);
 
         Assert.Equal(2, _servers.Starts.Count);
     }
@@ -310,14 +343,12 @@ public sealed class DnsActorTests : ActorTestKit
         FakeNameServer server = Served(1);
         _servers.Counts = new NameCounts(5, 4, 3, 2, 1);
         server.Error = "its loopback is down";
-        server.Repairs = 2;
 
         DnsStatus status = Status();
 
         Assert.Equal(new NameCounts(5, 4, 3, 2, 1), status.Counts);
         SandboxStatus sandbox = Assert.Single(status.Sandboxes);
-        Assert.Equal((Path, SandboxState.Serving, "its loopback is down", 2),
-            (sandbox.Path, sandbox.State, sandbox.Error, sandbox.Repairs));
+        Assert.Equal((Path, SandboxState.Serving, "its loopback is down"), (sandbox.Path, sandbox.State, sandbox.Error));
         Assert.Equal(Demo, Assert.Single(sandbox.Networks));
     }
 

@@ -27,11 +27,27 @@ internal sealed class FakeNameServer : INameServer
 
     public IPAddress? Bypass { get; set; }
 
-    public long Repairs { get; set; }
+    /// <summary>What the next <see cref="ApplyAsync"/> restores.</summary>
+    public SandboxRepairs Missing { get; set; } = new(new(), new());
+
+    /// <summary>The virtual IPs of each <see cref="ApplyAsync"/>.</summary>
+    public List<ImmutableArray<VirtualIp>> Applied { get; } = [];
 
     public Task Ended => _ended.Task;
 
     public void Publish(NameTable table) => Table = table;
+
+    public Task<SandboxRepairs> ApplyAsync(ImmutableArray<VirtualIp> virtualIps)
+    {
+        Applied.Add(virtualIps);
+        (SandboxRepairs repairs, Missing) = (Missing, new(new(), new()));
+        if (VirtualIpError is not null)
+        {
+            repairs.VirtualIps.Failed(KernelObject.Rules, "", VirtualIpError);
+        }
+
+        return Task.FromResult(repairs);
+    }
 
     /// <summary>The sandbox has gone, or the server has failed.</summary>
     public void End(Exception? failure = null)

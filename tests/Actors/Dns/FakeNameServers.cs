@@ -6,6 +6,8 @@ namespace MeshNet.Actors.Tests.Dns;
 /// <summary>The edge of the names, in the test's hands: a start completes when the test says so.</summary>
 internal sealed class FakeNameServers : INameServers
 {
+    private Action<string>? _drifted;
+
     public List<Start> Starts { get; } = [];
 
     /// <summary>False: starts are too far on to be given up.</summary>
@@ -14,6 +16,11 @@ internal sealed class FakeNameServers : INameServers
     public NameCounts Counts { get; set; } = new(0, 0, 0, 0, 0);
 
     public Start Last => Starts[^1];
+
+    /// <summary>Reports missing rules in the last sandbox that was started.</summary>
+    public void Drift() => _drifted!(Last.Sandbox.Path);
+
+    public void WatchRules(Action<string> drifted) => _drifted = drifted;
 
     public Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {

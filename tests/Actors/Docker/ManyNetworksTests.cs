@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker.Mirror;
+using MeshNet.Protocol;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -28,7 +29,7 @@ public sealed class ManyNetworksTests : EngineTestKit
 
     private static long BytesPerNetwork(int count, bool allAtOnce)
     {
-        NetworkMirror mirror = new(new BackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 8);
+        NetworkMirror mirror = new(new WorkQueue(new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 8));
         NetworkView[] networks = [.. Enumerable.Range(0, count).Select(number => Mesh.Network(Mesh.Net(number), $"n{number}", $"10.{number / 256}.{number % 256}.0/24"))];
         MeshView view = allAtOnce ? networks.Aggregate(Mesh.Empty, Mesh.With) : Mesh.Empty;
         Queue<MirrorStep> steps = [];

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker.Mirror;
+using MeshNet.Protocol;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -9,5 +10,5 @@ public abstract class NetworkMirrorTest
     private protected static readonly string EngineDemo = Mesh.EngineId('a');
     private protected static readonly TimeSpan Now = TimeSpan.FromSeconds(100);
 
-    private protected readonly NetworkMirror _mirror = new(new BackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2);
+    private protected readonly NetworkMirror _mirror = new(new WorkQueue(new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2));
 }

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Mirror;
+using MeshNet.Protocol;
 
 namespace MeshNet.Actors.Tests.Docker;
 

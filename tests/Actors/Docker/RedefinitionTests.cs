@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Mirror;
+using MeshNet.Protocol;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -12,7 +13,7 @@ public sealed class RedefinitionTests
     private static readonly EngineNetwork s_new = Mesh.Engine(Mesh.EngineId('b'), "demo") with { Internal = true, Subnets = ["10.51.0.0/24"] };
     private static readonly MeshView s_unbound = Mesh.Empty.With(Mesh.Network(s_demo, "demo"));
 
-    private readonly NetworkMirror _mirror = new(new BackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2, redefinitionWindow: s_window);
+    private readonly NetworkMirror _mirror = new(new WorkQueue(new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2), redefinitionWindow: s_window);
 
     public RedefinitionTests()
     {

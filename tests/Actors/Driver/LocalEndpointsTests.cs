@@ -19,7 +19,7 @@ public sealed class LocalEndpointsTests
         _locals.Replicate([]);
 
         Assert.Empty(_locals.Current);
-        Assert.Equal([OverlayLinks.NameOf(One)], _locals.Doomed);
+        Assert.Equal([OverlayLinks.NameOf(One)], _locals.Obsolete);
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class LocalEndpointsTests
         _locals.Replicate([Two]);
 
         Assert.Equal([One, Two], _locals.Current);
-        Assert.Empty(_locals.Doomed);
+        Assert.Empty(_locals.Obsolete);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class LocalEndpointsTests
 
         Assert.Empty(_locals.Current);
         Assert.False(_locals.IsSettled);
-        Assert.Equal([OverlayLinks.NameOf(One)], _locals.Doomed);
+        Assert.Equal([OverlayLinks.NameOf(One)], _locals.Obsolete);
         Assert.Empty(_locals.Review([], periodic: false).Missing);
 
         _locals.Replicate([]);
@@ -55,7 +55,7 @@ public sealed class LocalEndpointsTests
         _locals.Claim(Link(One));
 
         Assert.Equal([One], _locals.Current);
-        Assert.Empty(_locals.Doomed);
+        Assert.Empty(_locals.Obsolete);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class LocalEndpointsTests
         {
             PortReview review = _locals.Review([held], periodic: true);
 
-            Assert.Empty(review.Doomed);
+            Assert.Empty(review.Obsolete);
             Assert.Equal([held.Name], review.Unknown);
         }
     }
@@ -89,10 +89,10 @@ public sealed class LocalEndpointsTests
         OverlayPort waiting = new(OverlayLinks.NameOf(One), IsWaiting: true);
         _locals.Claim(Link(One));
 
-        Assert.Empty(_locals.Review([waiting], periodic: false).Doomed);
-        Assert.Empty(_locals.Review([waiting], periodic: true).Doomed);
-        Assert.Empty(_locals.Review([waiting], periodic: false).Doomed);
-        Assert.Equal([waiting.Name], _locals.Review([waiting], periodic: true).Doomed);
+        Assert.Empty(_locals.Review([waiting], periodic: false).Obsolete);
+        Assert.Empty(_locals.Review([waiting], periodic: true).Obsolete);
+        Assert.Empty(_locals.Review([waiting], periodic: false).Obsolete);
+        Assert.Equal([waiting.Name], _locals.Review([waiting], periodic: true).Obsolete);
         Assert.Empty(_locals.Current);
     }
 
@@ -104,20 +104,20 @@ public sealed class LocalEndpointsTests
         _locals.Review([waiting], periodic: true);
         _locals.Replicate([One]);
 
-        Assert.Empty(_locals.Review([waiting], periodic: true).Doomed);
+        Assert.Empty(_locals.Review([waiting], periodic: true).Obsolete);
         Assert.Equal([One], _locals.Current);
     }
 
     [Fact]
-    public void A_port_that_could_not_be_removed_stays_doomed_until_it_is_gone()
+    public void A_port_that_could_not_be_removed_stays_obsolete_until_it_is_gone()
     {
         OverlayPort port = new(OverlayLinks.NameOf(One), IsWaiting: false);
         _locals.Replicate([One]);
         _locals.Replicate([]);
 
-        Assert.Equal([port.Name], _locals.Review([port], periodic: false).Doomed);
-        Assert.Equal([port.Name], _locals.Review([port], periodic: false).Doomed);
-        Assert.Empty(_locals.Review([], periodic: false).Doomed);
+        Assert.Equal([port.Name], _locals.Review([port], periodic: false).Obsolete);
+        Assert.Equal([port.Name], _locals.Review([port], periodic: false).Obsolete);
+        Assert.Empty(_locals.Review([], periodic: false).Obsolete);
     }
 
     private static OverlayLink Link(EndpointId endpoint) => new(endpoint, Mesh.Address(2), Mesh.Mac(2));

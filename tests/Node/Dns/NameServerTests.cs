@@ -143,15 +143,6 @@ public sealed class NameServerTests : IAsyncLifetime, IDisposable
     }
 
     [PrivilegedFact]
-    public void Rules_that_somebody_removed_are_put_back()
-    {
-        Assert.Equal("", _sandbox.Execute("nft", "delete", "table", "ip", "meshnet").Error);
-
-        Assert.True(Eventually.Holds(() => _server.Repairs == 1));
-        Assert.Equal(["10.50.0.5"], _sandbox.Dig("web"));
-    }
-
-    [PrivilegedFact]
     public async Task Whoever_comes_while_another_leaves_keeps_the_sandbox()
     {
         ValueTask leaving = _server.DisposeAsync();
@@ -160,7 +151,7 @@ public sealed class NameServerTests : IAsyncLifetime, IDisposable
         await leaving;
 
         Assert.Equal(["10.50.0.5"], _sandbox.Dig("web"));
-        Assert.Equal(0, next.Repairs);
+        Assert.True((await next.ApplyAsync([])).Dns.IsUnchanged);
     }
 
     [PrivilegedFact]

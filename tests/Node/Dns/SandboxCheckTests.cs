@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using MeshNet.Actors.Dns;
 using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
@@ -12,17 +13,28 @@ public sealed class SandboxCheckTests : IDisposable
     public void Dispose() => _sandbox.Dispose();
 
     [PrivilegedTheory]
-    [InlineData("flush ruleset")]
-    [InlineData("flush chain ip meshnet queries")]
-    [InlineData("delete table ip meshnet-services")]
-    [InlineData("flush table ip meshnet-services")]
-    public async Task Removed_rules_come_back(string removal)
+    [InlineData("flush ruleset", true, true)]
+    [InlineData("delete table ip meshnet", true, false)]
+    [InlineData("flush chain ip meshnet queries", true, false)]
+    [InlineData("delete table ip meshnet-services", false, true)]
+    [InlineData("flush table ip meshnet-services", false, true)]
+    public async Task Removed_rules_are_reported_and_restored(string removal, bool lacksDns, bool lacksVirtualIps)
     {
         await using NameServers servers = Servers();
-        INameServer server = await Serve(servers, TestTables.Demo(virtualIp: "10.50.0.200"));
-        Assert.True(Eventually.Holds(() => !VirtualIpRules.Read(_sandbox.Namespace).IsEmpty));
+        NameTable table = TestTables.Demo(virtualIp: "10.50.0.200");
+        INameServer server = await Serve(servers, table);
+        Assert.True((await server.ApplyAsync(table.VirtualIps)).VirtualIps.IsUnchanged);
+        Channel<string> drifted = Channel.CreateUnbounded<string>();
+        servers.WatchRules(path => drifted.Writer.TryWrite(path));
 
         Assert.Equal("", _sandbox.Execute("nft", removal).Error);
+
+        while (lacksDns || lacksVirtualIps)
+        {
+            Assert.Equal(_sandbox.Path, await drifted.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30)));
+            SandboxRepairs repairs = await server.ApplyAsync(table.VirtualIps);
+            (lacksDns, lacksVirtualIps) = (lacksDns && repairs.Dns.Count == 0, lacksVirtualIps && repairs.VirtualIps.Count == 0);
+        }
 
         Assert.True(Eventually.Holds(() => _sandbox.Dig("web") is ["10.50.0.200"]));
         Assert.True(Eventually.Holds(() => VirtualIpRules.Read(_sandbox.Namespace) is [{ Address: 0x0A3200C8, Containers: [0x0A320005] }]));
@@ -41,6 +53,7 @@ public sealed class SandboxCheckTests : IDisposable
         Assert.True(Eventually.Holds(() => server.Error?.Contains("firewall", StringComparison.Ordinal) == true));
 
         Assert.Equal("", _sandbox.Execute("nft", "delete table inet own").Error);
+        await server.ApplyAsync([]);
         Assert.True(Eventually.Holds(() => server.Error is null));
     }
 

@@ -35,8 +35,7 @@ public sealed class VirtualIpRulesTests : IDisposable
         using Socket kept = Connect(SocketType.Stream);
         bool isFirst = first.Poll(0, SelectMode.SelectRead);
         using Socket served = await (isFirst ? first : second).AcceptAsync();
-        rules.Follow([Address(isFirst ? Second : First)]);
-        rules.Wait();
+        Assert.True(rules.Apply([Address(isFirst ? Second : First)]).IsUnchanged);
         Assert.Equal(1, await kept.SendAsync(new byte[1]));
         Assert.Equal(1, await served.ReceiveAsync(new byte[1]));
         using Socket another = Connect(SocketType.Stream);
@@ -53,8 +52,7 @@ public sealed class VirtualIpRulesTests : IDisposable
         client.Send(new byte[1]);
         Assert.Equal(1, first.Receive(new byte[9]));
 
-        rules.Follow([Address(Second)]);
-        rules.Wait();
+        Assert.True(rules.Apply([Address(Second)]).IsUnchanged);
         client.Send(new byte[2]);
         Assert.Equal(2, second.Receive(new byte[9]));
     }
@@ -73,10 +71,8 @@ public sealed class VirtualIpRulesTests : IDisposable
     {
         VirtualIpRules rules = Rules(First);
         Assert.Contains(VirtualIpRules.Table, _sandbox.Tables(), StringComparison.Ordinal);
-        rules.Follow([]);
-        rules.Wait();
+        Assert.True(rules.Apply([]).IsUnchanged);
         Assert.Equal("", _sandbox.Tables());
-        Assert.Null(rules.Error);
     }
 
     /// <summary>Without them, connections that are open would end whenever the daemon is restarted.</summary>
@@ -86,11 +82,13 @@ public sealed class VirtualIpRulesTests : IDisposable
         await using NameServers servers = new(new NameServerSettings());
         NameSandbox place = new(_sandbox.Path, EngineResolver: false, ResolverFile: null);
         INameServer former = await servers.StartAsync(place, TestTables.Demo(virtualIp: $"{Service}"), default);
+        await former.ApplyAsync([Address(First)]);
         await former.DisposeAsync();
         Assert.Equal($"table ip {VirtualIpRules.Table}", _sandbox.Tables().Trim());
 
         INameServer next = await servers.StartAsync(place, TestTables.Demo(virtualIp: $"{Service}"), default);
-        next.Publish(NameTable.Empty);
+        await next.ApplyAsync([Address(First)]);
+        await next.ApplyAsync([]);
         await next.DisposeAsync();
         Assert.Equal("", _sandbox.Tables());
     }
@@ -103,10 +101,8 @@ public sealed class VirtualIpRulesTests : IDisposable
         }
 
         Assert.Equal("", _sandbox.Execute("ip", "link", "set", "lo", "up").Error);
-        VirtualIpRules rules = new(_sandbox.Namespace);
-        rules.Follow([Address(containers)]);
-        rules.Wait();
-        Assert.Null(rules.Error);
+        VirtualIpRules rules = new(_sandbox.Namespace, _sandbox.Path);
+        Assert.True(rules.Apply([Address(containers)]).IsUnchanged);
         return rules;
     }
 

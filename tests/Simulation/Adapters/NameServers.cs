@@ -10,6 +10,11 @@ internal sealed class NameServers : INameServers
 
     public NameCounts Counts { get; } = new(0, 0, 0, 0, 0);
 
+    public void WatchRules(Action<string> drifted)
+    {
+        // Simulated sandboxes have no rules that could be removed.
+    }
+
     public Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {
         Server server = new(this, sandbox.Path, table);
@@ -34,15 +39,13 @@ internal sealed class NameServers : INameServers
 
         public string? Error => null;
 
-        public string? VirtualIpError => null;
-
         public IPAddress? Bypass => null;
-
-        public long Repairs => 0;
 
         public Task Ended { get; } = new TaskCompletionSource().Task;
 
         public void Publish(NameTable table) => Table = table;
+
+        public Task<SandboxRepairs> ApplyAsync(ImmutableArray<VirtualIp> virtualIps) => Task.FromResult(new SandboxRepairs(new(), new()));
 
         public Task SuspendAsync() => DisposeAsync().AsTask();
 

@@ -5,18 +5,14 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>Syncs container names, aliases, labels and health from Docker to the mesh, and reports the running containers to DNS. A burst of events costs one inspection.</summary>
-internal sealed class DescribeActor : TaskActor, IWithTimers
+internal sealed class DescribeActor : WorkQueueActor
 {
-    private const string RetryTimer = "retry";
     private const int AttemptsMax = 6;
 
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
-    private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _inspecting = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
     private readonly OwnEndpoints _own = new();
 
     /// <summary>Running containers that attach by label, as last inspected. Docker sends no event when they are attached, which may be after the inspection.</summary>
@@ -37,6 +33,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private IDisposable? _signals;
 
     public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
+        : base(new(options.Again, options.ContainersMax))
     {
         _engine = engine;
         _processes = processes;
@@ -62,7 +59,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         });
         Receive<EngineAway>(_ =>
         {
-            _wanted.Clear();
+            Queue.RemoveWaiting(_ => true);
             _labelled.Clear();
             _drain.ForgetAll();
             _awaited = null;
@@ -71,17 +68,14 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         Receive<MeshView>(view =>
         {
             See(view);
-            Inspect();
+            StartSteps();
         });
         Receive<Inspected>(OnInspected);
         Receive<NotInspected>(OnNotInspected);
         Receive<NetworkInspected>(inspected => Array.ForEach(inspected.Found, _inventory.Learn));
-        Receive<Retry>(_ => OnRetry());
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(refused => Context.Parent.Tell(new Notice(ContainerProblems.NotUpdated.Raise("", refused.Reason))));
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
@@ -214,18 +208,19 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
     private void OnListed(EngineListing listing, MeshView view)
     {
-        _wanted.UnionWith(_inventory.Compare(listing));
-        _wanted.UnionWith(_stacks.Compare(listing));
-        _wanted.UnionWith(_own.All.Where(own => own.Endpoint.HasExited).Select(own => own.Endpoint.Record.ContainerId).Where(_inventory.IsRunning));
+        SortedSet<string> wanted = new(_inventory.Compare(listing), StringComparer.Ordinal);
+        wanted.UnionWith(_stacks.Compare(listing));
+        wanted.UnionWith(_own.All.Where(own => own.Endpoint.HasExited).Select(own => own.Endpoint.Record.ContainerId).Where(_inventory.IsRunning));
         if (listing.First)
         {
             ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
             IEnumerable<EngineContainer> concerned = listing.Containers.Where(container => container.Running
                 && (container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains)));
-            _wanted.UnionWith(concerned.Select(container => container.Id));
+            wanted.UnionWith(concerned.Select(container => container.Id));
         }
 
-        _awaited ??= new(_wanted, StringComparer.Ordinal);
+        Array.ForEach([.. wanted], Queue.Add);
+        _awaited ??= wanted;
         PublishInventory();
         foreach (EngineNetwork network in listing.Ours)
         {
@@ -236,7 +231,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         }
 
         _drain.UndrainSurvivors();
-        Inspect();
+        StartSteps();
     }
 
     /// <summary>An endpoint that the mesh does not know is left to <see cref="CutOff"/>.</summary>
@@ -249,28 +244,25 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         if (known is not null
             && (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName || known.Record.Health == EndpointHealth.Joining))
         {
-            _wanted.Add(attachment.ContainerId);
+            Queue.Add(attachment.ContainerId);
         }
     }
 
     private void Want(string containerId)
     {
-        _wanted.Add(containerId);
-        Inspect();
+        Queue.Add(containerId);
+        StartSteps();
     }
 
-    private void Inspect()
+    protected override void StartSteps()
     {
         if (_view is null)
         {
             return;
         }
 
-        int slots = Math.Max(0, _options.ContainersMax - _inspecting.Count);
-        foreach (string id in _wanted.Where(id => !_inspecting.Contains(id)).Take(slots).ToArray())
+        foreach (string id in Queue.StartDue(Now))
         {
-            _wanted.Remove(id);
-            _inspecting.Add(id);
             Await(
                 _engine.InspectContainerAsync(id, CancellationToken.None),
                 details => new Inspected(id, details),
@@ -280,8 +272,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
     private void OnInspected(Inspected inspected)
     {
-        _inspecting.Remove(inspected.Id);
-        _failures.Remove(inspected.Id);
+        Queue.Succeeded(inspected.Id);
         if (inspected.Details is { Running: true } details)
         {
             if (_drain.IsStopping(inspected.Id))
@@ -312,7 +303,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
 
         _awaited?.Remove(inspected.Id);
         PublishInventory();
-        Inspect();
+        StartSteps();
     }
 
     private void Describe(EngineContainerDetails details)
@@ -375,26 +366,15 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     /// <summary>A slow start holds the container's lock, so the inspection fails; the start event triggers another.</summary>
     private void OnNotInspected(NotInspected failed)
     {
-        _inspecting.Remove(failed.Id);
         _awaited?.Remove(failed.Id);
         PublishInventory();
-        int failures = _failures[failed.Id] = _failures.GetValueOrDefault(failed.Id) + 1;
-        if (failures >= AttemptsMax)
+        if (Queue.Failed(failed.Id, Now) >= AttemptsMax)
         {
-            _failures.Remove(failed.Id);
+            Queue.Remove(failed.Id);
             Notify(ContainerProblems.NotInspected, failed.Id, failed.Reason);
         }
-        else if (!Timers.IsTimerActive(RetryTimer))
-        {
-            Timers.StartSingleTimer(RetryTimer, new Retry(), _options.Again.After(failures));
-        }
-        Inspect();
-    }
 
-    private void OnRetry()
-    {
-        _wanted.UnionWith(_failures.Keys.Where(id => !_inspecting.Contains(id)));
-        Inspect();
+        StartSteps();
     }
 
     private void WatchSignals(string engineRoot)
@@ -428,8 +408,6 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
     private sealed record NotInspected(string Id, string Reason);
 
     private sealed record NetworkInspected(EngineNetwork[] Found);
-
-    private sealed record Retry;
 
     private sealed record SignalNoted(string Id);
 

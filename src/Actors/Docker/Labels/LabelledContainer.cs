@@ -28,10 +28,8 @@ internal sealed class LabelledContainer(LabelTarget target)
     /// <summary>While releasing: it was started again meanwhile.</summary>
     public bool Again { get; set; }
 
-    public int Failures { get; set; }
-
-    /// <summary>When to retry after a failure; null if a retry cannot help.</summary>
-    public TimeSpan? NotBefore { get; set; }
+    /// <summary>Its last attach failed, and is retried.</summary>
+    public bool HasFailed { get; set; }
 
     /// <summary>How many of its networks existed when it failed. A new one triggers an immediate retry.</summary>
     public int NetworksKnown { get; set; }
@@ -47,7 +45,7 @@ internal sealed class LabelledContainer(LabelTarget target)
 
     public LabelStatus Status => new(Name, Request.NetworkName, Address, StateName, Error);
 
-    private ProblemType ErrorType => Request.Error.Length > 0 ? LabelProblems.Invalid : Failures > 0 ? LabelProblems.AttachFailed : LabelProblems.Ignored;
+    private ProblemType ErrorType => Request.Error.Length > 0 ? LabelProblems.Invalid : HasFailed ? LabelProblems.AttachFailed : LabelProblems.Ignored;
 
     private string StateName => State switch
     {

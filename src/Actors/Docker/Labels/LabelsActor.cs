@@ -4,10 +4,8 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>Attaches running containers labelled <c>meshnet.network</c> and releases them; a restart waits for the release.</summary>
-internal sealed class LabelsActor : TaskActor, IWithTimers
+internal sealed class LabelsActor : WorkQueueActor
 {
-    private const string RetryTimer = "retry";
-
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
     private readonly Starts _starts;
@@ -26,6 +24,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private ImmutableArray<LabelStatus> _reported = [];
 
     public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
+        : base(new(options.Again, options.ContainersMax))
     {
         _engine = engine;
         _processes = processes;
@@ -42,13 +41,8 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         Receive<AttachDone>(OnAttached);
         Receive<ReleaseDone>(OnReleased);
         Receive<Terminated>(OnTerminated);
-        Receive<Retry>(_ => Schedule());
         Receive<ListingWanted>(Context.Parent.Tell);
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart()
     {
@@ -127,7 +121,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
                 Release(known);
             }
         }
-        Schedule();
+        StartSteps();
     }
 
     private void Adopt(LabelTarget target, bool first)
@@ -136,14 +130,14 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         {
             known = new(target);
             _containers.Add(target.Id, known);
-            Queue(known);
+            Enqueue(known);
             return;
         }
         known.Target = known.Target with { Name = target.Name, IsNameGenerated = target.IsNameGenerated };
         // The container may have restarted while the engine was unreachable. Attaching is idempotent, so repeat it.
         if (first && !known.IsBusy)
         {
-            Queue(known);
+            Enqueue(known);
         }
     }
 
@@ -153,16 +147,16 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         bool isDue = false;
         foreach (LabelledContainer failed in _containers.Values)
         {
-            if (failed is { State: LabelState.Failed, NotBefore: not null } && KnownOf(failed.Request) > failed.NetworksKnown)
+            if (failed is { State: LabelState.Failed, HasFailed: true } && KnownOf(failed.Request) > failed.NetworksKnown)
             {
-                failed.NotBefore = TimeSpan.Zero;
+                Queue.Add(failed.Id);
                 isDue = true;
             }
         }
 
         if (isDue)
         {
-            Schedule();
+            StartSteps();
         }
     }
 
@@ -182,15 +176,15 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
         else if (done.Error.Length == 0)
         {
-            container.Failures = 0;
+            container.HasFailed = false;
+            Queue.Succeeded(container.Id);
             Enter(container, LabelState.Attached, string.Join("; ", container.Request.Problems));
         }
         else
         {
-            container.NotBefore = Now + _options.Again.After(++container.Failures);
-            Fail(container, done.Error);
+            Retry(container, done.Error);
         }
-        Schedule();
+        StartSteps();
     }
 
     private void OnTerminated(Terminated ended)
@@ -201,9 +195,8 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             return;
         }
 
-        container.NotBefore = Now + _options.Again.After(++container.Failures);
-        Fail(container, "internal error, see the daemon's log");
-        Schedule();
+        Retry(container, "internal error, see the daemon's log");
+        StartSteps();
     }
 
     private void OnReleased(ReleaseDone done)
@@ -220,34 +213,21 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             LookUp(container.Id, _starts.IsWaiting(container.Id) ? StartPhase.Begun : StartPhase.Started);
         }
 
-        Schedule();
+        StartSteps();
     }
 
     /// <summary>Starts due retries and queued containers, up to the concurrency limit, and reports the status.</summary>
-    private void Schedule()
+    protected override void StartSteps()
     {
-        TimeSpan now = Now;
-        foreach (LabelledContainer due in _containers.Values.Where(container => container.State == LabelState.Failed && container.NotBefore <= now))
+        foreach (string id in Queue.StartDue(Now))
         {
-            due.State = LabelState.Queued;
-        }
-
-        int slots = _options.ContainersMax - _containers.Values.Count(container => container.IsBusy);
-        foreach (LabelledContainer queued in _containers.Values.Where(container => container.State == LabelState.Queued).Take(Math.Max(0, slots)).ToArray())
-        {
-            Attach(queued, starting: false);
-        }
-
-        TimeSpan? next = _containers.Values.Where(container => container.State == LabelState.Failed).Min(container => container.NotBefore);
-        if (next is { } at)
-        {
-            Timers.StartSingleTimer(RetryTimer, new Retry(), at > now ? at - now : TimeSpan.Zero);
+            Attach(_containers[id], starting: false);
         }
 
         ReportStatus();
     }
 
-    private void Queue(LabelledContainer container)
+    private void Enqueue(LabelledContainer container)
     {
         if (container.Request.Error.Length != 0)
         {
@@ -255,6 +235,7 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         }
         else
         {
+            Queue.Add(container.Id);
             Enter(container, LabelState.Queued, container.Error);
         }
     }
@@ -265,9 +246,11 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
         if (container.Request.Error.Length != 0)
         {
             _starts.ResumeProcess(container.Id);
+            Queue.Remove(container.Id);
             Fail(container, container.Request.Error);
             return;
         }
+        Queue.Start(container.Id);
         Enter(container, LabelState.Attaching, container.Error);
         ProcessSearch? process = container.Search = starting || _starts.IsWaiting(container.Id) ? _starts.Take(container.Id) : null;
         // Any other search is that of a run which has ended.
@@ -290,12 +273,20 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
             Context.Stop(container.RequestActor);
         }
 
+        Queue.Remove(container.Id);
         Enter(container, LabelState.Releasing, "");
         (container.ProcessId, container.Search) = (0, null);
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
             PropsFactory.Create(() => new ReleaseRequestActor(_mesh, _options.Timeout, target.Id, target.Endpoints))));
         ReportStatus();
+    }
+
+    private void Retry(LabelledContainer container, string error)
+    {
+        container.HasFailed = true;
+        Queue.Failed(container.Id, Now);
+        Fail(container, error);
     }
 
     private void Fail(LabelledContainer container, string error)
@@ -331,8 +322,6 @@ internal sealed class LabelsActor : TaskActor, IWithTimers
     private bool IsOwn(EndpointId endpoint) =>
         _view is not null && _view.Networks.Values.Any(network =>
             network.Endpoints.TryGetValue(endpoint, out EndpointView? known) && known.Owner == _view.Self);
-
-    private sealed record Retry;
 
     private void OnEvent(EngineEvent happened)
     {

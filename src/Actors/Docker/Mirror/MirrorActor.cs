@@ -4,10 +4,8 @@ using MeshNet.Actors.HostSubnets;
 namespace MeshNet.Actors.Docker.Mirror;
 
 /// <summary>Executes the steps that <see cref="NetworkMirror"/> plans. It never blocks, because the engine calls the plugin meanwhile.</summary>
-internal sealed class MirrorActor : TaskActor, IWithTimers
+internal sealed class MirrorActor : WorkQueueActor
 {
-    private const string RetryTimer = "retry";
-
     private readonly IEngine _engine;
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
@@ -19,11 +17,12 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     private bool _lacksPlugins;
 
     public MirrorActor(IEngine engine, MeshActors mesh, DockerOptions options)
+        : base(new(options.Again, options.MirrorStepsMax))
     {
         _engine = engine;
         _mesh = mesh;
         _options = options;
-        _mirror = new(options.Again, options.MirrorStepsMax, options.Sabotage, options.RedefinitionWindow);
+        _mirror = new(Queue, options.Sabotage, options.RedefinitionWindow);
         Receive<MeshView>(OnView);
         Receive<EngineListed>(listed => Step(() =>
         {
@@ -51,16 +50,12 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
         Receive<MirrorDone>(done => Step(() => OnDone(done.Step, done.Conflict)));
         Receive<MirrorGone>(gone => Step(() => OnGone(gone.Step, gone.EngineNetworkId)));
         Receive<MirrorFailed>(failed => Step(() => OnFailed(failed)));
-        Receive<Retry>(_ => Step(() => { }));
+        Receive<AlreadyRemoved>(_ => StartSteps());
         Receive<ListingWanted>(Context.Parent.Tell);
         // Ignored before the first listing, which publishes the subnets anyway.
         Receive<EngineSubnetsWanted>(_ => PublishSubnets(), _ => !_away);
         Receive<EngineSubnetsWanted>(_ => { });
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart()
     {
@@ -70,6 +65,10 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
     }
 
     protected override void PostStop() => _problems.Clear();
+
+    protected override void StartSteps() => Step(() => { });
+
+    protected override TimeSpan? NextRetry(TimeSpan now) => _away || _lacksPlugins ? null : _mirror.NextAttempt;
 
     private void OnView(MeshView view)
     {
@@ -92,11 +91,6 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
             foreach (MirrorStep step in _mirror.Begin(Now))
             {
                 Execute(step);
-            }
-
-            if (_mirror.NextAttempt is { } next)
-            {
-                Timers.StartSingleTimer(RetryTimer, new Retry(), TimeSpan.FromTicks(Math.Max(0, (next - Now).Ticks)));
             }
         }
 
@@ -220,12 +214,12 @@ internal sealed class MirrorActor : TaskActor, IWithTimers
 
     private void Inspect(string engineNetworkId) => Await(
         _engine.InspectNetworkAsync(engineNetworkId, CancellationToken.None),
-        network => network is null ? new Retry() : new Appeared(network),
+        network => network is null ? new AlreadyRemoved() : new Appeared(network),
         _ => new ListingWanted());
 
     private sealed record Appeared(EngineNetwork Network);
 
     private sealed record Created(MirrorStep.Create Step, string EngineNetworkId);
 
-    private sealed record Retry;
+    private sealed record AlreadyRemoved;
 }

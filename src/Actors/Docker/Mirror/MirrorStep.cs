@@ -18,10 +18,10 @@ public abstract record MirrorStep
     internal static string KeyOf(string engineNetworkId) => $"engine {engineNetworkId}";
 
     /// <summary>The problem that a failure of this step amounts to.</summary>
-    /// <param name="namesake">A network of another driver with the same name.</param>
-    internal Problem Failure(string reason, EngineNetwork? namesake) => this switch
+    /// <param name="foreign">A network of another driver with the same name.</param>
+    internal Problem Failure(string reason, EngineNetwork? foreign) => this switch
     {
-        Create when namesake is { } other => DockerProblems.NetworkNameTaken.Raise(Name, Name, other.Driver, ShortId(other), ShellCommand.Word(Name)),
+        Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(Name, Name, other.Driver, ShortId(other), ShellCommand.Word(Name)),
         Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, Name, reason, ShortId(engine)),
         Evict(var engine, var cause, _) => DockerProblems.NetworkNotEvicted.Raise(Name, cause, reason, ShortId(engine)),
         Discard(var engine, var conflict) => DockerProblems.NetworkStray.Raise(Name, Name, $"{conflict}. It cannot be removed, because it is in use: {reason}", ShortId(engine)),

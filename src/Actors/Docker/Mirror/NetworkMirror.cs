@@ -1,4 +1,5 @@
 using MeshNet.Actors.HostSubnets;
+using MeshNet.Protocol;
 using MeshNet.Protocol.Mesh;
 using static MeshNet.Actors.Docker.Mirror.MirroredNetworks;
 
@@ -9,8 +10,9 @@ namespace MeshNet.Actors.Docker.Mirror;
 /// mesh, and closed ones are removed. Level-triggered, and a failing network blocks no other.
 /// </summary>
 /// <remarks>Pure: takes views, lists and results of steps, gives steps.</remarks>
+/// <param name="queue">Limits the steps that run at once, and delays their retries.</param>
 /// <param name="redefinitionWindow">See <see cref="DockerOptions.RedefinitionWindow"/>.</param>
-public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage = Sabotage.None, TimeSpan redefinitionWindow = default)
+public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.None, TimeSpan redefinitionWindow = default)
 {
     /// <summary>A host that joins a large mesh lacks thousands of networks at first.</summary>
     private const int MissingReportedMax = 8;
@@ -30,12 +32,8 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     private TimeSpan _now;
 
     /// <summary>When the next step that has failed or is held back may begin; null if none is waiting.</summary>
-    public TimeSpan? NextAttempt => _attempts.Values
-        .Where(attempt => attempt.Running is null)
-        .Select(attempt => (TimeSpan?)attempt.NotBefore)
-        .Concat(_redefinitions.Values.Select(waiting => waiting.NotBefore).Append(_removals.NextEnd(_now)))
-        .Where(at => at > _now)
-        .Min();
+    public TimeSpan? NextAttempt =>
+        _redefinitions.Values.Select(waiting => waiting.NotBefore).Append(_removals.NextEnd(_now)).Append(queue.NextRetry(_now)).Where(at => at > _now).Min();
 
     /// <summary>The failed steps, and the networks that the engine lacks although no step has failed.</summary>
     public IEnumerable<Problem> Problems => _attempts.Values.Select(attempt => attempt.Problem).OfType<Problem>().Concat(
@@ -97,16 +95,16 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         _state = _state.With(engineNetworkId, null);
 
         // It may have been blocking another network, so retry now.
-        foreach (Attempt waiting in _attempts.Values)
+        foreach (string failed in _attempts.Keys.Where(key => queue.Failures(key) > 0 && !queue.IsRunning(key)))
         {
-            waiting.NotBefore = TimeSpan.Zero;
+            queue.Add(failed);
         }
     }
 
     /// <summary>The engine disconnected: steps in progress are dropped and do not count as failures.</summary>
     public void Interrupt()
     {
-        _attempts.Clear();
+        Array.ForEach([.. _attempts.Keys], End);
         _redefinitions.Clear();
         _removals.Interrupt();
     }
@@ -114,10 +112,10 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     /// <summary>The mesh has kept an announced network back, because it redefines one that is in use.</summary>
     public void Redefines(MirrorStep.Announce step, string reason)
     {
-        _attempts.Remove(step.Key);
+        End(step.Key);
         if (_state.Engine.ContainsKey(step.Engine.Id))
         {
-            _redefinitions[step.Engine.Id] = new(Rival(_state.View!, step.Engine)?.Id, step.Failure(reason, namesake: null));
+            _redefinitions[step.Engine.Id] = new(Rival(_state.View!, step.Engine)?.Id, step.Failure(reason, foreign: null));
         }
     }
 
@@ -133,20 +131,19 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         ReviewRedefinitions(_state.View);
         foreach (string key in _attempts.Where(entry => entry.Value.Running is null && entry.Value.Wanted() is null).Select(entry => entry.Key).ToArray())
         {
-            _attempts.Remove(key);
+            End(key);
         }
 
         ImmutableArray<MirrorStep>.Builder steps = ImmutableArray.CreateBuilder<MirrorStep>();
-        int running = _attempts.Values.Count(attempt => attempt.Running is not null);
         foreach ((string key, Func<MirrorStep?> wanted) in Unmatched())
         {
-            if (running >= stepsMax)
+            if (queue.IsFull)
             {
                 break;
             }
 
             Attempt attempt = _attempts.GetValueOrDefault(key) ?? new(wanted);
-            if (attempt.Running is not null || attempt.NotBefore > now || wanted() is not { } step)
+            if (!queue.CanStart(key, now) || wanted() is not { } step)
             {
                 continue;
             }
@@ -158,7 +155,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
             }
 
             attempt.Running = step;
-            running++;
+            queue.Start(key);
             steps.Add(step);
         }
         return steps.ToImmutable();
@@ -166,7 +163,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
 
     public void Succeeded(MirrorStep step)
     {
-        _attempts.Remove(step.Key);
+        End(step.Key);
         switch (step)
         {
             case MirrorStep.Remove { Engine.Id: var id }:
@@ -193,7 +190,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     /// <summary>Records a created network before a listing or a view shows it.</summary>
     public void Created(MirrorStep.Create step, string engineNetworkId)
     {
-        _attempts.Remove(step.Key);
+        End(step.Key);
         Appeared(new(
             engineNetworkId, step.Spec.Name, EngineNames.Driver, EngineNames.Driver, step.Spec.Internal,
             step.Spec.Ipv4Subnets, [step.Spec.Gateway, .. step.Spec.Further.Select(part => part.Gateway)],
@@ -210,7 +207,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
             // Another network owns the name, so a retry cannot help. The next step discards this one.
             _losers[loser.Id] = reason;
             _removals.Release(winner.Id);
-            _attempts.Remove(step.Key);
+            End(step.Key);
             return;
         }
         // A stale result: the engine may have reconnected and the step been restarted.
@@ -219,9 +216,8 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
             return;
         }
 
-        attempt.Failures++;
-        attempt.Problem = step.Failure(reason, Namesake(step.Name));
-        attempt.NotBefore = now + retry.After(attempt.Failures);
+        attempt.Problem = step.Failure(reason, ForeignNetworkNamed(step.Name));
+        queue.Failed(step.Key, now);
         attempt.Running = null;
     }
 
@@ -231,6 +227,12 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     internal MirrorReport Report() => new(
         _state,
         _attempts.Where(entry => entry.Value.Problem is not null).ToImmutableSortedDictionary(entry => entry.Key, entry => entry.Value.Problem!.Message, StringComparer.Ordinal));
+
+    private void End(string key)
+    {
+        _attempts.Remove(key);
+        queue.Remove(key);
+    }
 
     /// <summary>
     /// During a partition, hosts may have created two networks with the same subnet. Docker's pool request carries no network name, so creating both at once could mix
@@ -370,7 +372,7 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
     private static MirrorStep.Evict Twice(EngineNetwork engine) =>
         new(engine, $"network {engine.Name} existed twice in Docker on this host", "the one without containers was removed");
 
-    private EngineNetwork? Namesake(string name) => _state.EngineNamed(name).FirstOrDefault(network => network.Driver != EngineNames.Driver);
+    private EngineNetwork? ForeignNetworkNamed(string name) => _state.EngineNamed(name).FirstOrDefault(network => network.Driver != EngineNames.Driver);
 
     /// <param name="Old">The network that has its name.</param>
     /// <param name="NotBefore">When it is announced again; null while the old network is open.</param>
@@ -382,10 +384,6 @@ public sealed class NetworkMirror(BackOff retry, int stepsMax, Sabotage sabotage
         public Func<MirrorStep?> Wanted { get; } = wanted;
 
         public MirrorStep? Running { get; set; }
-
-        public int Failures { get; set; }
-
-        public TimeSpan NotBefore { get; set; }
 
         public Problem? Problem { get; set; }
     }

@@ -4,9 +4,8 @@ namespace MeshNet.Actors.Docker.Revive;
 /// Retries container starts that Docker gave up on. dockerd tries a container with a restart policy once at its own start and once after an exit; if the plugin or an
 /// address is unavailable, it never tries again. This actor restarts containers whose start failed for a network reason until they run.
 /// </summary>
-internal sealed class ReviveActor : TaskActor, IWithTimers
+internal sealed class ReviveActor : WorkQueueActor
 {
-    private const string RetryTimer = "retry";
     private const int QuietFailures = 5;
 
     /// <summary>Docker's prefix for errors from a network or IPAM plugin.</summary>
@@ -14,10 +13,6 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
 
     private readonly IEngine _engine;
     private readonly DockerOptions _options;
-    private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
-
-    /// <summary>Consecutive inspection or start failures per container.</summary>
-    private readonly SortedDictionary<string, int> _failures = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Stopped containers that Docker will not restart, already checked and with no event since. All others are checked at every listing, because a failed restart sends
@@ -28,18 +23,16 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     private bool _isAttempting;
 
     public ReviveActor(IEngine engine, DockerOptions options)
+        : base(new(options.Again))
     {
         _engine = engine;
         _options = options;
         Receive<EngineListed>(listed => OnListed(listed.Listing));
-        Receive<EngineAway>(_ => Forget());
+        Receive<EngineAway>(_ => Queue.RemoveWaiting(_ => true));
         Receive<EngineEvent>(happened => { _leftStopped.Remove(happened.ContainerId); });
-        Receive<Retry>(_ => OnRetry());
         Receive<Attempted>(OnAttempted);
         Receive<AttemptFailed>(OnAttemptFailed);
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
 
     private void OnListed(EngineListing listing)
     {
@@ -61,37 +54,22 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             .Where(container => container is { Running: false, IsNewOrRemoved: false } && (IsInMesh(container) || shared.Contains(container.NetworkMode)))
             .Select(container => container.Id).ToImmutableSortedSet(StringComparer.Ordinal);
         _leftStopped.IntersectWith(ended);
-        foreach (string id in _failures.Keys.Where(id => !ended.Contains(id)).ToArray())
+        Queue.RemoveWaiting(id => !ended.Contains(id));
+        foreach (string id in ended.Except(_leftStopped).Where(id => Queue.Failures(id) == 0))
         {
-            _failures.Remove(id);
+            Queue.Add(id);
         }
 
-        _wanted.UnionWith(ended.Except(_leftStopped).Except(_failures.Keys));
-        Attempt();
+        StartSteps();
     }
 
-    private void Forget()
+    protected override void StartSteps()
     {
-        Timers.Cancel(RetryTimer);
-        _wanted.Clear();
-        _failures.Clear();
-    }
-
-    private void OnRetry()
-    {
-        _wanted.UnionWith(_failures.Keys);
-        Attempt();
-    }
-
-    private void Attempt()
-    {
-        if (_isAttempting || _wanted.Count == 0)
+        if (_isAttempting || Queue.StartDue(Now) is not { IsEmpty: false } candidates)
         {
             return;
         }
 
-        ImmutableArray<string> candidates = [.. _wanted];
-        _wanted.Clear();
         _isAttempting = true;
         Await(ReviveAsync(candidates), outcomes => new Attempted(outcomes), failure => new AttemptFailed(candidates, failure.Message));
     }
@@ -103,7 +81,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         {
             if (outcome.Failed)
             {
-                int failures = _failures[outcome.Id] = _failures.GetValueOrDefault(outcome.Id) + 1;
+                int failures = Queue.Failed(outcome.Id, Now);
                 // A starting container cannot be inspected, so report that only if it persists.
                 if (outcome.Seen || failures == QuietFailures)
                 {
@@ -113,7 +91,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
                 continue;
             }
 
-            _failures.Remove(outcome.Id);
+            Queue.Succeeded(outcome.Id);
             if (outcome.Seen)
             {
                 Context.Parent.Tell(new Notice(outcome.Notice!));
@@ -124,7 +102,7 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
             }
         }
 
-        Repeat();
+        StartSteps();
     }
 
     private void OnAttemptFailed(AttemptFailed failed)
@@ -132,21 +110,11 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
         _isAttempting = false;
         foreach (string id in failed.Candidates)
         {
-            _failures[id] = _failures.GetValueOrDefault(id) + 1;
+            Queue.Failed(id, Now);
         }
 
         Context.Parent.Tell(new Notice(DockerProblems.CheckFailed.Raise("", "could not check for containers that Docker failed to restart", failed.Reason)));
-        Repeat();
-    }
-
-    private void Repeat()
-    {
-        if (_failures.Count > 0)
-        {
-            Timers.StartSingleTimer(RetryTimer, new Retry(), _options.Again.After(_failures.Values.Min()));
-        }
-
-        Attempt();
+        StartSteps();
     }
 
     /// <summary>Starts them one at a time, so that the plugin can identify the one that requests an address and return its previous one.</summary>
@@ -215,6 +183,4 @@ internal sealed class ReviveActor : TaskActor, IWithTimers
     private sealed record Attempted(ImmutableArray<Outcome> Outcomes);
 
     private sealed record AttemptFailed(ImmutableArray<string> Candidates, string Reason);
-
-    private sealed record Retry;
 }

@@ -1,6 +1,4 @@
-using MeshNet.Protocol.Random;
-
-namespace MeshNet.Actors;
+namespace MeshNet.Protocol;
 
 /// <summary>Exponential back-off: the delay doubles with each consecutive failure, up to a limit.</summary>
 public sealed record BackOff(TimeSpan First, TimeSpan Limit)

@@ -3,7 +3,7 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Protocol.Tests.Dns;
 
 /// <summary>Which of the containers that share a name are in the answer.</summary>
-public sealed class NamesakesTests
+public sealed class NamedEndpointsTests
 {
     [Theory]
     [InlineData("Healthy None Healthy/dead", 0u, 1u)]
@@ -15,8 +15,8 @@ public sealed class NamesakesTests
     [InlineData("None/dead", 0u)]
     public void Those_most_likely_to_answer_are_given(string containers, params uint[] expected)
     {
-        Namesakes namesakes = new([.. containers.Split(' ').Select((text, index) => Endpoint((uint)index, text.Split('/')))]);
-        Assert.Equal(expected, namesakes.Addresses);
+        NamedEndpoints named = new([.. containers.Split(' ').Select((text, index) => Endpoint((uint)index, text.Split('/')))]);
+        Assert.Equal(expected, named.Addresses);
     }
 
     private static EndpointView Endpoint(uint address, string[] state) =>

@@ -1,0 +1,33 @@
+namespace MeshNet.Actors;
+
+/// <summary>Reports the repairs of one part of the kernel: in the log, as an event, in <c>meshnet_repairs_total</c> and as a notice.</summary>
+public sealed class RepairLog
+{
+    private readonly ActorSystem _system;
+    private readonly ILoggingAdapter _log;
+    private readonly string _part;
+    private long _repairs;
+
+    /// <param name="part">The metric's label.</param>
+    public RepairLog(ActorSystem system, ILoggingAdapter log, string part)
+    {
+        (_system, _log, _part) = (system, log, part);
+        RepairCounters.Of(system).Add(part, 0);
+    }
+
+    /// <summary>Null before the first repair.</summary>
+    public Problem? Notice { get; private set; }
+
+    /// <summary>Call it only after the effect of the edits was read back from the kernel (I10).</summary>
+    /// <param name="title">The part's name in messages.</param>
+    /// <param name="subject">The subject of the event.</param>
+    public void Add(string title, string subject, KernelResult repair)
+    {
+        _repairs += repair.Count;
+        RepairCounters.Of(_system).Add(_part, repair.Count);
+        Notice = ReconcilerProblems.Repaired.Raise(title, title, _repairs.ToString(CultureInfo.InvariantCulture), repair.ToString());
+        string text = $"{title}: kernel state was changed outside meshnet and repaired: {repair}";
+        _log.Warning("{0}", text);
+        _system.EventStream.Publish(new MeshEvent(EventKind.Repaired, subject, text));
+    }
+}
