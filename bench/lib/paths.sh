@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The paths of bench/nat, for both products: from host 3 to host 4 (punched) and to host 5 (relayed by host 1 or 2), with a ping running on each.
-# shellcheck disable=SC2154 # common.sh sets $lab, and bench/nat $heal_seconds_max
+# shellcheck disable=SC2154 # common.sh sets $lab and $hosts, and bench/nat $heal_seconds_max
 
-near=3
+# The hosts below $near are public, and containers run on $ends.
+near=3 ends=(3 4 5)
 declare -A far=([punched]=4 [relayed]=5) tunnel_port=([meshnet]=7949 [nebula]=4242) subnet=([meshnet]=10.71.0 [nebula]=10.72.0)
 
 # Each product's end on host N has the address .1N of its subnet.
@@ -16,7 +17,7 @@ at_end() {
 set_up_meshnet() {
   local host
   docker_on 1 network create -d meshnet --ipam-driver meshnet --subnet "${subnet[meshnet]}.0/24" wide >/dev/null
-  for host in "$near" "${far[@]}"; do
+  for host in "${ends[@]}"; do
     wait_until 30 docker_on "$host" network inspect wide >/dev/null 2>&1 || die "docker-node$host did not get the network"
     docker_on "$host" run -d --name "end$host" --network wide --ip "$(end_address meshnet "$host")" lab sleep 100000 >/dev/null
   done
@@ -25,17 +26,21 @@ set_up_meshnet() {
 set_up_nebula() {
   local host
   mkdir "$lab/nebula"
-  (cd "$lab/nebula" && nebula-cert ca -name bench && for host in {1..5}; do nebula-cert sign -name "$host" -ip "$(end_address nebula "$host")/24"; done)
-  for host in {1..5}; do
+  (cd "$lab/nebula" && nebula-cert ca -name bench)
+  for host in $(seq "$hosts"); do
+    (cd "$lab/nebula" && nebula-cert sign -name "$host" -ip "$(end_address nebula "$host")/24")
     nebula_settings "$host" >"$lab/nebula/$host.yml"
     start_nebula "$host"
   done
 }
 
-# Both public hosts are lighthouses and relays. The timers are Nebula's defaults.
+# The public hosts are lighthouses and relays. The timers are Nebula's defaults.
 nebula_settings() {
-  local first second
-  first=$(end_address nebula 1) second=$(end_address nebula 2)
+  local host map='' public=''
+  for ((host = 1; host < near; host++)); do
+    public+="${public:+, }\"$(end_address nebula "$host")\""
+    map+="${map:+, }\"$(end_address nebula "$host")\": [\"$(host_ipv4 "$host"):${tunnel_port[nebula]}\"]"
+  done
   cat <<TXT
 pki: { ca: $lab/nebula/ca.crt, cert: $lab/nebula/$1.crt, key: $lab/nebula/$1.key }
 listen: { host: 0.0.0.0, port: ${tunnel_port[nebula]} }
@@ -51,9 +56,9 @@ TXT
   fi
   # Without the allow list, Nebula would also try to reach its peers through MeshNet's and Docker's links.
   cat <<TXT
-static_host_map: { "$first": ["$(host_ipv4 1):${tunnel_port[nebula]}"], "$second": ["$(host_ipv4 2):${tunnel_port[nebula]}"] }
-lighthouse: { hosts: ["$first", "$second"], local_allow_list: { interfaces: { eth0: true } } }
-relay: { relays: ["$first", "$second"] }
+static_host_map: { $map }
+lighthouse: { hosts: [$public], local_allow_list: { interfaces: { eth0: true } } }
+relay: { relays: [$public] }
 TXT
 }
 
@@ -131,4 +136,19 @@ outage() {
 # megabits PRODUCT PATH: Mbit/s of one TCP flow.
 megabits() {
   at_end "$1" "$near" timeout 20 iperf3 --client "$(end_address "$1" "${far[$2]}")" --time 3 --json | jq -e '.end.sum_received.bits_per_second / 1e6 | round'
+}
+
+# greet PRODUCT: the near host exchanges a ping with every other, so that each pair has a tunnel.
+greet() {
+  local host
+  for host in "${ends[@]}"; do
+    wait_until 60 at_end "$1" "$near" ping -c 1 -W 1 "$(end_address "$1" "$host")" >/dev/null || die "$1 has no path to docker-node$host"
+  done
+}
+
+# idle_rates SECONDS: the near host's bytes a second, in and out, with Ethernet headers: first MeshNet's, which are all but Nebula's, then Nebula's.
+idle_rates() {
+  { enter "$near" timeout "$1" tcpdump -n -e -q -l -i eth0 2>/dev/null || true; } | awk -v seconds="$1" -v port="[.]${tunnel_port[nebula]}[ :]" '
+    match($0, /length [0-9]+/) { bytes[$0 ~ port] += substr($0, RSTART + 7, RLENGTH - 7) }
+    END { printf "%d %d\n", bytes[0] / seconds, bytes[1] / seconds }'
 }

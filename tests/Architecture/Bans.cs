@@ -39,7 +39,9 @@ public sealed class Bans
     /// time of day when it last heard a peer; where that is misjudged, the peer's next packet puts it right. An invitation's expiry must survive a restart of its issuer.
     /// </summary>
     private static readonly string[] ReadersOfTheTimeOfDay =
-        ["CatalogFeed.cs", "EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "PathActor.cs", "PathRun.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs"];
+    [
+        "CatalogFeed.cs", "EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "PortTest.cs", "PortTestActor.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs",
+    ];
 
     [Fact]
     public void Protocol_is_pure() =>

@@ -95,7 +95,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         7,
         index == 1 && !IsHealthy ? MemberStatus.Dead : MemberStatus.Alive);
 
-    private PeerPath PathTo(Member peer) => peer.Status == MemberStatus.Dead ? new(PathKind.None, IsTunnelled: true)
+    private PeerStatus PathTo(Member peer) => peer.Status == MemberStatus.Dead ? new(PathKind.None, IsTunnelled: true)
         : peer == Deaf ? new(PathKind.Relayed, IsTunnelled: true) { Relay = Members[1].Id, RoundTrip = TimeSpan.FromMilliseconds(24.3) }
         : new(PathKind.Lan, IsTunnelled: false);
 

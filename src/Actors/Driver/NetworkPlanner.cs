@@ -99,7 +99,7 @@ internal sealed class AddressOrder : IComparer<IPAddress>
 internal sealed class RemoteEndpoints
 {
     private readonly SortedDictionary<NodeId, int> _reachedOn = [];
-    private readonly SortedDictionary<NodeId, HostPath> _pathTo = [];
+    private readonly SortedDictionary<NodeId, VxlanRoute> _pathTo = [];
     private MeshView? _view;
     private HostPaths? _paths;
     private NetworkView? _network;
@@ -112,7 +112,7 @@ internal sealed class RemoteEndpoints
 
     /// <summary>The hosts of the programmed endpoints, sorted by id.</summary>
     public ImmutableArray<ReachedHost> Hosts =>
-        [.. _reachedOn.Keys.Select(host => new ReachedHost(host, _view!.Nodes[host] with { Vtep = VtepOf(_pathTo[host]) }, _pathTo[host] is HostPath.Tunnelled))];
+        [.. _reachedOn.Keys.Select(host => new ReachedHost(host, _view!.Nodes[host] with { Vtep = VtepOf(_pathTo[host]) }, _pathTo[host] is VxlanRoute.Tunnelled))];
 
     /// <summary>Null unless some pair of hosts is tunnelled and this host has WireGuard.</summary>
     public IPAddress? TunnelSource { get; private set; }
@@ -165,8 +165,8 @@ internal sealed class RemoteEndpoints
     private void Add(MeshView view, NetworkView network, EndpointView endpoint)
     {
         bool isOwn = endpoint.Owner == view.Self;
-        HostPath? path = isOwn ? null : PathTo(view, network, endpoint.Owner);
-        if ((Conflict(network, endpoint) ?? (path is null ? null : (path as HostPath.None)?.Reason ?? Error(network, endpoint))) is { } error)
+        VxlanRoute? path = isOwn ? null : PathTo(view, network, endpoint.Owner);
+        if ((Conflict(network, endpoint) ?? (path is null ? null : (path as VxlanRoute.None)?.Reason ?? Error(network, endpoint))) is { } error)
         {
             Withheld = Withheld.SetItem(endpoint.Id, error);
         }
@@ -177,23 +177,23 @@ internal sealed class RemoteEndpoints
         }
     }
 
-    private static IPAddress VtepOf(HostPath path) => path is HostPath.Plain plain ? plain.Vtep : ((HostPath.Tunnelled)path).Vtep;
+    private static IPAddress VtepOf(VxlanRoute path) => path is VxlanRoute.Plain plain ? plain.Vtep : ((VxlanRoute.Tunnelled)path).Vtep;
 
-    private HostPath PathTo(MeshView view, NetworkView network, NodeId host)
+    private VxlanRoute PathTo(MeshView view, NetworkView network, NodeId host)
     {
         if (!view.Nodes.TryGetValue(host, out NodeRecord? owner))
         {
-            return new HostPath.None($"its host {host.ToShortString()} has not announced its address yet");
+            return new VxlanRoute.None($"its host {host.ToShortString()} has not announced its address yet");
         }
 
         IPAddress own = view.Nodes[view.Self].Vtep;
-        HostPath path = _pathTo.GetValueOrDefault(host) ?? _paths!.To(host, network.IsEncrypted) switch
+        VxlanRoute path = _pathTo.GetValueOrDefault(host) ?? _paths!.To(host, network.IsEncrypted) switch
         {
-            HostPath.Plain { Vtep: var vtep } when vtep.AddressFamily != own.AddressFamily =>
-                new HostPath.None($"its host {owner.Name} has the VXLAN address {vtep}, and this one has {own}: all hosts need IPv4, or all IPv6"),
-            HostPath.Plain { Vtep: var vtep } when vtep.Equals(own) =>
-                new HostPath.None($"its host {owner.Name} has the same VXLAN address as this one, {own}: set 'advertise' to a different address on each"),
-            HostPath.Tunnelled when TunnelSource is null => new HostPath.None($"the tunnel to its host {owner.Name} is not set up yet"),
+            VxlanRoute.Plain { Vtep: var vtep } when vtep.AddressFamily != own.AddressFamily =>
+                new VxlanRoute.None($"its host {owner.Name} has the VXLAN address {vtep}, and this one has {own}: all hosts need IPv4, or all IPv6"),
+            VxlanRoute.Plain { Vtep: var vtep } when vtep.Equals(own) =>
+                new VxlanRoute.None($"its host {owner.Name} has the same VXLAN address as this one, {own}: set 'advertise' to a different address on each"),
+            VxlanRoute.Tunnelled when TunnelSource is null => new VxlanRoute.None($"the tunnel to its host {owner.Name} is not set up yet"),
             var other => other,
         };
         _pathTo[host] = path;

@@ -8,8 +8,8 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.HostSubnets;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Membership;
+using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
-using MeshNet.Actors.Tunnel;
 
 namespace MeshNet.Actors.MeshNode;
 
@@ -54,8 +54,9 @@ public sealed class MeshNodeActor : MatchingActor
         IActorRef ingress = Context.ActorOf(
             PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
         Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
-        IActorRef tunnel = Context.ActorOf(PropsFactory.Create(() => new TunnelActor(adapters.Tunnel, adapters.TunnelProbe, gossip, transport)), "tunnel");
-        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, tunnel, RepairCounters.Of(Context.System))
+        IActorRef paths = Context.ActorOf(
+            PropsFactory.Create(() => new PathsActor(new(adapters.Tunnel, adapters.Probes, gossip, transport, membership, driver, setup.Random("paths").NextUInt64()))), "paths");
+        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, paths, RepairCounters.Of(Context.System))
         {
             Expose = adapters.Expose is { } expose ? Context.ActorOf(PropsFactory.Create(() => new ExposeActor(expose, gossip)), "expose") : ActorRefs.Nobody,
         };
@@ -71,7 +72,7 @@ public sealed record GetMeshNodeParts;
 
 /// <summary>A host's actors, for callers outside the actor tree.</summary>
 public sealed record MeshNodeParts(
-    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Tunnel, RepairCounters Repairs)
+    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Paths, RepairCounters Repairs)
 {
     public IActorRef Expose { get; init; } = ActorRefs.Nobody;
 }

@@ -8,8 +8,8 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.HostSubnets;
 using MeshNet.Actors.Ingress;
+using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
-using MeshNet.Actors.Tunnel;
 
 namespace MeshNet.Actors.MeshNode;
 
@@ -29,7 +29,7 @@ public sealed record MeshNodeAdapters(
     IIngressKernel Ingress,
     IBridgeKernel Bridges,
     ITunnelKernel Tunnel,
-    ITunnelProbe TunnelProbe,
+    IPathProbes Probes,
     IHostFirewall? Firewall = null,
     IExposeKernel? Expose = null,
     IProcessTable? ProcessTable = null);

@@ -1,6 +1,6 @@
-using MeshNet.Linux.Diagnosis;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Paths;
 
 namespace MeshNet.Linux.Direct;
 

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Direct;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Firewall;
@@ -21,6 +22,7 @@ public static class OverlayTableSamples
         TableSample.Of("network policy", PolicyRules.Table, PolicyRules.Body("drop")),
         TableSample.Of("multicast", MulticastRules.Table, MulticastRules.Body, MulticastRules.Limited),
         TableSample.Of("relaying", TunnelRelay.Table, TunnelRelay.Body(TunnelEnd.Device, TunnelAddresses.Sources.BaseAddress)),
+        TableSample.Of("slow probing of idle tunnels", TunnelTraffic.Table, TunnelTraffic.Body),
         TableSample.Of("direct networks", DirectRules.HiddenTable, DirectRules.HiddenBody),
         TableSample.Of("direct networks", "netdev meshnet_direct", DirectRules.Body(TableSample.InnerLink, TableSample.OuterLink, MacAddress.LocallyAdministered(1))),
         TableSample.Of("direct networks", "inet meshnet_direct", DirectRules.GuardBody),

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Net.NetworkInformation;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Paths;
 
 namespace MeshNet.Linux.WireGuard;
 
@@ -23,8 +23,8 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     private readonly Lock _lock = new();
     private OverlayNamespace? _inside;
 
-    /// <summary>The endpoints of the last plan.</summary>
-    private Dictionary<WireGuardKey, IPEndPoint?> _planned = [];
+    /// <summary>The peers of the last plan.</summary>
+    private Dictionary<WireGuardKey, WireGuardPeer> _planned = [];
 
     /// <summary>Usable while the last plan has tunnel addresses.</summary>
     public TunnelPings Pings { get; } = new();
@@ -86,6 +86,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 Address(inside, plan, result);
                 Pings.Use(plan.Addresses is null ? null : inside.Namespace);
                 result.Try(KernelObject.Rules, TunnelRelay.Table, () => new TunnelRelay(inside.Namespace, deviceName).Ensure(plan, result));
+                result.Try(KernelObject.Rules, TunnelTraffic.Table, () => new TunnelTraffic(inside.Namespace).Ensure(plan, result));
                 return own.ToPublic();
             }
             catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
@@ -105,24 +106,12 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         }
     }
 
-    /// <summary>Sets the endpoint of a peer, if there is one with this key, and turns its keepalive on. Without a session, a handshake starts at once.</summary>
-    /// <exception cref="IOException">The device does not answer.</exception>
-    public void Dial(WireGuardKey key, IPEndPoint endpoint)
+    /// <inheritdoc cref="TunnelTraffic.Read"/>
+    public IReadOnlySet<IPAddress>? ReadTraffic()
     {
         lock (_lock)
         {
-            if (Read()?.Peers.FirstOrDefault(known => known.Key.Equals(key)) is not { } peer)
-            {
-                return;
-            }
-
-            if (!peer.HasSession(Clock.GetUtcNow()))
-            {
-                // WireGuard tries one handshake in five seconds for each peer, even one that had nowhere to go. A new peer has tried none.
-                wireGuard.Apply(_inside!.Namespace, deviceName, new(null, null, [], [key]));
-            }
-
-            wireGuard.Apply(_inside!.Namespace, deviceName, new(null, null, [peer with { Endpoint = endpoint, Keepalive = WireGuardPeer.NatKeepalive }], []));
+            return _inside is null ? null : new TunnelTraffic(_inside.Namespace).Read();
         }
     }
 
@@ -133,27 +122,10 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     /// <param name="vtep">The other host's address.</param>
     /// <param name="timeout">The first packet waits for the handshake, which is retried after five seconds.</param>
     /// <exception cref="IOException">The device's peers cannot be read.</exception>
-    public bool? Reaches(IPAddress vtep, TimeSpan timeout)
-    {
-        if (Read() is not { } device || !device.Peers.Any(peer => peer.Allowed.Contains(Whole(vtep))))
-        {
-            return null;
-        }
-
-        return _inside!.Namespace.Run(() =>
-        {
-            using Ping ping = new();
-            try
-            {
-                return ping.Send(vtep, (int)timeout.TotalMilliseconds).Status == IPStatus.Success;
-            }
-            catch (PingException)
-            {
-                // The device is down.
-                return false;
-            }
-        });
-    }
+    public async Task<bool?> ReachesAsync(IPAddress vtep, TimeSpan timeout, CancellationToken cancellation) =>
+        Read() is { } device && device.Peers.Any(peer => peer.Allowed.Contains(Whole(vtep)))
+            ? await new Echo(_inside!.Namespace) { Timeout = timeout }.SendAsync(vtep, [0], cancellation).ConfigureAwait(false) is [not null]
+            : null;
 
     /// <summary>Removes the device and its namespace, and with them the VXLAN devices that used it as their underlay.</summary>
     /// <returns>False when there was nothing.</returns>
@@ -194,12 +166,25 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
     }
 
+    /// <summary>The only writer of the device's peers.</summary>
     private WireGuardSecret Configure(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
     {
         WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
-        WireGuardDevice wanted = new((plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(), plan.Port, plan.Peers);
+        HashSet<WireGuardKey> dialled = [.. plan.Peers.Where(peer => peer.Dial is not null && peer.Dial != _planned.GetValueOrDefault(peer.Key)?.Dial).Select(peer => peer.Key)];
+
+        // WireGuard tries one handshake in five seconds for each peer, even one that had nowhere to go. A new peer has tried none.
+        if (actual.Peers.Where(peer => dialled.Contains(peer.Key) && !peer.HasSession(Clock.GetUtcNow())).Select(peer => peer.Key).ToImmutableArray() is [_, ..] renewed)
+        {
+            wireGuard.Apply(inside.Namespace, deviceName, new(null, null, [], renewed));
+            actual = wireGuard.Read(inside.Namespace, deviceName);
+        }
+
+        WireGuardDevice wanted = new(
+            (plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(),
+            plan.Port,
+            [.. plan.Peers.Select(peer => dialled.Contains(peer.Key) ? peer with { Endpoint = peer.Dial!.Endpoint } : peer)]);
         HashSet<WireGuardKey> moved =
-            [.. plan.Peers.Where(peer => _planned.TryGetValue(peer.Key, out IPEndPoint? former) && !Equals(former, peer.Endpoint)).Select(peer => peer.Key)];
+            [.. dialled, .. plan.Peers.Where(peer => _planned.TryGetValue(peer.Key, out WireGuardPeer? last) && !Equals(last.Endpoint, peer.Endpoint)).Select(peer => peer.Key)];
         for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, Clock.GetUtcNow(), attempt == 1 ? moved : null) is { IsEmpty: false } change; attempt++)
         {
             // A change is not atomic, and a half-configured peer would black-hole traffic, so verify it. A peer may also roam meanwhile.
@@ -217,7 +202,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             actual = wireGuard.Read(inside.Namespace, deviceName);
         }
 
-        _planned = plan.Peers.DistinctBy(peer => peer.Key).ToDictionary(peer => peer.Key, peer => peer.Endpoint);
+        _planned = plan.Peers.DistinctBy(peer => peer.Key).ToDictionary(peer => peer.Key);
         return wanted.Private!;
     }
 

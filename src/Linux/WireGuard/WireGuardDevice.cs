@@ -64,6 +64,9 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     /// <summary>Where its device is reached. Null in a wanted peer or a change: wherever it was last dialled or heard.</summary>
     public IPEndPoint? Endpoint { get; init; }
 
+    /// <summary>In a wanted peer without an endpoint: the last attempt to reach it. A new one sets the endpoint once, and starts a handshake if there is no session.</summary>
+    public PeerDial? Dial { get; init; }
+
     /// <summary>The allowed IPs: accepted as sources from this peer, and routed to it. The first of a wanted peer identifies its host across a change of key.</summary>
     public ImmutableArray<IPNetwork> Allowed { get; init; } = [];
 

@@ -50,15 +50,15 @@ public sealed class HostPaths(MeshView view)
 
     /// <param name="peer">A host that the view has a node record of, like this one.</param>
     /// <param name="isEncrypted">For an encrypted network, whose first VXLAN device knows only the advertised addresses.</param>
-    public HostPath To(NodeId peer, bool isEncrypted = false)
+    public VxlanRoute To(NodeId peer, bool isEncrypted = false)
     {
         NodeRecord host = view.Nodes[peer];
         PeerLink? link = LinkBetween(view.Self, peer);
         bool isAdvertised = link is null || IsAdvertised(view.Self, peer, link);
-        return IsPlain(view.Self, peer) && (isAdvertised || !isEncrypted) ? new HostPath.Plain(link?.Remote.Address ?? host.Vtep)
-            : !Traverses(peer) ? new HostPath.None($"{host.Name} runs an earlier version of MeshNet, which cannot reach a host behind NAT: update it")
-            : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own ? new HostPath.None($"the path to {host.Name} needs WireGuard: {own.Error}")
-            : new HostPath.Tunnelled(AddressesOf(peer).Destination);
+        return IsPlain(view.Self, peer) && (isAdvertised || !isEncrypted) ? new VxlanRoute.Plain(link?.Remote.Address ?? host.Vtep)
+            : !Traverses(peer) ? new VxlanRoute.None($"{host.Name} runs an earlier version of MeshNet, which cannot reach a host behind NAT: update it")
+            : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own ? new VxlanRoute.None($"the path to {host.Name} needs WireGuard: {own.Error}")
+            : new VxlanRoute.Tunnelled(AddressesOf(peer).Destination);
     }
 
     /// <param name="host">A host that the view has a node record of.</param>
@@ -71,18 +71,18 @@ public sealed class HostPaths(MeshView view)
 }
 
 /// <summary>How containers' packets go to another host.</summary>
-public abstract record HostPath
+public abstract record VxlanRoute
 {
-    private HostPath()
+    private VxlanRoute()
     {
     }
 
     /// <summary>By the overlay's first VXLAN device.</summary>
-    public sealed record Plain(IPAddress Vtep) : HostPath;
+    public sealed record Plain(IPAddress Vtep) : VxlanRoute;
 
     /// <summary>By its second, inside WireGuard, directly or through a relay.</summary>
-    public sealed record Tunnelled(IPAddress Vtep) : HostPath;
+    public sealed record Tunnelled(IPAddress Vtep) : VxlanRoute;
 
     /// <param name="Reason">With the remedy.</param>
-    public sealed record None(string Reason) : HostPath;
+    public sealed record None(string Reason) : VxlanRoute;
 }

@@ -7,9 +7,10 @@ namespace MeshNet.Messages;
 public sealed class MeshMtus(MeshView view)
 {
     private readonly HostPaths _paths = new(view);
+    private int? _smallest;
 
     /// <summary>The smallest path MTU of this host, the open hosts and those on its LAN. It applies where no route can limit a single path.</summary>
-    public int Smallest =>
+    public int Smallest => _smallest ??=
         view.Nodes.Where(host => host.Key == view.Self || _paths.IsOpen(host.Key) || _paths.IsPlain(view.Self, host.Key)).Min(host => host.Value.UnderlayMtu);
 
     /// <summary>
@@ -31,35 +32,35 @@ public sealed class MeshMtus(MeshView view)
         }
     }
 
-    /// <summary>The MTU of the plain path to a host: the lower of what its two ends have measured.</summary>
-    public int To(NodeId peer) => Math.Min(Of(view.Self).To(peer), Of(peer).To(view.Self));
+    /// <summary>The effective MTU of the pair that this host forms with a peer, on the path that their containers' packets take.</summary>
+    /// <param name="isEncrypted">For an encrypted network.</param>
+    public PairMtu To(NodeId peer, bool isEncrypted = false) => To(peer, _paths.To(peer, isEncrypted) is VxlanRoute.Tunnelled, isEncrypted);
 
     /// <summary>
-    /// The MTU of the paths to tunnelled hosts: the lower of what the two ends have measured inside the tunnel. Any open host may relay them, so none is wider than
-    /// <see cref="Smallest"/>, or than either end's tunnel to an open host.
+    /// A pair has the lower of what its two ends have measured. Any open host may relay a tunnel, so none is wider than <see cref="Smallest"/>, or than either end's
+    /// tunnel to an open host.
     /// </summary>
-    public IEnumerable<(NodeId Peer, int Mtu)> Tunnelled(IEnumerable<NodeId> peers)
+    /// <param name="isTunnelled">To the peer's tunnel address, which a relay also uses for a peer that it has a plain path to.</param>
+    public PairMtu To(NodeId peer, bool isTunnelled, bool isEncrypted)
     {
-        int smallest = Smallest;
-        return peers.Select(peer => (peer, Math.Min(Math.Min(smallest, view.Nodes[peer].UnderlayMtu), Math.Min(InTunnel(view.Self, peer), InTunnel(peer, view.Self)))));
+        int underlay = isTunnelled
+            ? Math.Min(Math.Min(Smallest, view.Nodes[peer].UnderlayMtu), Math.Min(InTunnel(view.Self, peer), InTunnel(peer, view.Self)))
+            : Math.Min(Of(view.Self).To(peer), Of(peer).To(view.Self));
+        int vxlan = underlay - (isTunnelled || isEncrypted ? OverlayPlan.TunnelOverhead : 0);
+        return new(underlay, vxlan, vxlan - OverlayPlan.Overhead(isTunnelled ? TunnelAddresses.Sources.BaseAddress : view.Nodes[view.Self].Vtep));
     }
 
     /// <summary>The hosts whose path is narrower than <see cref="Common"/>, each with the largest packet of a container that fits it on an unencrypted network.</summary>
     public ImmutableSortedDictionary<NodeId, int> NarrowPeers()
     {
-        if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self))
+        if (!view.Nodes.ContainsKey(view.Self))
         {
             return ImmutableSortedDictionary<NodeId, int>.Empty;
         }
 
-        (int common, int overhead) = (Common, OverlayPlan.Overhead(self.Vtep));
-        NodeId[] peers = [.. view.Nodes.Keys.Where(peer => peer != view.Self)];
-        return peers.Where(peer => _paths.To(peer) is HostPath.Plain && To(peer) < common).Select(peer => (Peer: peer, Mtu: To(peer) - overhead))
-            .Concat(
-                from path in Tunnelled(peers.Where(peer => _paths.To(peer) is HostPath.Tunnelled))
-                where path.Mtu < common
-                select (path.Peer, Mtu: path.Mtu - OverlayPlan.TunnelOverhead - OverlayPlan.Overhead(TunnelAddresses.Sources.BaseAddress)))
-            .ToImmutableSortedDictionary(path => path.Peer, path => path.Mtu);
+        int common = Common;
+        return view.Nodes.Keys.Where(peer => peer != view.Self && _paths.To(peer) is not VxlanRoute.None).Select(peer => (Peer: peer, Mtu: To(peer)))
+            .Where(path => path.Mtu.Underlay < common).ToImmutableSortedDictionary(path => path.Peer, path => path.Mtu.Container);
     }
 
     /// <summary>
@@ -76,8 +77,8 @@ public sealed class MeshMtus(MeshView view)
             .. from host in view.Nodes
                where host.Key != view.Self && (common < majority || ours.To(host.Key) < majority || Of(host.Value).To(view.Self) < majority)
                let peer = host.Key
-               let mtu = Math.Min(To(peer), common)
-               let vtep = (_paths.To(peer, isEncrypted) as HostPath.Plain)?.Vtep
+               let mtu = Math.Min(To(peer, isTunnelled: false, isEncrypted).Underlay, common)
+               let vtep = (_paths.To(peer, isEncrypted) as VxlanRoute.Plain)?.Vtep
                where vtep is not null && IsIpv4(own) && IsIpv4(vtep) && !vtep.Equals(own)
                group mtu by vtep into path
                select (path.Key, path.Min()),
@@ -96,3 +97,9 @@ public sealed class MeshMtus(MeshView view)
 
     private MeasuredMtus Of(NodeId host) => Of(view.Nodes[host]);
 }
+
+/// <summary>The largest packets between two hosts, in bytes.</summary>
+/// <param name="Underlay">On the network between the hosts.</param>
+/// <param name="Vxlan">A VXLAN packet, inside WireGuard if the path has that.</param>
+/// <param name="Container">A container's packet.</param>
+public readonly record struct PairMtu(int Underlay, int Vxlan, int Container);

@@ -1,16 +1,16 @@
 namespace MeshNet.Messages;
 
-/// <summary>To the tunnel actor. Reply: <see cref="PathsStatus"/>.</summary>
+/// <summary>To the paths actor. Reply: <see cref="PathsStatus"/>.</summary>
 public sealed record GetPaths;
 
 /// <summary>This host's paths to the others.</summary>
 /// <param name="PublicAddress">Where members see this host's packets come from; null unless it is behind NAT.</param>
 /// <param name="Peers">Every other host of the replica.</param>
-public sealed record PathsStatus(Inbound Inbound, NatKind Nat, IPAddress? PublicAddress, ImmutableSortedDictionary<NodeId, PeerPath> Peers);
+public sealed record PathsStatus(Inbound Inbound, NatKind Nat, IPAddress? PublicAddress, ImmutableSortedDictionary<NodeId, PeerStatus> Peers);
 
 /// <summary>The path of containers' packets to one host, as far as this host decides it.</summary>
 /// <param name="IsTunnelled">Inside WireGuard on every network.</param>
-public sealed record PeerPath(PathKind Kind, bool IsTunnelled)
+public sealed record PeerStatus(PathKind Kind, bool IsTunnelled)
 {
     /// <summary>Null unless it is <see cref="PathKind.Relayed"/>.</summary>
     public NodeId? Relay { get; init; }

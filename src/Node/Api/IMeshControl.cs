@@ -1,9 +1,10 @@
-using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
+using MeshNet.Node.Paths;
 
 namespace MeshNet.Node.Api;
 
@@ -57,7 +58,7 @@ public interface IMeshControl
     Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation);
 
     /// <summary>Probes the paths between this host and all others, which takes two seconds.</summary>
-    Task<PathReports> PathsAsync(CancellationToken cancellation);
+    Task<PortReports> PathsAsync(CancellationToken cancellation);
 
     /// <summary>Runs the doctor's checks on this host, which takes some seconds.</summary>
     Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation);

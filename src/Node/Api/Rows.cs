@@ -1,6 +1,7 @@
-using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Health;
+using MeshNet.Node.Paths;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Api;
@@ -48,7 +49,7 @@ public static class Rows
             RoundTripMs = path.RoundTripMs,
             PathError = path.Error,
             PathAddress = $"{PathAnswers.PlainAddress(view, members, member)}",
-            PathMtu = isPlain ? new MeshMtus(view).To(member.Id) : 0,
+            PathMtu = isPlain ? new MeshMtus(view).To(member.Id).Underlay : 0,
         };
     }
 
@@ -75,7 +76,7 @@ public static class Rows
         _ => HostKeyRow.LeftOut,
     };
 
-    public static PathRow[] Paths(PathReports paths) =>
+    public static PathRow[] Paths(PortReports paths) =>
     [
         .. paths.Reports.Select(path => new PathRow(
             path.Peer.ToString(),

@@ -29,7 +29,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
-            .Select(node => PathProbe.RunAsync(host, mesh, node, Math.Min(Mtu(host, mesh), node.PathMtu > 0 ? node.PathMtu : int.MaxValue), cancellation)))
+            .Select(node => PeerTest.RunAsync(host, mesh, node, Math.Min(Mtu(host, mesh), node.PathMtu > 0 ? node.PathMtu : int.MaxValue), cancellation)))
             .ConfigureAwait(false);
         (Diagnosis firewall, InputFilter input) = await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false);
         all.Add(firewall);

@@ -1,7 +1,6 @@
-using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Firewall;
-using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 
@@ -57,7 +56,7 @@ public static class PathCheck
         {
             yield return new(
                 $"packets of {peer.PacketBytesWanted} bytes do not reach {peer.Name}, but packets of {peer.PacketBytesMax} do: containers' large packets are dropped in transit",
-                PathMtus.Remedy($"{peer.PacketBytesMax}"));
+                PathProblems.NarrowPathRemedy($"{peer.PacketBytesMax}"));
         }
     }
 

@@ -1,6 +1,5 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
@@ -10,7 +9,7 @@ using MeshNet.Actors.Expose;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
-using MeshNet.Actors.Tunnel;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Bootstrap;
 using MeshNet.Protocol.Epochs;
@@ -37,7 +36,7 @@ public static class ProblemRegistry
         new("Underlay",
         [
             UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing, UnderlayProblems.Unreadable, UnderlayProblems.NotStored, UnderlayProblems.Unwatched,
-            UnderlayProblems.PathMtuUnknown, UnderlayProblems.SameHostName,
+            PathProblems.PathMtuUnknown, UnderlayProblems.SameHostName,
         ]),
         new("Keys",
         [

@@ -1,12 +1,12 @@
-using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
-using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Cli;
@@ -23,9 +23,9 @@ using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Health;
 using MeshNet.Node.HostSubnets;
 using MeshNet.Node.Ingress;
+using MeshNet.Node.Paths;
 using MeshNet.Node.Trace;
 using MeshNet.Node.Transport;
-using MeshNet.Node.Tunnel;
 using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
@@ -111,7 +111,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             new ForwardingFallback(opened.Add(new IngressKernel(gatewayHost)), gatewayHost.Namespace),
             new BridgeKernel(gatewayHost),
             tunnel,
-            tunnel,
+            new PathProbes(opened.Add(OverlayHosts.Open(_current)), overlayHost.Tunnel, _current.VxlanPort, tunnel.Port),
             new HostFirewall(gatewayHost, engine),
             opened.Add(new ExposeKernel(overlayHost, nameServers, (ushort)_current.VxlanPort, _current.Dns.HostPort)),
             new ProcessTable());
@@ -119,13 +119,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
 
     public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, _current.VxlanPort);
 
-    public IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened) => opened.Add(new DataPathProbe(OverlayHosts.Open(_current), own, _current.VxlanPort));
-
-    public async Task<bool> PingInTunnelAsync(IPAddress source, IPAddress to, int packetBytes, CancellationToken cancellation)
-    {
-        using NetworkNamespace tunnel = NetworkNamespace.Open(Path.Combine(OverlayHosts.NamespaceDirectory(_current), TunnelEnd.Device));
-        return await new Echo(tunnel, source) { Tries = 1 }.TryAsync(to, packetBytes, cancellation).ConfigureAwait(false) is not null;
-    }
+    public ISpoofingFilter OpenSpoofingFilter(DisposeStack opened) => new SpoofingFilter(opened.Add(OverlayHosts.Open(_current)));
 
     public async Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation)
     {
@@ -134,7 +128,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
             using OverlayHost host = OverlayHosts.Open(_current);
             Task<bool> paused = IsPausedAsync(path.ContainerId, cancellation);
             int process = await new CgroupProcesses(Running, TimeProvider.System).FindAsync(path.ContainerId, cancellation).ConfigureAwait(false);
-            TraceReader reader = new(host, (ushort)_current.VxlanPort, UnfragmentedPing.PassesAsync);
+            TraceReader reader = new(host, (ushort)_current.VxlanPort);
             TraceHalf half = await reader.ReadAsync(path, process, cancellation).ConfigureAwait(false);
             return half with { Container = half.Container with { IsPaused = await paused.ConfigureAwait(false) } };
         }

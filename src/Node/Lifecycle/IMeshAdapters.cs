@@ -1,6 +1,7 @@
-using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
 using MeshNet.Linux.Firewall;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
@@ -35,13 +36,8 @@ public interface IMeshAdapters
     /// <summary>Probes the VXLAN port of other hosts.</summary>
     IPortProbe Probe(Func<IPAddress> own);
 
-    /// <summary>Opens the adapter of the continuous probes, and registers it for disposal.</summary>
-    IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened);
-
-    /// <summary>Whether one unfragmented ping between two tunnel addresses is answered.</summary>
-    /// <param name="packetBytes">The packet size inside the tunnel, including the IP header.</param>
-    /// <exception cref="IOException">The tunnel's namespace cannot be entered.</exception>
-    Task<bool> PingInTunnelAsync(IPAddress source, IPAddress to, int packetBytes, CancellationToken cancellation);
+    /// <summary>Opens the reader of the anti-spoofing filters, and registers it for disposal.</summary>
+    ISpoofingFilter OpenSpoofingFilter(DisposeStack opened);
 
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.AdminCluster;
-using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Ingress;
-using MeshNet.Actors.Tunnel;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
@@ -19,6 +18,7 @@ using MeshNet.Node.Health;
 using MeshNet.Node.Ingress;
 using MeshNet.Node.Logging;
 using MeshNet.Node.Metrics;
+using MeshNet.Node.Paths;
 using MeshNet.Node.Policy;
 using MeshNet.Node.Trace;
 using MeshNet.Node.Underlay;
@@ -189,7 +189,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
                 $"{away.Name} is unreachable, and its containers would be cut off from those here until it receives the new key: wait for it, or remove it");
         }
 
-        WireGuardKey key = await _presence.Mesh().Parts.Tunnel
+        WireGuardKey key = await _presence.Mesh().Parts.Paths
             .AskAsync<WireGuardKey>("the WireGuard tunnel actor", new RotateTunnelKey(), _context.Times.Answer, cancellation).ConfigureAwait(false);
         return $"this host's tunnel has the new public key {key}";
     }
@@ -212,7 +212,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) =>
         _presence.Inside is { } mesh ? PathAnswers.GatherAsync(mesh.Parts, _context.Times.Paths, cancellation) : Task.FromResult(PathAnswers.None);
 
-    public Task<PathReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
+    public Task<PortReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
     {
@@ -268,7 +268,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             ProblemBoard.Of(_context.System).Reported)];
     }
 
-    private async Task<PathReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)
+    private async Task<PortReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)
     {
         RunningMesh mesh = _presence.Mesh();
         MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
@@ -276,13 +276,13 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         ImmutableSortedDictionary<NodeId, IPAddress?> peers = members.Members.Values
             .Where(member => member.Id != members.Self && member.Status != MemberStatus.Left && isWanted(member))
             .ToImmutableSortedDictionary(member => member.Id, member => PathAnswers.PlainAddress(view, members, member));
-        TryPaths probe = new(new CryptoRandom().NextUInt64(), peers);
-        PathReports reports = await mesh.Paths.AskAsync<PathReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
+        TestPorts probe = new(new CryptoRandom().NextUInt64(), peers);
+        PortReports reports = await mesh.PortTests.AskAsync<PortReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
         PathAnswers known = peers.ContainsValue(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
         return new([.. reports.Reports.Select(report => peers[report.Peer] is null ? ByTunnel(report) : report)]);
 
         // No probe goes to the VXLAN port of such a host. The pings inside the tunnel test its containers' path, in both directions at once.
-        PathReport ByTunnel(PathReport report)
+        PortReport ByTunnel(PortReport report)
         {
             bool hasPath = known.To(view, members, members.Members[report.Peer]).Kind != PathSummary.None;
             return report with { VxlanIn = hasPath, VxlanOut = hasPath };

@@ -2,12 +2,13 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
-using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
@@ -91,12 +92,12 @@ public sealed class RunningMesh : IAsyncDisposable
     private readonly DisposeStack _opened;
     private readonly UnderlayWatch _watch;
 
-    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, IActorRef paths, AdminSystem? admin, DisposeStack opened)
+    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, IActorRef portTests, AdminSystem? admin, DisposeStack opened)
     {
         Identity = identity;
         _watch = watch;
         Parts = parts;
-        Paths = paths;
+        PortTests = portTests;
         Admin = admin;
         _opened = opened;
     }
@@ -107,8 +108,8 @@ public sealed class RunningMesh : IAsyncDisposable
 
     public MeshNodeParts Parts { get; }
 
-    /// <summary>Tests the paths to the other hosts.</summary>
-    public IActorRef Paths { get; }
+    /// <summary>Tests the ports of the other hosts on demand.</summary>
+    public IActorRef PortTests { get; }
 
     /// <summary>The admin system; null if the settings disable it.</summary>
     public AdminSystem? Admin { get; }
@@ -169,23 +170,20 @@ public sealed class RunningMesh : IAsyncDisposable
         long life = Interlocked.Increment(ref s_lives);
         IActorRef guardian = Start(context, context.Node(setup), $"mesh-{life}", opened);
         MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
-        UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.System));
+        UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.Settings.VxlanPort, context.System));
         Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
         LastSeen lastSeen = new();
         Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, lastSeen.See)), $"last-seen-{life}", opened);
         IPortProbe probe = context.Adapters.Probe(() => watch.Current.Own);
-        IDataPathProbe dataPath = context.Adapters.OpenDataPathProbe(() => watch.Current.Own, opened);
-        DataPathSetup probing = new(identity.Node.Id, parts, dataPath, context.Settings.VxlanPort, context.Settings.Tunnel.Port, new CryptoRandom().NextUInt64());
-        IActorRef dataPaths = Start(context, DataPathActor.Props(probing), $"data-paths-{life}", opened);
-        Start(context, SpoofingActor.Props(parts.Actors.Mesh, dataPath), $"spoofing-{life}", opened);
-        IActorRef paths = Start(context, PathActor.Props(parts.Transport, probe, dataPaths, parts.Actors.Mesh), $"paths-{life}", opened);
+        Start(context, SpoofingActor.Props(parts.Actors.Mesh, context.Adapters.OpenSpoofingFilter(opened)), $"spoofing-{life}", opened);
+        IActorRef portTests = Start(context, PortTestActor.Props(parts.Transport, probe, parts.Paths, parts.Actors.Mesh), $"port-tests-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {
             opened.Add(admin);
         }
 
-        return new RunningMesh(identity, watch, parts, paths, admin, opened) { LastSeen = lastSeen };
+        return new RunningMesh(identity, watch, parts, portTests, admin, opened) { LastSeen = lastSeen };
     }
 
     private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan timeout, CancellationToken cancellation)

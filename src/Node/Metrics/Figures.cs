@@ -1,6 +1,7 @@
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Health;
+using MeshNet.Node.Paths;
 
 namespace MeshNet.Node.Metrics;
 

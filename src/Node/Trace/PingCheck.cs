@@ -1,7 +1,7 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Firewall;
-using MeshNet.Node.Underlay;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Trace;
 
@@ -15,7 +15,7 @@ internal static class PingCheck
             { Small.Milliseconds: null } => Silence(half, other),
             { Full: { Milliseconds: null, PacketBytes: var bytes } } => (half.Node, new(
                 $"{half.Peer.Name} answers small pings from {half.Own.Name}, but none of {bytes} bytes",
-                PathMtus.Remedy("the path's MTU"))),
+                PathProblems.NarrowPathRemedy("the path's MTU"))),
             _ => (half.Node, null),
         };
         return new(node, $"{half.Own.Name} pings {half.Peer.Name}", Describe(half.Probe!), fault);

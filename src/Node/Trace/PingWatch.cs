@@ -1,5 +1,6 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Paths;
 using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Trace;

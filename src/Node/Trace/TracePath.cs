@@ -57,16 +57,16 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
         NetworkNames names = new(network);
         NetworkPolicy policy = new(network);
         HostPaths paths = new(view);
-        HostPath? path = to.Owner != view.Self && view.Nodes.ContainsKey(to.Owner) ? paths.To(to.Owner, network.IsEncrypted) : null;
+        VxlanRoute? path = to.Owner != view.Self && view.Nodes.ContainsKey(to.Owner) ? paths.To(to.Owner, network.IsEncrypted) : null;
         TraceStation peer = Endpoint(view, plan, names, to);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
         {
             OwnTraceEndpoint = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.AllowsAll(to, from) },
-            PeerTraceEndpoint = peer with { RefusesPings = !policy.AllowsAll(from, to), Error = (path as HostPath.None)?.Reason ?? peer.Error },
-            PeerVtep = (path as HostPath.Plain)?.Vtep ?? (path as HostPath.Tunnelled)?.Vtep,
-            OwnVtep = path is HostPath.Plain ? paths.LinkBetween(view.Self, to.Owner)?.Local : null,
-            TunnelMtu = path is HostPath.Tunnelled ? new MeshMtus(view).Tunnelled([to.Owner]).Single().Mtu - OverlayPlan.TunnelOverhead : null,
-            UnderlayBytesMax = path is HostPath.Plain ? Math.Min(plan.UnderlayBytesMax, new MeshMtus(view).To(to.Owner)) : plan.UnderlayBytesMax,
+            PeerTraceEndpoint = peer with { RefusesPings = !policy.AllowsAll(from, to), Error = (path as VxlanRoute.None)?.Reason ?? peer.Error },
+            PeerVtep = (path as VxlanRoute.Plain)?.Vtep ?? (path as VxlanRoute.Tunnelled)?.Vtep,
+            OwnVtep = path is VxlanRoute.Plain ? paths.LinkBetween(view.Self, to.Owner)?.Local : null,
+            TunnelMtu = path is VxlanRoute.Tunnelled ? new MeshMtus(view).To(to.Owner, network.IsEncrypted).Vxlan : null,
+            UnderlayBytesMax = path is VxlanRoute.Plain ? Math.Min(plan.UnderlayBytesMax, new MeshMtus(view).To(to.Owner, network.IsEncrypted).Underlay) : plan.UnderlayBytesMax,
         };
     }
 

@@ -6,21 +6,21 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
 using MeshNet.Node.Firewall;
-using MeshNet.Node.Underlay;
+using MeshNet.Node.Paths;
 
 namespace MeshNet.Node.Trace;
 
 /// <summary>Reads a path's kernel state and probes the path. Changes nothing.</summary>
 /// <param name="host">This host.</param>
 /// <param name="vxlanPort">The UDP port of VXLAN.</param>
-/// <param name="passes">Whether a ping of this size to another host is answered over the underlay.</param>
-public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddress, int, CancellationToken, Task<bool>> passes)
+public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
 {
     private const int SmallPacketBytes = 84;
 
@@ -147,7 +147,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
 
         bool isInWireGuard = path.Plan.IsEncrypted || path.TunnelMtu is not null;
         WireGuardPeer? tunnel = isInWireGuard ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
-        Task<bool?> answers = Task.Run(() => tunnel is null ? null : host.Tunnel.Reaches(vtep, TunnelTimeout), cancellation);
+        Task<bool?> answers = tunnel is null ? Task.FromResult<bool?>(null) : host.Tunnel.ReachesAsync(vtep, TunnelTimeout, cancellation);
         int port = tunnel?.Endpoint?.Port ?? vxlanPort;
         IPAddress own = path.OwnVtep ?? path.Plan.Vtep;
         string other = vtep.ToString() == path.PeerTraceEndpoint.Vtep ? "" : vtep.ToString();
@@ -168,7 +168,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, Func<IPAddre
         using PingWatch watch = new(host.Namespace, own, vtep);
         int? passing = routeView.Path is null
             ? null
-            : await new PathMtus(passes, before: null).MeasureAsync(vtep, wanted, wanted, cancellation).ConfigureAwait(false);
+            : await EchoMtu.MeasureAsync(new(host.Namespace), vtep, wanted, cancellation).ConfigureAwait(false);
         return new(
             own.ToString(),
             port,

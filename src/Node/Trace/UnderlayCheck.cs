@@ -1,7 +1,7 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Firewall;
-using MeshNet.Node.Underlay;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Trace;
 
@@ -54,7 +54,7 @@ internal static class UnderlayCheck
                 $"check that {half.Peer.Node} is up, and the network between the two; the same 'meshnet trace' there checks its own firewall"),
             { PacketBytesMax: { } bytes } when bytes < underlay.PacketBytesWanted => new(
                 $"packets of {underlay.PacketBytesWanted} bytes do not reach {host}, but packets of {bytes} do: containers' large packets are dropped in transit",
-                PathMtus.Remedy($"{bytes}")),
+                PathProblems.NarrowPathRemedy($"{bytes}")),
             _ => null,
         };
     }

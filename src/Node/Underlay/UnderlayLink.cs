@@ -3,6 +3,7 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Node.Api;
 using MeshNet.Node.Configuration;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Underlay;
 
@@ -222,7 +223,7 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, MeasuredMt
             : null;
 
     private static MeasuredMtus? ParseMtu(string text) =>
-        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort mtu) && mtu >= PathMtus.BytesMin
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort mtu) && mtu >= MtuSearch.BytesMin
             ? new(mtu)
             : null;
 }

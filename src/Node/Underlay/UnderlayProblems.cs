@@ -46,15 +46,6 @@ public static class UnderlayProblems
         Help = "The netlink subscription failed, usually because of too many open files. The daemon polls, and subscribes again by itself.",
     };
 
-    public static readonly ProblemType PathMtuUnknown = new(
-        "path-mtu-unknown",
-        Severity.Warning,
-        "the path MTU to the other hosts could not be measured, so large packets may get lost ({error})",
-        "systemctl restart meshnet")
-    {
-        Help = "If it persists, set `driver.underlay-mtu` to the path MTU, which turns probing off.",
-    };
-
     public static readonly ProblemType SameHostName = new(
         "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", "meshnet node ls")
     {

@@ -45,7 +45,4 @@ internal enum UnderlayConcern
 
     /// <summary>Netlink change notifications.</summary>
     Events,
-
-    /// <summary>Path MTU discovery.</summary>
-    Paths,
 }

@@ -55,7 +55,8 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
                 Probe(target);
             }
 
-            bool isCalm = !context.IsSmall && (context.Now >= _alertUntil || context.Lag.IsBehind);
+            // A host behind NAT may have a metered link, and its probes are twice as large in their envelopes.
+            bool isCalm = (!context.IsSmall || context.Table.Self.IsOutboundOnly) && (context.Now >= _alertUntil || context.Lag.IsBehind);
             _nextProbeAt = context.Now + context.Health.Stretch(context.Options.ProbeInterval * (isCalm && _schedule.TrySkipRound() ? 2 : 1));
         }
     }

@@ -21,7 +21,7 @@ internal sealed class InboundCheck(LinkContext context)
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long after its last join request, or its last answer, a host is still asked.</summary>
-    private static readonly TimeSpan Interest = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
 
     private readonly SortedDictionary<NodeId, Sighting> _sightings = [];
     private Join? _join;
@@ -37,15 +37,15 @@ internal sealed class InboundCheck(LinkContext context)
 
     private IEnumerable<Sighting> Foreign => _sightings.Values.Where(sighting => !context.IsOwn(sighting.Seen));
 
-    private IEnumerable<Sighting> Unconfirmed => context.IsOpen ? Foreign.Where(sighting => context.Now - sighting.Last < Interest) : [];
+    private IEnumerable<Sighting> Unconfirmed => context.IsOpen ? Foreign.Where(sighting => context.Now - sighting.Last < AskTimeout) : [];
 
-    private bool IsAskingContact => _join is { } join && context.Now - join.AskedAt < 2 * Interest && (!join.IsDecided || join.Peer is null || !context.IsOpen);
+    private bool IsAskingContact => _join is { } join && context.Now - join.AskedAt < 2 * AskTimeout && (!join.IsDecided || join.Peer is null || !context.IsOpen);
 
     /// <summary>This host wants to join through an address.</summary>
     /// <returns>False while its request must wait, because its claim would say that it is open.</returns>
     public bool MayJoin(IPEndPoint contact)
     {
-        if (_join is null || !_join.Contact.Equals(contact) || context.Now - _join.AskedAt >= Interest)
+        if (_join is null || !_join.Contact.Equals(contact) || context.Now - _join.AskedAt >= AskTimeout)
         {
             (_join, _nextProbe) = (new(contact) { Deadline = context.Now + AnswerTimeout }, context.Now);
         }
@@ -178,7 +178,7 @@ internal sealed class InboundCheck(LinkContext context)
             return;
         }
 
-        TimeSpan since = wasForeign && isForeign && context.Now - former!.Last < Interest ? former.Since : context.Now;
+        TimeSpan since = wasForeign && isForeign && context.Now - former!.Last < AskTimeout ? former.Since : context.Now;
         _sightings[by] = new(by, at, seen, since, context.Now);
         if (isForeign && context.Now - since >= Confirmation)
         {

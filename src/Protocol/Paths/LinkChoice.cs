@@ -30,18 +30,14 @@ internal sealed class LinkChoice(Member member)
     /// <summary>Null until one has answered.</summary>
     public PeerLink? Current { get; private set; }
 
-    public RoundTrip RoundTrip { get; } = new();
-
-    /// <summary>Probes of the current link since its last answer, the one in flight included.</summary>
-    public int Unanswered { get; private set; }
-
-    public TimeSpan AnsweredAt { get; private set; } = TimeSpan.MinValue / 2;
+    /// <summary>Of the current link.</summary>
+    public ProbeSeries Probes { get; } = new();
 
     public TimeSpan ProbedAt { get; private set; } = TimeSpan.MinValue / 2;
 
     public TimeSpan NextScan { get; private set; }
 
-    public bool IsUsable => Current is not null && Unanswered <= MissesMax;
+    public bool IsUsable => Current is not null && Probes.Misses <= MissesMax;
 
     /// <summary>Takes a link that was verified before this start, or by the peer's own packets.</summary>
     public void Adopt(PeerLink link) => Current = link;
@@ -64,9 +60,13 @@ internal sealed class LinkChoice(Member member)
     public List<IPEndPoint> TakeProbes(TimeSpan now)
     {
         ProbedAt = now;
-        if (Current is not null && ++Unanswered == MissesMax)
+        if (Current is not null)
         {
-            Rescan();
+            Probes.Probed(now);
+            if (Probes.Misses == MissesMax)
+            {
+                Rescan();
+            }
         }
 
         List<IPEndPoint> due = Current is null ? [] : [Current.Remote];
@@ -99,7 +99,7 @@ internal sealed class LinkChoice(Member member)
                 return;
             }
 
-            if ((_answers[link.Remote] = _answers.GetValueOrDefault(link.Remote) + 1) < (Unanswered >= MissesMax ? FailoverAnswersMin : AnswersMin))
+            if ((_answers[link.Remote] = _answers.GetValueOrDefault(link.Remote) + 1) < (Probes.Misses >= MissesMax ? FailoverAnswersMin : AnswersMin))
             {
                 Rescan();
                 return;
@@ -107,23 +107,24 @@ internal sealed class LinkChoice(Member member)
 
             _answers.Clear();
         }
-        else if (Unanswered >= MissesMax)
+        else if (Probes.Misses >= MissesMax)
         {
             _answers.Clear();
         }
 
-        (Current, Unanswered, AnsweredAt, _relayedAnswers) = (link, 0, now, 0);
-        RoundTrip.Add(roundTrip);
+        (Current, _relayedAnswers) = (link, 0);
+        Probes.Answered(now, roundTrip);
     }
 
     public void AnsweredThroughRelay()
     {
-        if (Unanswered >= MissesMax && ++_relayedAnswers >= AnswersMin)
+        if (Probes.Misses >= MissesMax && ++_relayedAnswers >= AnswersMin)
         {
-            (Current, Unanswered, _relayedAnswers) = (null, 0, 0);
+            (Current, _relayedAnswers) = (null, 0);
+            Probes.ForgetMisses();
         }
     }
 
     private bool IsWorthTrying(IPEndPoint other) =>
-        Current is null || (!other.Equals(Current.Remote) && (Unanswered >= MissesMax || Candidates.IndexOf(other) < Candidates.IndexOf(Current.Remote)));
+        Current is null || (!other.Equals(Current.Remote) && (Probes.Misses >= MissesMax || Candidates.IndexOf(other) < Candidates.IndexOf(Current.Remote)));
 }

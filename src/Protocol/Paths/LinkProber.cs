@@ -166,7 +166,7 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
     private bool IsKept(LinkChoice choice) => context.IsOpen || choice.Current?.IsPlain == true || Relays.Contains(choice.Member.Id);
 
     private bool IsUrgent(LinkChoice choice) =>
-        context.Now >= choice.NextScan || (choice is { Current: not null, Unanswered: > 0 and <= RetriesMax } && IsKept(choice))
+        context.Now >= choice.NextScan || (choice is { Current: not null, Probes.Misses: > 0 and <= RetriesMax } && IsKept(choice))
         || (Relays.IsEmpty && !context.IsOpen && !choice.Member.IsOutboundOnly);
 
     private void Probe(LinkChoice choice)
@@ -200,8 +200,8 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         Relays = context.IsOpen ? [] :
         [
             .. _peers.Values
-                .Where(choice => choice.IsUsable && !choice.Member.IsOutboundOnly && (former.Contains(choice.Member.Id) || context.Now - choice.AnsweredAt < 2 * Interval))
-                .OrderBy(choice => (choice.Current!.IsPlain, !former.Contains(choice.Member.Id), choice.RoundTrip.Smoothed))
+                .Where(choice => choice.IsUsable && !choice.Member.IsOutboundOnly && (former.Contains(choice.Member.Id) || context.Now - choice.Probes.AnsweredAt < 2 * Interval))
+                .OrderBy(choice => (choice.Current!.IsPlain, !former.Contains(choice.Member.Id), choice.Probes.RoundTrip.Smoothed))
                 .Take(Reach.RelaysMax).Select(choice => choice.Member.Id).Order(),
         ];
         foreach (LinkChoice choice in Relays.Length < former.Length ? _peers.Values.Where(choice => !choice.Member.IsOutboundOnly) : [])

@@ -17,6 +17,20 @@ public static class PathProblems
         Help = "It keeps working with the hosts that it reaches directly.",
     };
 
+    public static readonly ProblemType PathMtuUnknown = new(
+        "path-mtu-unknown",
+        Severity.Warning,
+        "the path MTU to the other hosts could not be measured, so large packets may get lost ({error})",
+        "systemctl restart meshnet")
+    {
+        Help = "If it persists, set `driver.underlay-mtu` to the path MTU, which turns probing off.",
+    };
+
+    /// <summary>What to do about a path that drops large packets. Waiting comes first, because the setting limits all paths of a host and ends its probes.</summary>
+    public static string NarrowPathRemedy(string mtu) =>
+        $"try again in a minute, as hosts find a narrow path by themselves. If it lasts, raise the MTU of the path, or set meshnet.driver.underlay-mtu = {mtu} "
+        + "in /etc/meshnet/meshnet.conf on the host behind it and 'systemctl reload meshnet'";
+
     /// <param name="silent">Hosts that do not answer gossip either have a problem of their own.</param>
     public static IEnumerable<Problem> Of(MeshView view, PathsStatus status, ImmutableSortedSet<NodeId> silent)
     {

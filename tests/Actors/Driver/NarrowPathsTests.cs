@@ -1,5 +1,6 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Actors.Tunnel;
+using MeshNet.Actors.Paths;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Tests.Driver;
 
@@ -61,8 +62,8 @@ public sealed class NarrowPathsTests
         NetworkView demo = view.Networks[Mesh.Demo];
         view = view with { Networks = view.Networks.SetItem(Mesh.Demo, demo with { Record = demo.Record with { Traits = NetworkTraits.Encrypted } }) };
 
-        TunnelPlan wide = TunnelPlan.Of(view, new Dictionary<NodeId, NodeId>(), isRelay: false)!;
-        TunnelPlan narrow = TunnelPlan.Of(view with { Self = Mesh.Node(3) }, new Dictionary<NodeId, NodeId>(), isRelay: false)!;
+        TunnelPlan wide = TunnelPlan.Of(view, TunnelChoices.None)!;
+        TunnelPlan narrow = TunnelPlan.Of(view with { Self = Mesh.Node(3) }, TunnelChoices.None)!;
 
         Assert.Equal((1370, 1420, (IPAddress.Parse("192.0.2.3"), 1320)), (Mtu(view), wide.Mtu, Assert.Single(wide.Narrow)));
         Assert.Equal((1320, 0), (narrow.Mtu, narrow.Narrow.Length));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using MeshNet.Linux.Paths;
 using MeshNet.Linux.Tests.Overlay;
 using MeshNet.Linux.WireGuard;
 using static MeshNet.Linux.Tests.WireGuard.ThreeHosts;
@@ -25,8 +26,9 @@ public sealed class RelayTests
             Assert.Empty(lab.Connect(R, plain with { KeepsUnknown = true }).Edits);
             lab.Connect(R, lab.Tunnel(R) with { Relays = false });
             Assert.False(lab.Reaches(A, B));
-            Assert.Empty(lab.InTunnel(R, "nft", "list", "tables"));
+            Assert.DoesNotContain("relay", lab.InTunnel(R, "nft", "list", "tables"), StringComparison.Ordinal);
             lab.Connect(R, plain);
+            Assert.Empty(lab.InTunnel(R, "nft", "list", "tables"));
             Assert.DoesNotContain("240.", lab.InTunnel(R, "ip", "address") + lab.InTunnel(R, "ip", "route"), StringComparison.Ordinal);
         }
     }
@@ -47,7 +49,7 @@ public sealed class RelayTests
     public void Ten_moves_between_the_relay_and_the_direct_path_lose_no_packet(string backend)
     {
         using ThreeHosts lab = new(backend);
-        lab.Overlays[A].Tunnel.Dial(lab.Keys[B], new(lab.Vtep(B), Port));
+        lab.Connect(A, Dialling(lab, Port));
         Assert.True(Answers(lab, AddressesOf(B).Source));
         LosesNothing(lab, (host, move) =>
         {
@@ -83,12 +85,13 @@ public sealed class RelayTests
         foreach (int port in new[] { 7001, 7002 })
         {
             using UdpClient candidate = lab.Hosts[B].Namespace.Run(() => new UdpClient(port));
-            lab.Overlays[A].Tunnel.Dial(lab.Keys[B], new(lab.Vtep(B), port));
+            lab.Connect(A, Dialling(lab, port));
 
             // WireGuard's own retry comes after five seconds.
             Assert.True(candidate.Client.Poll(TimeSpan.FromSeconds(4), SelectMode.SelectRead));
         }
 
+        Assert.Empty(lab.Connect(A, Dialling(lab, 7002)).Edits);
         Assert.Empty(lab.Connect(A, lab.Tunnel(A)).Edits);
         Assert.Equal(7002, PeerOf(lab, A, B).Endpoint!.Port);
     }
@@ -195,6 +198,22 @@ public sealed class RelayTests
         Assert.Contains($"{TwoHosts.Local(B).Mac} sticky master", lab.InOverlay(A, "bridge", "fdb", "show", "dev", "mnvx1"), StringComparison.Ordinal);
         Assert.Equal(0, lab.Networks[A].Apply(lab.Plan(A)).Count);
     }
+
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
+    public void The_kernel_notes_the_peers_of_containers_packets_and_not_those_of_pings(string backend)
+    {
+        using ThreeHosts lab = new(backend);
+        Assert.True(lab.Reaches(A, B));
+        Assert.True(Answers(lab, AddressesOf(R).Destination));
+
+        // The relay gives the replies its own source address.
+        Assert.Equal([AddressesOf(R).Source, AddressesOf(B).Destination], lab.Overlays[A].Tunnel.ReadTraffic()!.OrderBy(address => $"{address}", StringComparer.Ordinal));
+        Assert.Empty(lab.Connect(A, lab.Tunnel(A)).Edits);
+    }
+
+    private static TunnelPeers Dialling(ThreeHosts lab, int port) =>
+        lab.Tunnel(A) with { Peers = [lab.Tunnel(A).Peers[0], lab.Tunnel(A).Peers[1] with { Dial = new(new(lab.Vtep(B), port), TimeSpan.Zero) }] };
 
     private static WireGuardPeer PeerOf(ThreeHosts lab, int host, int peer) => lab.Overlays[host].Tunnel.Read()!.Peers.Single(known => known.Key.Equals(lab.Keys[peer]));
 

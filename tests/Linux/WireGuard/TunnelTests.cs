@@ -41,7 +41,7 @@ public sealed class TunnelTests
 
     [WireGuardTheory]
     [ClassData(typeof(Backends))]
-    public void Nothing_leaves_in_clear_whatever_becomes_of_the_tunnel(string backend)
+    public async Task Nothing_leaves_in_clear_whatever_becomes_of_the_tunnel(string backend)
     {
         using TwoHosts lab = new(wireGuard: Backends.Open(backend));
         Join(lab);
@@ -65,13 +65,13 @@ public sealed class TunnelTests
         foreach (Action accident in accidents)
         {
             accident();
-            Assert.NotEqual(true, lab.Overlays[0].Tunnel.Reaches(lab.Vtep(1), TimeSpan.FromSeconds(1)));
+            Assert.NotEqual(true, await lab.Overlays[0].Tunnel.ReachesAsync(lab.Vtep(1), TimeSpan.FromSeconds(1), default));
             Assert.False(Ping(lab).IsSuccess);
             Assert.Equal((0, 0), Seen(cable));
 
             Join(lab);
             Assert.True(Eventually.Holds(() => Ping(lab).IsSuccess));
-            Assert.True(lab.Overlays[0].Tunnel.Reaches(lab.Vtep(1), TimeSpan.FromSeconds(6)));
+            Assert.True(await lab.Overlays[0].Tunnel.ReachesAsync(lab.Vtep(1), TimeSpan.FromSeconds(6), default));
         }
     }
 

@@ -1,10 +1,11 @@
-using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
+using MeshNet.Node.Paths;
 
 namespace MeshNet.Node.Tests.Api;
 
@@ -117,8 +118,8 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
 
     public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) => Task.FromResult(KnownPaths);
 
-    public Task<PathReports> PathsAsync(CancellationToken cancellation) =>
-        Task.FromResult(new PathReports([new(new NodeId(2), true, true, null, true, null, null)]));
+    public Task<PortReports> PathsAsync(CancellationToken cancellation) =>
+        Task.FromResult(new PortReports([new(new NodeId(2), true, true, null, true, null, null)]));
 
     public IDisposable WatchMembers(Action<MembershipView?> changed)
     {

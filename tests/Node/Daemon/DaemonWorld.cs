@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using MeshNet.Actors;
-using MeshNet.Actors.Diagnosis;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
@@ -11,6 +10,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 using MeshNet.Linux.Firewall;
 using MeshNet.Node.AdminCluster;
@@ -159,7 +159,7 @@ internal sealed class FakeDisk : IDurableStore
 }
 
 /// <summary>Edges that count what stands open, and fail where the test says.</summary>
-internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
+internal sealed class FakeEdges : IMeshAdapters, IPortProbe, ISpoofingFilter
 {
     public static readonly IPEndPoint Own = new(IPAddress.Parse("192.0.2.10"), 7946);
 
@@ -219,11 +219,7 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
 
     public IPortProbe Probe(Func<IPAddress> own) => this;
 
-    public IDataPathProbe OpenDataPathProbe(Func<IPAddress> own, DisposeStack opened) => this;
-
-    public IProbeListener Listen(ProbeTarget from, ulong probeId) => throw new InvalidOperationException("no network is shared here");
-
-    public void Send(ProbeTarget to, ulong probeId) => throw new InvalidOperationException("no network is shared here");
+    public ISpoofingFilter OpenSpoofingFilter(DisposeStack opened) => this;
 
     public ImmutableArray<NetworkId> Overlays() => [];
 
@@ -236,8 +232,6 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe, IDataPathProbe
 
     public Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation) =>
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);
-
-    public Task<bool> PingInTunnelAsync(IPAddress source, IPAddress to, int packetBytes, CancellationToken cancellation) => Task.FromResult(true);
 
     public Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
 
@@ -297,11 +291,10 @@ internal sealed class NodeScript
         GetJoinSecret => new JoinSecret(new ClusterSecret(new byte[ClusterSecret.Length])),
         GetTransportStatus => new TransportStatus(
             5, 6, 7, 8, 9, 10, ImmutableSortedDictionary<DropReason, long>.Empty, 0, 0, PacketNetworkStatus.Empty),
-        CountOverlays => new OverlayCount(0),
         GetDriverStatus => new DriverStatus([], new()),
         GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
-        GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerPath>.Empty),
+        GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty),
         GetRoundTrips => new RoundTrips(ImmutableSortedDictionary<NodeId, TimeSpan>.Empty),
         GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),

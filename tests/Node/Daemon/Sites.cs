@@ -27,7 +27,7 @@ internal static class Sites
         Inbound.Translated,
         NatKind.Cone,
         IPAddress.Parse("203.0.113.7"),
-        ImmutableSortedDictionary<NodeId, PeerPath>.Empty
+        ImmutableSortedDictionary<NodeId, PeerStatus>.Empty
             .Add(Cloud.Id, new(PathKind.Direct, IsTunnelled: true) { RoundTrip = TimeSpan.FromMilliseconds(10) })
             .Add(Office.Id, new(PathKind.Relayed, IsTunnelled: true) { Relay = Cloud.Id, RoundTrip = TimeSpan.FromMilliseconds(25) })
             .Add(Neighbour.Id, new(PathKind.Lan, IsTunnelled: false)));

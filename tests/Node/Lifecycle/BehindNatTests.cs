@@ -1,9 +1,10 @@
-using MeshNet.Actors.Diagnosis;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.Api;
 using MeshNet.Node.Api.AkkaManagement;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
+using MeshNet.Node.Paths;
 using MeshNet.Node.Tests.Daemon;
 
 namespace MeshNet.Node.Tests.Lifecycle;
@@ -52,7 +53,7 @@ public sealed class BehindNatTests : DaemonTest
         _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths with { Peers = Sites.Paths.Peers.SetItem(Sites.Office.Id, new(PathKind.None, IsTunnelled: true)) };
         await using NodeDaemon daemon = await JoinedAsync();
 
-        Dictionary<NodeId, PathReport> reports = (await daemon.PathsAsync(default)).Reports.ToDictionary(report => report.Peer);
+        Dictionary<NodeId, PortReport> reports = (await daemon.PathsAsync(default)).Reports.ToDictionary(report => report.Peer);
 
         Assert.Equal((true, false, null), (reports[Sites.Cloud.Id].VxlanOut, reports[Sites.Office.Id].VxlanOut, reports[Sites.Neighbour.Id].VxlanOut));
     }

@@ -87,7 +87,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members([.. plain, Sites.Office]);
         _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths with
         {
-            Peers = Sites.Paths.Peers.AddRange(plain.Select(host => KeyValuePair.Create(host.Id, new PeerPath(PathKind.Lan, IsTunnelled: false)))),
+            Peers = Sites.Paths.Peers.AddRange(plain.Select(host => KeyValuePair.Create(host.Id, new PeerStatus(PathKind.Lan, IsTunnelled: false)))),
         };
 
         string[] lines = (await Scrape()).Split('\n');

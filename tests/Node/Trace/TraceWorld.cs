@@ -70,11 +70,7 @@ internal sealed class TraceWorld : IDisposable
 
     private Task<TraceHalf> ReadAsync(int side)
     {
-        Echo echo = new(_lab.Hosts[side].Namespace);
-        TraceReader reader = new(
-            _lab.Overlays[side],
-            Port,
-            async (to, bytes, cancellation) => await echo.TryAsync(to, bytes, cancellation) is not null);
+        TraceReader reader = new(_lab.Overlays[side], Port);
         return reader.ReadAsync(Path(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0, default);
     }
 

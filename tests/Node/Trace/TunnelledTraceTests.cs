@@ -20,6 +20,7 @@ public sealed class TunnelledTraceTests
         TraceAnswer[] answers = await Task.WhenAll(AskAsync(lab, A, web), AskAsync(lab, B, redis));
         Assert.All(TraceCheck.Evaluate(answers[0], answers[1]), step => Assert.Null(step.Fault));
         Assert.All(answers, answer => Assert.Equal((1370, true), (answer.Half!.Probe!.Full.PacketBytes, answer.Half.Underlay!.Tunnel!.Answers)));
+        Assert.All(answers, answer => Assert.Null(answer.Half!.Underlay!.Heard));
 
         lab.Connect(R, lab.Tunnel(R) with { Relays = false });
 
@@ -37,7 +38,7 @@ public sealed class TunnelledTraceTests
             PeerVtep = AddressesOf(far).Destination,
             TunnelMtu = lab.Tunnel(host).Mtu,
         };
-        TraceReader reader = new(lab.Overlays[host], 7948, (to, _, _) => throw new InvalidOperationException($"{to} was pinged over the underlay"));
+        TraceReader reader = new(lab.Overlays[host], 7948);
         return new(path.Node, await reader.ReadAsync(path, container.ProcessId, default));
 
         TraceStation Endpoint(int of) =>

@@ -49,6 +49,9 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
 
     public long BytesReceived { get; set; }
 
+    /// <summary>In and out, with headers, and including what its kernel sends and receives.</summary>
+    public long WireBytes { get; set; }
+
     public PacketNetworkStatus Status => PacketNetworkStatus.Empty;
 
     public bool SharesLanWith(HostNetwork other) => Lan is not null && Lan == other.Lan && !IsLanDown && !other.IsLanDown;

@@ -1,19 +1,24 @@
-using MeshNet.Actors.Tunnel;
+using MeshNet.Actors.Paths;
 using MeshNet.Deterministic;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Simulation.Adapters;
 
-/// <summary>A host's WireGuard device, and the kernel's pings and forwarding behind it. It outlives the daemon, and dies with the host.</summary>
-internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, HostNetwork network, SplitMix64 random) : ITunnelKernel, ITunnelProbe
+/// <summary>A host's WireGuard device, and the kernel's probes and forwarding behind it. It outlives the daemon, and dies with the host.</summary>
+internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, HostNetwork network, SplitMix64 random) : ITunnelKernel, IPathProbes
 {
     private const int HopsMax = 4;
+    private const int VxlanPort = 7948;
+
+    private static readonly TimeSpan TrafficLife = TimeSpan.FromSeconds(30);
 
     /// <summary>As WireGuard's jitter.</summary>
     private static readonly TimeSpan TimerStep = TimeSpan.FromMilliseconds(333);
 
     private readonly List<TunnelSession> _peers = [];
     private readonly Dictionary<IPAddress, TunnelSession> _allowed = [];
+    private readonly Dictionary<IPAddress, TimeSpan> _traffic = [];
+    private readonly Dictionary<ulong, Listener> _listeners = [];
     private TunnelPlan? _plan;
     private Action<uint>? _answered;
 
@@ -64,14 +69,33 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         return new();
     }
 
-    public ImmutableArray<DevicePeer> Read() =>
+    public ImmutableArray<DevicePeer> ReadPeers() =>
         [.. _peers.Select(peer => new DevicePeer(peer.Key, peer.Endpoint, [.. _allowed.Where(entry => entry.Value == peer).Select(entry => entry.Key)]))];
 
-    public void Dial(WireGuardKey peer, IPEndPoint endpoint) => Find(peer)?.Dial(endpoint);
+    public IReadOnlySet<IPAddress>? ReadTraffic() => _traffic.Where(seen => Now - seen.Value < TrafficLife).Select(seen => seen.Key).ToHashSet();
 
-    public void Open(IPEndPoint endpoint) => network.Site?.Leave(Now, new(network.Address.Address, Port), endpoint, isStream: false);
+    public void OpenMapping(IPEndPoint endpoint)
+    {
+        network.WireBytes += Underlay.HeaderBytes;
+        network.Site?.Leave(Now, new(network.Address.Address, Port), endpoint, isStream: false);
+    }
 
-    public void Ping(IPAddress source, IPAddress to, uint number) => Route(new(source, to) { Echo = number });
+    public void Send(PathProbe probe)
+    {
+        ProbeTarget to = probe.Target;
+        if (to.Path is ProbePath.Tunnel or ProbePath.Relay)
+        {
+            Route(new(to.Source!, to.To) { Echo = (uint)probe.Id, Bytes = Math.Max(probe.Bytes, TunnelPacket.BytesMin) });
+            return;
+        }
+
+        for (int sent = 0; sent < 3; sent++)
+        {
+            underlay.Carry(network, VxlanPort, new(to.To, VxlanPort), bytes: 16, (receiver, _) => receiver.Tunnel._listeners.GetValueOrDefault(probe.Id)?.HasArrived = true);
+        }
+    }
+
+    public IProbeListener Listen(ProbeTarget from, ulong probeId) => _listeners[probeId] = new(() => _listeners.Remove(probeId));
 
     public IDisposable Watch(Action<uint> answered)
     {
@@ -83,16 +107,20 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
     public void DropWatcher() => _answered = null;
 
     /// <summary>Hands a packet to the peer that has its destination.</summary>
-    public void Route(TunnelPacket packet) => _allowed.GetValueOrDefault(packet.Destination)?.Send(packet);
+    public void Route(TunnelPacket packet)
+    {
+        NoteTraffic(packet, packet.Destination);
+        _allowed.GetValueOrDefault(packet.Destination)?.Send(packet);
+    }
 
     public ulong NewSession() => random.NextUInt64() | 1;
 
     /// <param name="arrive">Runs on the far device's entry for this one, with the datagram's source.</param>
-    public void Transmit(TunnelSession to, Action<TunnelSession, IPEndPoint> arrive)
+    public void Transmit(TunnelSession to, int bytes, Action<TunnelSession, IPEndPoint> arrive)
     {
         if (to.Endpoint is { } endpoint && Key is { } own)
         {
-            underlay.Carry(network, Port, endpoint, (receiver, source) =>
+            underlay.Carry(network, Port, endpoint, bytes, (receiver, source) =>
             {
                 if (to.Key.Equals(receiver.Tunnel.Key) && receiver.Tunnel.Find(own) is { } peer)
                 {
@@ -109,6 +137,7 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
             return;
         }
 
+        NoteTraffic(packet, packet.Source);
         if (!packet.Destination.Equals(own.Source) && !packet.Destination.Equals(own.Destination))
         {
             if (_plan.Relays && packet.Translated.Length < HopsMax && !(DropsRelayed && packet.Arrive is not null))
@@ -134,6 +163,14 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         }
     }
 
+    private void NoteTraffic(TunnelPacket packet, IPAddress peer)
+    {
+        if (packet.Arrive is not null)
+        {
+            _traffic[peer] = Now;
+        }
+    }
+
     private TunnelSession? Find(WireGuardKey key) => _peers.Find(peer => peer.Key.Equals(key));
 
     /// <param name="predecessor">The peer that had its first address: the same host, perhaps under a former key.</param>
@@ -149,7 +186,7 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
             }
         }
 
-        peer.Plan(wanted.Endpoint);
+        peer.Plan(wanted.Endpoint, wanted.Dial);
         foreach (IPAddress address in wanted.Allowed)
         {
             _allowed[address] = peer;
@@ -165,6 +202,13 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         }
     });
 
+    private sealed class Listener(Action close) : IProbeListener
+    {
+        public bool HasArrived { get; set; }
+
+        public void Dispose() => close();
+    }
+
     private sealed class Unwatch(TunnelDevice device) : IDisposable
     {
         public void Dispose() => device.DropWatcher();
@@ -174,6 +218,10 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
 /// <summary>A packet inside the tunnel: a container's, or a ping.</summary>
 internal sealed record TunnelPacket(IPAddress Source, IPAddress Destination)
 {
+    public const int BytesMin = 32;
+
+    public int Bytes { get; init; } = BytesMin;
+
     /// <summary>What the receiver does with a container's packet; null for a ping.</summary>
     public Action<HostNetwork>? Arrive { get; init; }
 

@@ -4,6 +4,9 @@ namespace MeshNet.Simulation.Adapters;
 internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
 {
     private const int StagedMax = 128;
+    private const int DataBytes = 32;
+    private const int InitiationBytes = 148;
+    private const int ResponseBytes = 92;
 
     private static readonly TimeSpan RekeyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RekeyAfter = TimeSpan.FromSeconds(120);
@@ -14,6 +17,7 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
     private readonly Queue<TunnelPacket> _staged = [];
     private (ulong Previous, ulong Current, ulong Next, ulong Offered) _keys;
     private IPEndPoint? _planned;
+    private PeerDial? _dialled;
     private bool _isInitiator;
     private bool _isRetrying;
     private TimeSpan? _establishedAt;
@@ -37,10 +41,16 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
     }
 
     /// <summary>An endpoint that it has roamed to stays while there is a session, unless the plan has another than before.</summary>
-    public void Plan(IPEndPoint? endpoint)
+    public void Plan(IPEndPoint? endpoint, PeerDial? dial)
     {
         Endpoint = endpoint is not null && !(HasSession && endpoint.Equals(_planned)) ? endpoint : Endpoint;
         _planned = endpoint;
+        if (dial is not null && dial != _dialled)
+        {
+            Dial(dial.Endpoint);
+        }
+
+        _dialled = dial;
     }
 
     /// <summary>Like the daemon's adapter, it makes the peer anew if there is no session, so that a handshake starts at once.</summary>
@@ -61,7 +71,7 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
         {
             ulong session = _keys.Current;
             (_trafficAt, _owedSince, _unansweredSince) = (device.Now, null, _unansweredSince ?? (packet is null ? null : device.Now));
-            device.Transmit(this, (far, source) => far.OnData(source, session, packet));
+            device.Transmit(this, DataBytes + (packet?.Bytes ?? 0), (far, source) => far.OnData(source, session, packet));
         }
         else if (packet is not null && Endpoint is not null)
         {
@@ -98,7 +108,7 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
         {
             (ulong session, ClusterSecret? secret) = (device.NewSession(), device.Secret);
             (_keys.Offered, _handshakeAt, _trafficAt, _isRetrying) = (session, device.Now, device.Now, true);
-            device.Transmit(this, (far, source) => far.OnInitiation(source, session, secret));
+            device.Transmit(this, InitiationBytes, (far, source) => far.OnInitiation(source, session, secret));
         }
     }
 
@@ -108,7 +118,7 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
         (Endpoint, _keys.Next, _keys.Offered, _handshakeAt, _unansweredSince) = (source, session, 0, device.Now, null);
         if (Equals(secret, device.Secret))
         {
-            device.Transmit(this, (far, from) => far.OnResponse(from, session));
+            device.Transmit(this, ResponseBytes, (far, from) => far.OnResponse(from, session));
         }
     }
 

@@ -6,6 +6,9 @@ namespace MeshNet.Simulation.Adapters;
 /// <summary>The network between the hosts: delays, loses, doubles, reorders and damages what it carries, and can be cut one way.</summary>
 internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
 {
+    /// <summary>Ethernet, IPv4 and UDP.</summary>
+    public const int HeaderBytes = 42;
+
     private readonly Dictionary<IPAddress, HostNetwork> _hosts = [];
     private readonly HashSet<(int From, int To)> _cuts = [];
 
@@ -74,6 +77,7 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
         Bytes += packet.Length;
         LargestPacket = Math.Max(LargestPacket, packet.Length);
         from.BytesSent += packet.Length;
+        from.WireBytes += HeaderBytes + packet.Length;
         if (Route(from, Addresses.Port, to, kind == PacketKind.Stream) is not var (receiver, source))
         {
             return;
@@ -117,10 +121,12 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
     }
 
     /// <summary>Carries a datagram between two kernels. They drop what is doubled or damaged.</summary>
-    public void Carry(HostNetwork from, int port, IPEndPoint to, Action<HostNetwork, IPEndPoint> arrive)
+    public void Carry(HostNetwork from, int port, IPEndPoint to, int bytes, Action<HostNetwork, IPEndPoint> arrive)
     {
+        from.WireBytes += HeaderBytes + bytes;
         if (Route(from, port, to, isStream: false) is var (receiver, source) && !Happens(Weather.Lost + Weather.Corrupted))
         {
+            receiver.WireBytes += HeaderBytes + bytes;
             loop.Schedule(Delay(from, receiver), () => arrive(receiver, source));
         }
     }
@@ -158,6 +164,7 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
         {
             InFlight--;
             receiver.BytesReceived += bytes.Length;
+            receiver.WireBytes += HeaderBytes + bytes.Length;
             receiver.Handler?.Receive(kind, source, bytes);
         });
     }

@@ -27,7 +27,7 @@ internal static class BestPaths
             PathsStatus status = StatusOf(from);
             foreach (Host to in world.Members.Where(to => to != from))
             {
-                PeerPath? path = status.Peers.GetValueOrDefault(to.Id);
+                PeerStatus? path = status.Peers.GetValueOrDefault(to.Id);
                 PathKind best = Between(from, to);
                 bool isTunnelled = best != PathKind.Lan && (from.Network.Site ?? to.Network.Site) is not null;
                 if (path is null || (path.Kind, path.IsTunnelled) != (best, isTunnelled))
@@ -40,7 +40,7 @@ internal static class BestPaths
         return null;
     }
 
-    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Tunnel, new GetPaths());
+    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Paths, new GetPaths());
 
     /// <summary>No kernel has an entry that would send a container's packet through a router without WireGuard.</summary>
     public static void CheckNonePlain(World world)

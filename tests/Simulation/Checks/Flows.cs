@@ -56,7 +56,7 @@ internal sealed class Flows
             return;
         }
 
-        _world.Underlay.Carry(flow.From.Network, VxlanPort, new(entry.Vtep, VxlanPort), (receiver, from) =>
+        _world.Underlay.Carry(flow.From.Network, VxlanPort, new(entry.Vtep, VxlanPort), TunnelPacket.BytesMin, (receiver, from) =>
             Arrive(flow, receiver, _ => flow.To.Kernel.LetIn?.Members.Contains(overlay.Source.Equals(IPAddress.Any) ? from.Address : overlay.Source) != false));
     }
 

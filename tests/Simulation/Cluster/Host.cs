@@ -5,6 +5,7 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
 using MeshNet.Actors.Plugin;
 using MeshNet.Actors.Transport;
 using MeshNet.Deterministic;
@@ -339,6 +340,13 @@ internal sealed class Host
 
         Parts = asked.Result;
         AdminActor = HasAdmin ? system.ActorOf(PropsFactory.Create(() => new AdminActor(_world, this, Parts.Membership, random)), "admin") : null;
+        if (_world.Underlay.Sites.Count > 0)
+        {
+            // Without sites no path fails on its own, and the probes of plain paths would only slow large worlds down.
+            system.ActorOf(PortTestActor.Props(Parts.Transport, new QuietPortProbe(), Parts.Paths), "port-tests");
+            Parts.Paths.Tell(new ChangeUnderlay(Address.Address, VxlanPort: 7948, Record.UnderlayMtu, MeasuredMtus.Unlimited, (_, _) => { }), ActorRefs.NoSender);
+        }
+
         if (HasMoved)
         {
             // Perhaps while it was starting.

@@ -74,6 +74,26 @@ internal static class NatPaths
         }
     }
 
+    /// <summary>The measured host is alone behind its NAT. Of ten peers, two are open and one is behind a symmetric NAT.</summary>
+    public static void IdleTraffic(int nodes, ulong seed, TextWriter output)
+    {
+        Require(new(2, seed, Open, Cone(1)), host: 1, bytesMax: 2500);
+        Require(new(nodes, seed, [Open, Open, Cone(1), Symmetric(2), .. Enumerable.Range(3, nodes - 4).Select(site => Cone(site))]), host: 2, bytesMax: 3500);
+
+        void Require(NatMesh mesh, int host, int bytesMax)
+        {
+            const int Seconds = 120;
+            mesh.NewFlows().Run(1000, step: 100);
+            mesh.Stage.Pass(60_000);
+            long before = mesh.Hosts[host].Network.WireBytes;
+            mesh.Stage.Pass(Seconds * 1000);
+            long rate = (mesh.Hosts[host].Network.WireBytes - before) / Seconds;
+            string text = $"an idle host behind NAT in a mesh of {mesh.Hosts.Count} sends and receives {rate} bytes a second";
+            output.WriteLine(text);
+            Stage.Require(rate <= bytesMax, "R26", text);
+        }
+    }
+
     public static void BadWan(int nodes, ulong seed, TextWriter output)
     {
         NatMesh mesh = new(nodes, seed, Open, Open, Cone(1), Cone(2), Symmetric(3));

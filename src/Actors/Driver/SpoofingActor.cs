@@ -1,0 +1,84 @@
+using MeshNet.Actors.Health;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
+
+namespace MeshNet.Actors.Driver;
+
+/// <summary>Reports the containers whose frames the anti-spoofing filter drops. It reads the overlays in turn, a bounded number at a time.</summary>
+public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
+{
+    private const int ReadsPerTickMax = 10;
+
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(10);
+
+    private readonly ISpoofingFilter _filter;
+    private readonly ProblemReporter _problems = new(Context.System);
+    private readonly SortedDictionary<NetworkId, ImmutableSortedSet<string>> _ports = [];
+    private NetworkId _lastRead;
+
+    private SpoofingActor(IActorRef mesh, ISpoofingFilter filter)
+    {
+        _filter = filter;
+        Receive<Tick>(_ => mesh.Tell(GetMeshView.Instance));
+        Receive<MeshView>(OnView);
+        // While the state database is unwritable, the last report stays.
+        Receive<Refused>(_ => { });
+    }
+
+    public static Props Props(IActorRef mesh, ISpoofingFilter filter) => BackOffSupervisor.Create(() => new SpoofingActor(mesh, filter));
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TickInterval);
+
+    protected override void PostStop() => _problems.Clear();
+
+    private void OnView(MeshView view)
+    {
+        try
+        {
+            Read([.. _filter.Overlays().Where(view.Networks.ContainsKey)]);
+        }
+        catch (IOException failure)
+        {
+            // An overlay may just have been removed. A lasting error is the reconciler's to report, which reads the same table.
+            Context.GetLogger().Debug("the anti-spoofing filter cannot be read: {0}", failure.Message);
+        }
+
+        _problems.Report(
+            from ports in _ports
+            where !ports.Value.IsEmpty && view.Networks.ContainsKey(ports.Key)
+            let network = view.Networks[ports.Key]
+            from endpoint in network.Endpoints.Values
+            where endpoint.Owner == view.Self && ports.Value.Contains(OverlayLinks.NameOf(endpoint.Id))
+            select DataPathProblems.Spoofing.Raise(endpoint.Title, endpoint.Title, network.Record.Name));
+    }
+
+    private void Read(SortedSet<NetworkId> overlays)
+    {
+        foreach (NetworkId gone in _ports.Keys.Where(network => !overlays.Contains(network)).ToArray())
+        {
+            _ports.Remove(gone);
+        }
+
+        foreach (NetworkId network in overlays.OrderBy(network => network.CompareTo(_lastRead) <= 0).Take(ReadsPerTickMax).ToArray())
+        {
+            _lastRead = network;
+            _ports[network] = _filter.SpoofingPorts(network);
+        }
+    }
+
+    private sealed record Tick;
+}
+
+/// <summary>Reads what the anti-spoofing filters of this host's overlays have dropped.</summary>
+public interface ISpoofingFilter : IBlockingAdapter
+{
+    /// <summary>The networks that have an overlay on this host.</summary>
+    /// <exception cref="IOException">They cannot be listed.</exception>
+    ImmutableArray<NetworkId> Overlays();
+
+    /// <summary>The names of the ports on which the anti-spoofing filter has dropped a frame within the last minute.</summary>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
+    ImmutableSortedSet<string> SpoofingPorts(NetworkId network);
+}

@@ -1,0 +1,32 @@
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Actors.Paths;
+
+/// <summary>Sends and captures the probes of <see cref="PathProber"/>, and reads what it needs of the tunnel. It changes no WireGuard peer.</summary>
+/// <exception cref="IOException">From every method but <see cref="Watch"/>, if the kernel refuses or the device does not answer.</exception>
+public interface IPathProbes : IBlockingAdapter
+{
+    /// <summary>The WireGuard device's peers; none while there is no device.</summary>
+    ImmutableArray<DevicePeer> ReadPeers();
+
+    /// <summary>The tunnel addresses that containers' packets came from or went to in the last 30 s; null while the kernel does not note them.</summary>
+    IReadOnlySet<IPAddress>? ReadTraffic();
+
+    /// <summary>Sends a datagram from WireGuard's port with a TTL of 2, which makes a mapping in this host's NAT and never reaches the far one. Best effort.</summary>
+    void OpenMapping(IPEndPoint endpoint);
+
+    /// <summary>Sends a probe on any path but gossip's. No container receives it. One that this host's firewall or routes refuse counts as sent.</summary>
+    void Send(PathProbe probe);
+
+    /// <summary>Lets the kernel keep the packets of one probe of a plain path until the listener is disposed.</summary>
+    IProbeListener Listen(ProbeTarget from, ulong probeId);
+
+    /// <summary>Calls back, from any thread, with the lower 32 bits of the id of each ping that is answered.</summary>
+    IDisposable Watch(Action<uint> answered);
+}
+
+public interface IProbeListener : IDisposable
+{
+    /// <summary>Asks the kernel, so the answer does not depend on how busy the daemon is.</summary>
+    bool HasArrived { get; }
+}

@@ -1,0 +1,51 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>All that this host's probes have found out about the containers' paths to one peer.</summary>
+internal sealed class PeerState(NodeId id)
+{
+    public NodeId Id => id;
+
+    /// <summary>Null unless the pair is tunnelled and both hosts have a key.</summary>
+    public PeerTunnel? Tunnel { get; set; }
+
+    /// <summary>The plain paths that shared networks use.</summary>
+    public SortedDictionary<ProbePath, PlainPath> Plain { get; } = [];
+
+    public MtuState PlainMtu { get; } = new();
+
+    public MtuState TunnelMtu { get; } = new();
+
+    /// <summary>Containers' packets have recently passed the tunnel to or from this peer, or through it as a relay.</summary>
+    public bool HasTraffic { get; set; }
+}
+
+/// <summary>One plain path to a peer. Each direction has its own probes, so a one-way drop is told apart.</summary>
+internal sealed class PlainPath(ProbeTarget target)
+{
+    public ProbeTarget Target { get; set; } = target;
+
+    public ProbeSeries In { get; } = new();
+
+    public ProbeSeries Out { get; } = new();
+
+    /// <summary>This host's last probe; its id is null once it has a result.</summary>
+    public (ulong? Id, TimeSpan At) Offered { get; set; } = (null, TimeSpan.MinValue / 2);
+
+    /// <summary>The peer's probe that this host listens for.</summary>
+    public (ulong Id, TimeSpan OfferedAt, TimeSpan? SentAt)? Expected { get; set; }
+}
+
+/// <summary>What is known of one path's MTU.</summary>
+internal sealed class MtuState
+{
+    /// <summary>Null while it is not known.</summary>
+    public int? Bytes { get; set; }
+
+    /// <summary>When the last search ended; null if there was none.</summary>
+    public TimeSpan? SearchedAt { get; set; }
+
+    /// <summary>The link MTU up to which the last search gave a result; null if it gave none, or the path has changed since.</summary>
+    public int? ConfirmedFor { get; set; }
+
+    public void Forget() => (Bytes, SearchedAt, ConfirmedFor) = (null, null, null);
+}

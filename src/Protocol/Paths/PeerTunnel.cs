@@ -1,0 +1,180 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>The tunnel to one peer: dials its endpoints in turn while the direct path is down, and takes a relay meanwhile.</summary>
+/// <param name="relay">The one that the device has now, so that a restart moves no traffic (I3).</param>
+internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, TimeSpan created)
+{
+    /// <summary>Answers on the direct path before it replaces a relay that works.</summary>
+    private const int AnswersMin = 3;
+
+    /// <summary>With 2 % loss in each direction, a path that works misses so many in a row once in two days.</summary>
+    private const int MissesMax = 4;
+
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1.4);
+
+    /// <summary>Between the pings of a path without traffic. It keeps NAT mappings, and lets <c>no-path</c> show within 30 s (I10).</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>WireGuard repeats a handshake only after five seconds, so the first should not arrive before this host's key does.</summary>
+    private static readonly TimeSpan KeySpread = TimeSpan.FromSeconds(0.9);
+
+    /// <summary>The time that an endpoint gets: one handshake, whenever WireGuard sends it.</summary>
+    private static readonly TimeSpan DialTime = TimeSpan.FromSeconds(6);
+
+    /// <summary>Between opening this host's NAT and dialling. The far NAT may give its host another port if a packet arrives before that host has opened it.</summary>
+    private static readonly TimeSpan OpeningTime = TimeSpan.FromSeconds(0.9);
+
+    /// <summary>Two handshakes that cross may both fail, so one end lets the other try first.</summary>
+    private static readonly TimeSpan SecondTurnDelay = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan RelayPauseMax = TimeSpan.FromSeconds(16);
+
+    private readonly TimeSpan _readyAt = created + KeySpread;
+    private ImmutableArray<IPEndPoint> _endpoints = [];
+    private int _nextEndpoint;
+    private TimeSpan _nextDial;
+    private TimeSpan _nextRelay;
+    private TimeSpan _relayPause;
+
+    public NodeId Peer => peer;
+
+    public WireGuardKey Key => key;
+
+    /// <summary>Null: the packets are handed to the peer itself.</summary>
+    public NodeId? Relay { get; private set; } = relay;
+
+    /// <summary>As the device has it.</summary>
+    public IPEndPoint? Endpoint { get; private set; }
+
+    public ProbeSeries Direct { get; } = new();
+
+    /// <summary>Of the whole way through <see cref="Relay"/>.</summary>
+    public ProbeSeries Relayed { get; private set; } = new();
+
+    public ProbeSeries InUse => Relay is null ? Direct : Relayed;
+
+    /// <summary>The last two pings of the path in use have no answer yet, or it has never answered.</summary>
+    public bool IsInDoubt => !InUse.HasFailed && (InUse.Misses > 1 || !InUse.IsUp);
+
+    /// <summary>Null until this host has dialled the peer.</summary>
+    public PeerDial? Dialled { get; private set; }
+
+    public TimeSpan PingedAt { get; set; }
+
+    /// <summary>Something has happened that may have changed the paths, so idle ones are pinged too.</summary>
+    public bool IsProbeDue { get; set; }
+
+    /// <summary>The paths to ping at this tick: all while there is traffic, else those that are unsettled or whose turn it is.</summary>
+    public IEnumerable<ProbePath> DuePaths(TimeSpan now, bool isBusy, TunnelCandidates candidates)
+    {
+        // Without an endpoint, a ping would only use up WireGuard's next handshake. On a failed path it asks for a handshake, which WireGuard sends once in five seconds.
+        if (Endpoint is not null && (Relay is null || candidates.AllowsDirect(peer) || Direct.IsUp) && (Direct.HasFailed || IsDue(Direct)))
+        {
+            yield return ProbePath.Tunnel;
+        }
+
+        if (Relay is not null && IsDue(Relayed))
+        {
+            yield return ProbePath.Relay;
+        }
+
+        bool IsDue(ProbeSeries path) => isBusy || IsProbeDue || now - path.ProbedAt >= IdleInterval || (!path.HasFailed && (path.Misses > 0 || path.Answers < AnswersMin));
+    }
+
+    /// <summary>An endpoint that WireGuard has learned from the peer's packets gets its time like one that was dialled.</summary>
+    /// <returns>True if the direct path has a new endpoint or has failed, so that its MTU may change.</returns>
+    public bool Observe(TimeSpan now, IPEndPoint? endpoint)
+    {
+        bool isNew = endpoint is not null && !endpoint.Equals(Endpoint);
+        if (isNew)
+        {
+            _nextDial = now + DialTime;
+        }
+
+        Endpoint = endpoint;
+        Direct.FailAfter(now, MissesMax, SilenceMax);
+        Relayed.FailAfter(now, MissesMax, SilenceMax);
+        return isNew || Direct.HasFailed;
+    }
+
+    /// <param name="relays">Those that this host reaches and that reach the peer, the best first.</param>
+    public void Choose(TimeSpan now, TunnelCandidates candidates, Func<List<NodeId>> relays)
+    {
+        bool allowsDirect = candidates.AllowsDirect(peer);
+        if (Relayed.IsUp)
+        {
+            _relayPause = TimeSpan.Zero;
+        }
+
+        if (Relay is not { } current)
+        {
+            if ((!allowsDirect || Endpoint is null || Direct.HasFailed) && relays() is [var best, ..])
+            {
+                (Relay, Relayed) = (best, new());
+            }
+        }
+        else if (allowsDirect && Direct.Answers >= (Relayed.IsUp ? AnswersMin : 1))
+        {
+            Relay = null;
+        }
+        else if (!candidates.MayRelay(current))
+        {
+            (Relay, Relayed) = (relays() is [var other, ..] ? other : null, new());
+        }
+        else if (Relayed.HasFailed && now >= _nextRelay && relays() is var all && all.Exists(other => other != current))
+        {
+            // If the peer is down, every relay fails, so the pauses grow.
+            (Relay, Relayed) = (all[(all.IndexOf(current) + 1) % all.Count], new());
+            _nextRelay = now + _relayPause;
+            _relayPause = _relayPause < RelayPauseMax ? (2 * _relayPause) + TimeSpan.FromSeconds(1) : _relayPause;
+        }
+    }
+
+    public void Dial(TimeSpan now, TunnelCandidates candidates, Action<PathEffect> add)
+    {
+        if (now < _readyAt || (Endpoint is not null && !Direct.HasFailed) || !candidates.AllowsDirect(peer))
+        {
+            return;
+        }
+
+        ImmutableArray<IPEndPoint> endpoints = candidates.EndpointsOf(peer);
+        bool isDue = now >= _nextDial;
+        if (!endpoints.SequenceEqual(_endpoints))
+        {
+            (_endpoints, _nextEndpoint, _nextDial, isDue) = (endpoints, 0, now + Delay(candidates), true);
+        }
+
+        if (!isDue || endpoints.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (IPEndPoint endpoint in IsPunching(candidates) ? endpoints : [])
+        {
+            add(new PathEffect.OpenMapping(endpoint));
+        }
+
+        if (now >= _nextDial)
+        {
+            (Endpoint, _nextDial) = (endpoints[_nextEndpoint], now + DialTime);
+            _nextEndpoint = (_nextEndpoint + 1) % endpoints.Length;
+            Dialled = new(Endpoint, now);
+        }
+    }
+
+    private bool IsPunching(TunnelCandidates candidates) => !candidates.Paths.IsOpen(candidates.View.Self) && !candidates.Paths.IsOpen(peer);
+
+    /// <summary>An open host dials a host behind NAT only for the sake of a forwarded port, and after that host has had its turn.</summary>
+    private TimeSpan Delay(TunnelCandidates candidates)
+    {
+        NodeId self = candidates.View.Self;
+        TimeSpan turn = self < peer ? TimeSpan.Zero : SecondTurnDelay;
+        return (candidates.Paths.IsOpen(self), candidates.Paths.IsOpen(peer)) switch
+        {
+            (false, true) => TimeSpan.Zero,
+            (true, false) => 2 * DialTime,
+            (true, true) => turn,
+            (false, false) => OpeningTime + turn,
+        };
+    }
+}

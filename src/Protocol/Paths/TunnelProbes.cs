@@ -1,0 +1,168 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>
+/// Chooses the paths to tunnelled peers (ADR 93): direct if that answers, else through a relay. It judges by pings inside the tunnel, which the far kernel answers, so
+/// a daemon that is killed moves no traffic (I3).
+/// </summary>
+internal sealed class TunnelProbes(ProbeContext context)
+{
+    /// <summary>Peers per tick that are pinged in turn, and as many again whose path is in doubt. With more, a failure takes longer to notice.</summary>
+    private const int PingedMax = 32;
+
+    /// <summary>How long a host that declines to relay goes on forwarding, so that the others can move without a loss.</summary>
+    private static readonly TimeSpan RelayGrace = TimeSpan.FromSeconds(5);
+
+    private TimeSpan _relaysUntil;
+    private bool _isRelay;
+
+    /// <summary>Null before the first view.</summary>
+    public TunnelCandidates? Candidates { get; private set; }
+
+    /// <summary>Some pair of hosts is tunnelled, if not with this one.</summary>
+    public bool IsNeeded { get; private set; }
+
+    public TunnelChoices Choices => !IsNeeded ? TunnelChoices.None : new(
+        Tunnels.Where(tunnel => tunnel.Relay is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Relay!.Value),
+        Tunnels.Where(tunnel => tunnel.Dialled is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Dialled!),
+        _isRelay);
+
+    public IEnumerable<PeerTunnel> Tunnels => context.Peers.Values.Select(peer => peer.Tunnel).OfType<PeerTunnel>();
+
+    private IEnumerable<PeerState> Tunnelled => context.Peers.Values.Where(peer => peer.Tunnel is not null);
+
+    public void Follow(MeshView view, Func<ImmutableArray<DevicePeer>> device)
+    {
+        if (Candidates is not null && HostPaths.AreSame(Candidates.View, view))
+        {
+            return;
+        }
+
+        TunnelCandidates candidates = new(view);
+        bool isNeeded = view.Nodes.ContainsKey(view.Self) && candidates.Paths.NeedsTunnel;
+        WireGuardKey? ownKey = candidates.KeyOf(view.Self);
+        bool keepsOwnKey = Equals(ownKey, Candidates?.KeyOf(view.Self));
+        SortedDictionary<NodeId, PeerTunnel> tunnels = [];
+        ImmutableArray<DevicePeer>? present = null;
+        foreach (NodeId peer in isNeeded && ownKey is not null ? view.Nodes.Keys.Where(host => host != view.Self) : [])
+        {
+            if (candidates.KeyOf(peer) is { } key && candidates.Paths.To(peer) is VxlanRoute.Tunnelled tunnelled)
+            {
+                tunnels[peer] = keepsOwnKey && context.Peers.GetValueOrDefault(peer)?.Tunnel is { } known && known.Key.Equals(key)
+                    ? known
+                    : new(peer, key, RelayOnDevice(candidates, peer, (present ??= device()).FirstOrDefault(entry => entry.Allowed.Contains(tunnelled.Vtep))), context.Now);
+            }
+        }
+
+        // Nothing changes before this point, so that a device that cannot be read leaves the state whole.
+        foreach (PeerState peer in Tunnelled.Union(tunnels.Keys.Select(context.StateOf).ToList()))
+        {
+            peer.Tunnel = tunnels.GetValueOrDefault(peer.Id);
+            peer.HasTraffic &= peer.Tunnel is not null;
+        }
+
+        (Candidates, IsNeeded) = (candidates, isNeeded);
+        FollowRelaying();
+    }
+
+    /// <param name="read">While the traffic is not known, every pair counts as carrying some.</param>
+    public void FollowTraffic(Func<IReadOnlySet<IPAddress>?> read)
+    {
+        IReadOnlySet<IPAddress>? seen = Tunnelled.Any() ? read() : null;
+        foreach (PeerState peer in Tunnelled)
+        {
+            TunnelAddresses addresses = Candidates!.Paths.AddressesOf(peer.Id);
+            peer.HasTraffic = seen is null || seen.Contains(addresses.Source) || seen.Contains(addresses.Destination);
+        }
+
+        foreach (PeerState peer in Tunnelled)
+        {
+            if (peer is { HasTraffic: true, Tunnel.Relay: { } relay } && context.Peers.GetValueOrDefault(relay) is { Tunnel: not null } carrier)
+            {
+                carrier.HasTraffic = true;
+            }
+        }
+    }
+
+    public void Tick(ImmutableArray<DevicePeer> device)
+    {
+        TunnelCandidates candidates = Candidates!;
+        FollowRelaying();
+        Dictionary<WireGuardKey, DevicePeer> present = device.ToDictionary(peer => peer.Key);
+        PeerTunnel[] tunnels = [.. Tunnels.Where(tunnel => present.ContainsKey(tunnel.Key)).OrderBy(tunnel => tunnel.PingedAt)];
+        foreach (PeerTunnel tunnel in tunnels)
+        {
+            if (tunnel.Observe(context.Now, present[tunnel.Key].Endpoint))
+            {
+                context.Peers[tunnel.Peer].TunnelMtu.ConfirmedFor = null;
+            }
+        }
+
+        foreach (PeerTunnel tunnel in tunnels)
+        {
+            tunnel.Choose(context.Now, candidates, () => RelaysTo(tunnel.Peer));
+            tunnel.Dial(context.Now, candidates, context.Add);
+        }
+
+        // Behind NAT, traffic may have to move to any open host at any moment, so those must know this host's current mapping.
+        bool needsRelays = !candidates.Paths.IsOpen(candidates.View.Self) && Tunnelled.Any(peer => peer.HasTraffic);
+        SortedSet<NodeId> relays = [.. tunnels.Select(tunnel => tunnel.Relay).OfType<NodeId>()];
+        (PeerTunnel Tunnel, ProbePath[] Paths)[] due =
+        [
+            .. from tunnel in tunnels
+               let isBusy = context.Peers[tunnel.Peer].HasTraffic || (needsRelays && candidates.Paths.IsOpen(tunnel.Peer))
+               let paths = tunnel.DuePaths(context.Now, isBusy, candidates).ToArray()
+               where paths.Length > 0
+               select (tunnel, paths),
+        ];
+        foreach ((PeerTunnel tunnel, ProbePath[] paths) in due.Where(one => relays.Contains(one.Tunnel.Peer) || one.Tunnel.IsInDoubt).Take(PingedMax).Union(due.Take(PingedMax)))
+        {
+            (tunnel.PingedAt, tunnel.IsProbeDue) = (context.Now, false);
+            Array.ForEach(paths, path => Ping(tunnel, path));
+        }
+    }
+
+    /// <summary>
+    /// Gossip between two sites takes a relay even where the tunnel does not, so these are measured inside WireGuard. A source address is never relayed, and has no route
+    /// that would limit the probes to what was found before.
+    /// </summary>
+    public MtuTarget[] MtuTargets() =>
+    [
+        .. from peer in Candidates!.View.Nodes.Keys
+           where peer != Candidates.View.Self && Candidates.Paths.To(peer) is VxlanRoute.Tunnelled
+           let state = context.StateOf(peer)
+           select new MtuTarget(TargetOf(peer, ProbePath.Tunnel), state.TunnelMtu, state.Tunnel is { Relay: null, Direct.IsUp: true }, IsIdle: !state.HasTraffic),
+    ];
+
+    /// <summary>The nearest first. One that this host has a plain path to is not pinged, and counts as near.</summary>
+    public List<NodeId> RelaysTo(NodeId peer) =>
+    [
+        .. from relay in Candidates!.RelaysTo(peer)
+           let tunnel = context.Peers.GetValueOrDefault(relay)?.Tunnel
+           where tunnel is null ? Candidates.Paths.IsPlain(Candidates.View.Self, relay) : tunnel is { Relay: null, Direct.IsUp: true }
+           orderby (int?)(tunnel?.Direct.RoundTrip.Smoothed / TimeSpan.FromMilliseconds(20)) ?? 0
+           select relay,
+    ];
+
+    /// <param name="holder">The device's peer that has the host's destination address.</param>
+    private static NodeId? RelayOnDevice(TunnelCandidates candidates, NodeId peer, DevicePeer? holder) =>
+        candidates.View.Tunnels.Keys.Where(host => host != peer && holder is not null && holder.Key.Equals(candidates.KeyOf(host))).ToArray() is [var only] ? only : null;
+
+    private ProbeTarget TargetOf(NodeId peer, ProbePath path)
+    {
+        TunnelAddresses addresses = Candidates!.Paths.AddressesOf(peer);
+        return new(peer, path, path == ProbePath.Relay ? addresses.Destination : addresses.Source) { Source = Candidates.Paths.AddressesOf(Candidates.View.Self).Source };
+    }
+
+    private void Ping(PeerTunnel tunnel, ProbePath path)
+    {
+        (ProbeSeries series, TimeSpan sentAt) = (path == ProbePath.Relay ? tunnel.Relayed : tunnel.Direct, context.Now);
+        series.Probed(sentAt);
+        context.Send(TargetOf(tunnel.Peer, path), ProbePurpose.Liveness, bytes: 0, at => series.Answered(at, at - sentAt));
+    }
+
+    private void FollowRelaying()
+    {
+        _relaysUntil = IsNeeded && Candidates!.Paths.RecordOf(Candidates.View.Self) is { Inbound: Inbound.Open, Relays: true } ? context.Now + RelayGrace : _relaysUntil;
+        _isRelay = IsNeeded && context.Now < _relaysUntil;
+    }
+}

@@ -1,0 +1,169 @@
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.Health;
+using MeshNet.Actors.Paths;
+using MeshNet.Actors.Tests.Driver;
+using MeshNet.Actors.Transport;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Actors.Tests.Paths;
+
+/// <summary>Two hosts with a container each on one network. They report to the same board.</summary>
+public sealed class PlainPathTests : ActorTestKit
+{
+    private static readonly NodeId s_first = new(1);
+    private static readonly NodeId s_second = new(2);
+
+    private readonly Dictionary<NodeId, IActorRef> _hosts = [];
+    private readonly Dictionary<ulong, Listener> _listening = [];
+    private readonly List<IWireMessage> _gossip = [];
+    private MeshView _view = Mesh.OfNodes(2).WithDemo().WithEndpoint(2, owner: 1).WithEndpoint(3, owner: 2).View();
+    private Func<NodeId, PathAsk, bool> _losesGossip = (_, _) => false;
+    private Func<NodeId, bool> _losesPacketsTo = _ => false;
+    private ImmutableSortedSet<string> _spoofing = [];
+
+    public PlainPathTests()
+    {
+        foreach (NodeId self in new[] { s_first, s_second })
+        {
+            IActorRef rest = Sys.ActorOf(PropsFactory.Create(() => new Surroundings(this, self)));
+            Kernel kernel = new(this);
+            _hosts[self] = Sys.ActorOf(PropsFactory.Create(() => new PathsActor(new(kernel, kernel, rest, rest, rest, rest, self == s_first ? 1000u : 2000u))));
+            _hosts[self].Tell(new ChangeUnderlay(IPAddress.Loopback, 7948, LinkMtu: null, MeasuredMtus.Unlimited, (_, _) => Assert.Fail("the MTU is configured")), TestActor);
+            Sys.ActorOf(SpoofingActor.Props(rest, new Kernel(this)));
+        }
+
+        Advance(TimeSpan.FromSeconds(10.25));
+    }
+
+    private IEnumerable<string> Messages => ProblemBoard.Of(Sys).Reported.Select(problem => problem.Message).Order(StringComparer.Ordinal);
+
+    [Fact]
+    public void An_open_path_is_probed_every_five_seconds_and_nobody_listens_in_between()
+    {
+        _gossip.Clear();
+        Advance(TimeSpan.FromSeconds(60));
+
+        Assert.Equal(2 * 12 * 4, _gossip.Count);
+        Assert.Empty(Messages);
+        Assert.Empty(_listening);
+    }
+
+    [Fact]
+    public void Both_hosts_report_a_one_way_drop_with_its_direction_until_it_ends()
+    {
+        _losesPacketsTo = host => host == s_second;
+        Advance(TimeSpan.FromSeconds(12));
+        Assert.Collection(
+            Messages,
+            message => Assert.Contains("UDP 7948) are dropped from node1 to this host", message, StringComparison.Ordinal),
+            message => Assert.Contains("UDP 7948) are dropped from this host to node2", message, StringComparison.Ordinal));
+
+        _losesPacketsTo = _ => false;
+        Advance(TimeSpan.FromSeconds(3));
+        Assert.Empty(Messages);
+    }
+
+    /// <summary>As with an earlier version, a stopped daemon, or one that is too busy to finish a probe.</summary>
+    [Theory]
+    [InlineData(PathStage.Offer)]
+    [InlineData(PathStage.Listening)]
+    [InlineData(PathStage.Sent)]
+    public void A_peer_that_never_finishes_a_probe_causes_no_problem(PathStage lost)
+    {
+        (_losesGossip, _losesPacketsTo) = ((_, ask) => ask.Stage == lost, _ => true);
+        for (int second = 0; second < 60; second++)
+        {
+            Advance(TimeSpan.FromSeconds(1));
+            Assert.Empty(Messages);
+            Assert.InRange(_listening.Count, 0, 2);
+        }
+    }
+
+    [Fact]
+    public void Hosts_that_share_no_network_send_nothing_and_forget_their_losses()
+    {
+        _losesPacketsTo = _ => true;
+        Advance(TimeSpan.FromSeconds(12));
+        Assert.All(Messages, message => Assert.Contains("in both directions", message, StringComparison.Ordinal));
+        Assert.Equal(2, Messages.Count());
+
+        _view = _view with { Networks = Mesh.OfNodes(2).WithDemo().WithEndpoint(2, owner: 1).View().Networks };
+        _hosts.ToList().ForEach(host => host.Value.Tell(_view with { Self = host.Key }, TestActor));
+        Advance(TimeSpan.FromSeconds(8));
+        _gossip.Clear();
+        Advance(TimeSpan.FromSeconds(30));
+        Assert.Empty(_gossip);
+        Assert.Empty(Messages);
+    }
+
+    [Fact]
+    public void A_container_whose_frames_are_dropped_as_spoofed_is_named_by_its_own_host()
+    {
+        _spoofing = [OverlayLinks.NameOf(Mesh.Endpoint(3))];
+        Advance(TimeSpan.FromSeconds(10));
+        Assert.Matches($"container {_view.Networks[Mesh.Demo].Endpoints[Mesh.Endpoint(3)].Title} on network demo.*-o spoofing=allow", Assert.Single(Messages));
+
+        _spoofing = [];
+        Advance(TimeSpan.FromSeconds(10));
+        Assert.Empty(Messages);
+    }
+
+    private sealed class Surroundings : ReceiveActor
+    {
+        public Surroundings(PlainPathTests test, NodeId self)
+        {
+            IPEndPoint address = new(IPAddress.Loopback, 7947);
+            Receive<GetMeshView>(_ => Sender.Tell(test._view with { Self = self }));
+            Receive<CountOverlays>(_ => Sender.Tell(new OverlayCount(1)));
+            Receive<GetMembershipView>(_ => Sender.Tell(new MembershipView(
+                self, test._hosts.Keys.ToImmutableSortedDictionary(id => id, id => new Member(id, "", address, default, 0, MemberStatus.Alive)))));
+            Receive<SendTo>(send =>
+            {
+                test._gossip.Add(send.Message);
+                if (!test._losesGossip(self, (PathAsk)send.Message))
+                {
+                    test._hosts[send.To].Tell(new Received(self, address, MessageCodec.Decode(MessageCodec.Encode(send.Message))));
+                }
+            });
+            ReceiveAny(_ => { });
+        }
+    }
+
+    private sealed class Kernel(PlainPathTests test) : IPathProbes, ISpoofingFilter, ITunnelKernel
+    {
+        public ushort Port => 7949;
+
+        public WireGuardKey? Key => null;
+
+        public string? FindError() => null;
+
+        public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => throw NoTunnel();
+
+        public KernelResult Remove() => new();
+
+        public ImmutableArray<DevicePeer> ReadPeers() => throw NoTunnel();
+
+        public IReadOnlySet<IPAddress>? ReadTraffic() => throw NoTunnel();
+
+        public void OpenMapping(IPEndPoint endpoint) => throw NoTunnel();
+
+        public IDisposable Watch(Action<uint> answered) => new MemoryStream();
+
+        public IProbeListener Listen(ProbeTarget from, ulong probeId) => test._listening[probeId] = new Listener(() => test._listening.Remove(probeId));
+
+        public void Send(PathProbe probe) => test._listening[probe.Id].HasArrived = !test._losesPacketsTo(probe.Target.Peer);
+
+        private static InvalidOperationException NoTunnel() => new("two open hosts without an encrypted network have no tunnel");
+
+        public ImmutableArray<NetworkId> Overlays() => [Mesh.Demo];
+
+        public ImmutableSortedSet<string> SpoofingPorts(NetworkId network) => test._spoofing;
+    }
+
+    private sealed class Listener(Action close) : IProbeListener
+    {
+        public bool HasArrived { get; set; }
+
+        public void Dispose() => close();
+    }
+}
