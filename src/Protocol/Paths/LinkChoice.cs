@@ -15,11 +15,11 @@ internal sealed class LinkChoice(Member member)
     /// <summary>The same while the current one is silent. One is too few: a daemon that has restarted answers on all at once.</summary>
     private const int FailoverAnswersMin = 2;
 
-    private static readonly TimeSpan ScanIntervalMax = TimeSpan.FromSeconds(16);
+    private static readonly BackOff s_scanIntervals = new(LinkProber.Interval, TimeSpan.FromSeconds(16));
 
     private readonly Dictionary<IPEndPoint, int> _answers = [];
     private readonly HashSet<IPEndPoint> _awaited = [];
-    private TimeSpan _scanInterval = LinkProber.Interval;
+    private int _scans;
     private int _relayedAnswers;
 
     public Member Member { get; set; } = member;
@@ -54,7 +54,7 @@ internal sealed class LinkChoice(Member member)
         }
     }
 
-    public void Rescan() => (NextScan, _scanInterval) = (TimeSpan.Zero, LinkProber.Interval);
+    public void Rescan() => (NextScan, _scans) = (TimeSpan.Zero, 0);
 
     /// <summary>The addresses to probe now: the current one, and at a scan those that could replace it.</summary>
     public List<IPEndPoint> TakeProbes(TimeSpan now)
@@ -72,8 +72,7 @@ internal sealed class LinkChoice(Member member)
         List<IPEndPoint> due = Current is null ? [] : [Current.Remote];
         if (now >= NextScan)
         {
-            NextScan = now + _scanInterval;
-            _scanInterval = 2 * _scanInterval < ScanIntervalMax ? 2 * _scanInterval : ScanIntervalMax;
+            NextScan = now + s_scanIntervals.After(++_scans);
             foreach (IPEndPoint other in Candidates.Where(IsWorthTrying))
             {
                 _answers[other] = _awaited.Add(other) ? _answers.GetValueOrDefault(other) : 0;

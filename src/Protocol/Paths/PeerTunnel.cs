@@ -27,14 +27,14 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     /// <summary>Two handshakes that cross may both fail, so one end lets the other try first.</summary>
     private static readonly TimeSpan SecondTurnDelay = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan RelayPauseMax = TimeSpan.FromSeconds(16);
+    private static readonly BackOff s_relayPauses = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(32));
 
     private readonly TimeSpan _readyAt = created + KeySpread;
     private ImmutableArray<IPEndPoint> _endpoints = [];
     private int _nextEndpoint;
     private TimeSpan _nextDial;
     private TimeSpan _nextRelay;
-    private TimeSpan _relayPause;
+    private int _relayChanges;
 
     public NodeId Peer => peer;
 
@@ -103,7 +103,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         bool allowsDirect = candidates.AllowsDirect(peer);
         if (Relayed.IsUp)
         {
-            _relayPause = TimeSpan.Zero;
+            _relayChanges = 0;
         }
 
         if (Relay is not { } current)
@@ -125,8 +125,8 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         {
             // If the peer is down, every relay fails, so the pauses grow.
             (Relay, Relayed) = (all[(all.IndexOf(current) + 1) % all.Count], new());
-            _nextRelay = now + _relayPause;
-            _relayPause = _relayPause < RelayPauseMax ? (2 * _relayPause) + TimeSpan.FromSeconds(1) : _relayPause;
+            // The first relay that takes over may be replaced at once.
+            _nextRelay = now + s_relayPauses.After(++_relayChanges) - s_relayPauses.First;
         }
     }
 

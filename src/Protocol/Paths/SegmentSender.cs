@@ -7,7 +7,7 @@ internal sealed class SegmentSender(GossipPeer peer, ulong stream, TimeSpan crea
     public const int WindowMax = 64;
 
     /// <summary>Without progress for this long, all that is queued is dropped, as with a broken TCP connection.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(10);
 
     private const int WindowMin = 4;
 

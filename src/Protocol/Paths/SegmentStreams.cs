@@ -15,7 +15,7 @@ public sealed class SegmentStreams(ulong firstStream, int peersMax, int messageB
     private const long BytesMax = 128L * 1024 * 1024;
 
     /// <summary>Outlasts the sender's retransmissions, so that none is taken for a new stream.</summary>
-    private static readonly TimeSpan ReceiverLife = 3 * SegmentSender.Patience;
+    private static readonly TimeSpan ReceiverLife = 3 * SegmentSender.StallTimeout;
 
     private readonly Dictionary<GossipPeer, SegmentSender> _byPeer = [];
     private readonly List<SegmentSender> _senders = [];
@@ -85,7 +85,7 @@ public sealed class SegmentStreams(ulong firstStream, int peersMax, int messageB
 
     public void Advance(TimeSpan now)
     {
-        foreach (SegmentSender ended in _senders.FindAll(sender => now - sender.ProgressAt >= SegmentSender.Patience))
+        foreach (SegmentSender ended in _senders.FindAll(sender => now - sender.ProgressAt >= SegmentSender.StallTimeout))
         {
             Failed += ended.Messages;
             _senders.Remove(ended);
