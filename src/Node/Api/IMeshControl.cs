@@ -2,7 +2,6 @@ using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
-using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
 using MeshNet.Node.Paths;
 

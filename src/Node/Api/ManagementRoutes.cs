@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Health;
 using MeshNet.Node.Paths;
 using MeshNet.Node.Policy;
 using MeshNet.Node.Trace;

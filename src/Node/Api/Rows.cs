@@ -1,6 +1,5 @@
 using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Health;
 using MeshNet.Node.Paths;
 using MeshNet.Protocol.Dns;
 

@@ -24,7 +24,7 @@ public static class FirewallCheck
 
     /// <summary>A finding with the command that allows the traffic. No program stores a rule of iptables or nft, and a shell comment says so.</summary>
     /// <param name="source">One of the senders, if any is known.</param>
-    internal static Finding Allow(string what, InputFilter input, IPAddress? source, params Traffic[] traffic)
+    internal static Finding Allow(string what, InputFilter input, IPAddress? source, params InboundTraffic[] traffic)
     {
         string command = input.Allow(source, traffic);
         return new(what, input.Rules.Program.Length > 0 ? command : $"{command} # lasts until a reboot: add it to your saved rules too") { Command = command };
@@ -45,7 +45,7 @@ public static class FirewallCheck
 
         if (tested.Length + tunnels.Length == 0)
         {
-            Traffic[] all = [new("tcp", ports.Gossip), new("udp", ports.Gossip), new("udp", ports.Vxlan), new("udp", ports.Tunnel)];
+            InboundTraffic[] all = [new("tcp", ports.Gossip), new("udp", ports.Gossip), new("udp", ports.Vxlan), new("udp", ports.Tunnel)];
             return [Allow($"{cause}, and no other host has tested whether {ports} are open", input, source, all) with { IsHarmless = true }];
         }
 
@@ -56,6 +56,6 @@ public static class FirewallCheck
             (ports.Vxlan, tested.Length == 0 || tested.Any(path => path.VxlanIn)),
             (ports.Tunnel, tunnels.Length == 0 || tunnels.Any(path => path.Kind is not (PathSummary.None or PathSummary.Relayed))),
         ];
-        return udp.Where(one => !one.Arrives).Select(one => Allow($"{cause}, and UDP {one.Port} arrives from no other host", input, source, new Traffic("udp", one.Port)));
+        return udp.Where(one => !one.Arrives).Select(one => Allow($"{cause}, and UDP {one.Port} arrives from no other host", input, source, new InboundTraffic("udp", one.Port)));
     }
 }

@@ -38,7 +38,7 @@ public static class PathCheck
         {
             yield return new(
                 $"{peer.Name} does not answer through WireGuard, which carries the packets of encrypted networks",
-                (input.Cause is null ? "" : $"{input.Allow(peer.Address.Address, new Traffic("udp", ports.Tunnel))} # ")
+                (input.Cause is null ? "" : $"{input.Allow(peer.Address.Address, new InboundTraffic("udp", ports.Tunnel))} # ")
                     + $"allow UDP {ports.Tunnel} in and out on both hosts, and in any firewall between them")
             {
                 Code = DataPathProblems.WireGuardBlocked.Code,
@@ -84,7 +84,7 @@ public static class PathCheck
     private static string Open(Ports ports) => $"allow {ports} in and out on both hosts, and in any firewall between them";
 
     /// <summary>The other host's doctor cannot tell that TCP does not arrive, and this one does not know that host's firewall.</summary>
-    private static string There(PeerProbe peer, Traffic traffic) => $"on {peer.Name}, run the one for its firewall: " + string.Join(
+    private static string There(PeerProbe peer, InboundTraffic traffic) => $"on {peer.Name}, run the one for its firewall: " + string.Join(
         ", or ", new[] { FirewallRemedy.Ufw, FirewallRemedy.Firewalld, "" }.Select(program => $"'{FirewallRemedy.Allow(new("", "") { Program = program }, [traffic])}'"));
 
     /// <summary>The daemons coordinated the probe with acknowledged messages, so a missing packet was dropped in transit.</summary>
@@ -100,7 +100,7 @@ public static class PathCheck
         {
             if (!arrivesHere)
             {
-                Traffic traffic = new("udp", port) { Peer = $"{peer.Address.Address}" };
+                InboundTraffic traffic = new("udp", port) { Peer = $"{peer.Address.Address}" };
                 Finding lost = FirewallCheck.Allow($"UDP {port} from {peer.Name}{purpose} does not arrive here: {Advice}", input, peer.Address.Address, traffic);
                 yield return lost with { Code = code };
             }

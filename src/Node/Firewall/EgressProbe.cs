@@ -75,7 +75,7 @@ internal sealed class EgressProbe(GatewayHost host)
 
     /// <summary>The ingress ports that containers on a bridge cannot reach.</summary>
     /// <param name="processes">As for <see cref="Run"/>.</param>
-    public ImmutableArray<Traffic> FindBlocked(string bridge, IEnumerable<int> processes, ImmutableArray<Traffic> ports)
+    public ImmutableArray<InboundTraffic> FindBlocked(string bridge, IEnumerable<int> processes, ImmutableArray<InboundTraffic> ports)
     {
         if (ports.IsEmpty || host.Netlink.Links.Find(bridge) is not { } link)
         {
@@ -85,7 +85,7 @@ internal sealed class EgressProbe(GatewayHost host)
         foreach (int process in processes.Take(ContainersMax))
         {
             _table.Ensure();
-            ImmutableArray<Traffic>? blocked = Inside(
+            ImmutableArray<InboundTraffic>? blocked = Inside(
                 process, link, Paths[0].To, (container, gateway) => IngressProbe.Run(_table, container, gateway, [.. ports.Select(port => port with { Link = bridge })]));
             if (blocked is not null)
             {

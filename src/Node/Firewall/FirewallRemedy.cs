@@ -35,7 +35,7 @@ internal static class FirewallRemedy
         Allow(rules, [new("udp", port) { Peer = address, IsOutbound = true }], enter);
 
     /// <summary>The commands for ufw and firewalld take effect at once and survive a reboot. firewalld's zones do not filter outbound packets.</summary>
-    public static string Allow(TraceRules? rules, IReadOnlyCollection<Traffic> traffic, string enter = "") => rules?.Program switch
+    public static string Allow(TraceRules? rules, IReadOnlyCollection<InboundTraffic> traffic, string enter = "") => rules?.Program switch
     {
         Ufw => string.Join(" && ", traffic.Select(ByUfw)),
         Firewalld when !traffic.Any(one => one.IsOutbound) => ByFirewalld(rules.Zone, traffic),
@@ -43,7 +43,7 @@ internal static class FirewallRemedy
     };
 
     /// <summary>A rule for one host goes first, because ufw takes the first that matches.</summary>
-    private static string ByUfw(Traffic traffic)
+    private static string ByUfw(InboundTraffic traffic)
     {
         string direction = traffic.IsOutbound ? " out" : traffic.Link is null ? "" : $" in on {traffic.Link}";
         string ends = traffic.IsOutbound ? $"to {traffic.Peer}" : $"from {traffic.Peer ?? "any"} to any";
@@ -53,19 +53,19 @@ internal static class FirewallRemedy
     }
 
     /// <summary>Both configurations are changed, because a reload would discard the operator's runtime rules. The priority puts a rule before those that drop.</summary>
-    private static string ByFirewalld(string zone, IEnumerable<Traffic> traffic)
+    private static string ByFirewalld(string zone, IEnumerable<InboundTraffic> traffic)
     {
         string options = string.Join(' ', traffic.Select(Option).Prepend(zone.Length == 0 ? null : $"--zone={ShellCommand.Word(zone)}").OfType<string>());
         return $"firewall-cmd {options} && firewall-cmd --permanent {options}";
 
-        static string Option(Traffic one) => one.Peer is null
+        static string Option(InboundTraffic one) => one.Peer is null
             ? $"--add-port={one.Port}/{one.Protocol}"
             : $"--add-rich-rule='rule priority=-100 family={(one.IsIPv6 ? "ipv6" : "ipv4")} source address={one.Peer}"
                 + $"{(one.Port is null ? "" : $" port port={one.Port} protocol={one.Protocol}")} accept'";
     }
 
     /// <summary>A packet must pass iptables and every other base chain.</summary>
-    private static IEnumerable<string> ByRules(TraceRules? rules, Traffic traffic)
+    private static IEnumerable<string> ByRules(TraceRules? rules, InboundTraffic traffic)
     {
         (string chain, string option, string field, string? others) = traffic.IsOutbound ? ("OUTPUT", "-d", "daddr", rules?.Output) : ("INPUT", "-s", "saddr", rules?.Input);
         (bool Applies, string Iptables, string Nft)[] matches =
@@ -84,7 +84,7 @@ internal static class FirewallRemedy
 
 /// <summary>Packets that a firewall is to allow.</summary>
 /// <param name="Port">The destination port; null for all protocols and ports.</param>
-public sealed record Traffic(string Protocol, int? Port)
+public sealed record InboundTraffic(string Protocol, int? Port)
 {
     /// <summary>The address at the other end; null for any.</summary>
     public string? Peer { get; init; }

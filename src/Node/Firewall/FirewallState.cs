@@ -24,7 +24,7 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
     public ImmutableArray<string> NotForwarding { get; init; } = [];
 
     /// <summary>The ingress ports that the input chains close to a gateway bridge.</summary>
-    public ImmutableArray<Traffic> BlockedIngress { get; init; } = [];
+    public ImmutableArray<InboundTraffic> BlockedIngress { get; init; } = [];
 
     private bool NeedsDockerRestart =>
         !HasDockerRules && (IsManagedByDocker ?? Probes.Any(probe => probe is { IsDockers: true, Outcome: EgressOutcome.Dropped or EgressOutcome.NotMasqueraded }));
@@ -43,10 +43,10 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
         return problems.OfType<Problem>();
     }
 
-    internal static string PlaceOf(Traffic port) => new IngressPort(port.Protocol, (ushort)port.Port!.Value, (ushort)port.Port.Value).Place;
+    internal static string PlaceOf(InboundTraffic port) => new IngressPort(port.Protocol, (ushort)port.Port!.Value, (ushort)port.Port.Value).Place;
 
     /// <param name="same">One port, on one or both bridges.</param>
-    internal static Problem Blocked(Traffic[] same) =>
+    internal static Problem Blocked(InboundTraffic[] same) =>
         FirewallProblems.IngressBlocked.Raise(PlaceOf(same[0]), string.Join(" and ", same.Select(port => port.Link)), PlaceOf(same[0]));
 
     /// <summary>sysctl writes a dot in an interface's name as a slash.</summary>

@@ -87,7 +87,7 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         DockerdConfiguration? dockerd = DockerdConfiguration.Find();
         ImmutableArray<ProbedBridge> probes = [.. new[] { DockerBridge, GatewayLinks.Bridge }.Select(Probe).OfType<ProbedBridge>()];
         string[] links = probes.IsEmpty && host.Netlink.Links.Find("docker0") is null ? [] : [.. probes.Select(probe => probe.Name), _probe.Uplink()];
-        ImmutableArray<Traffic> ingress = tables.Contains(IngressRules.Table) ? IngressRules.PortsOf(host.Iptables.Rules(Filter, IngressRules.Chain) ?? []) : [];
+        ImmutableArray<InboundTraffic> ingress = tables.Contains(IngressRules.Table) ? IngressRules.PortsOf(host.Iptables.Rules(Filter, IngressRules.Chain) ?? []) : [];
         return new(probes)
         {
             BlockedIngress = [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ingress))],

@@ -36,13 +36,13 @@ internal static class IngressProbe
 
     /// <param name="ports">All of them arrive on one bridge.</param>
     /// <returns>The ports whose packets the host's firewall dropped; null if no packet reached the host.</returns>
-    public static ImmutableArray<Traffic>? Run(NftablesTable table, NetworkNamespace container, IPAddress gateway, ImmutableArray<Traffic> ports)
+    public static ImmutableArray<InboundTraffic>? Run(NftablesTable table, NetworkNamespace container, IPAddress gateway, ImmutableArray<InboundTraffic> ports)
     {
-        ImmutableArray<Traffic> lost = ports;
+        ImmutableArray<InboundTraffic> lost = ports;
         TableContents? seen = null;
         for (int attempt = 0; attempt < Tries && !lost.IsEmpty; attempt++)
         {
-            foreach (Traffic port in lost)
+            foreach (InboundTraffic port in lost)
             {
                 Send(container, gateway, port);
             }
@@ -54,13 +54,13 @@ internal static class IngressProbe
         return lost.Length < ports.Length || lost.Any(port => Has(Sent, port)) ? [.. lost.Where(port => Has(Sent, port))] : null;
 
         // libnftables prints a protocol's number where /etc/protocols is missing.
-        bool Has(string set, Traffic port) => new[] { port.Protocol, port.Protocol == "tcp" ? "6" : "17" }
+        bool Has(string set, InboundTraffic port) => new[] { port.Protocol, port.Protocol == "tcp" ? "6" : "17" }
             .Any(protocol => seen?.ElementsOf(set).Contains($"{port.Link} . {protocol} . {port.Port}") == true);
     }
 
     private static string Set(string name) => $"set {name} {{\n    type ifname . inet_proto . inet_service\n    flags dynamic,timeout\n    timeout 2s\n}}";
 
-    private static void Send(NetworkNamespace container, IPAddress gateway, Traffic port)
+    private static void Send(NetworkNamespace container, IPAddress gateway, InboundTraffic port)
     {
         using Socket socket = container.CreateSocket(AddressFamily.InterNetwork, port.Protocol == "tcp" ? SocketType.Stream : SocketType.Dgram);
         try

@@ -54,7 +54,7 @@ public sealed record InputFilter(TraceRules Rules)
     };
 
     /// <param name="source">One of the senders, if any is known.</param>
-    public string Allow(IPAddress? source, params Traffic[] traffic) => FirewallRemedy.Allow(For(source, traffic[0].Link), traffic);
+    public string Allow(IPAddress? source, params InboundTraffic[] traffic) => FirewallRemedy.Allow(For(source, traffic[0].Link), traffic);
 
     private string? ZoneWith(string list, Func<string, bool> isWanted)
     {

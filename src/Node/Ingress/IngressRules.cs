@@ -21,11 +21,11 @@ internal static class IngressRules
     ];
 
     /// <summary>The ports that the rules of <see cref="Forward"/> are for.</summary>
-    public static ImmutableArray<Traffic> PortsOf(IEnumerable<string> forward) =>
+    public static ImmutableArray<InboundTraffic> PortsOf(IEnumerable<string> forward) =>
     [
         .. forward.Select(rule => rule.Split(' ') is ["-p", string protocol, .., "--ctorigdstport", string text, "-j", "ACCEPT"] && ushort.TryParse(text, out ushort port)
-            ? new Traffic(protocol, port)
-            : null).OfType<Traffic>(),
+            ? new InboundTraffic(protocol, port)
+            : null).OfType<InboundTraffic>(),
     ];
 
     /// <summary>This host's containers that DNAT leads to.</summary>

@@ -20,7 +20,6 @@ using MeshNet.Node.Driver;
 using MeshNet.Node.Expose;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
-using MeshNet.Node.Health;
 using MeshNet.Node.HostSubnets;
 using MeshNet.Node.Ingress;
 using MeshNet.Node.Paths;

@@ -1,5 +1,4 @@
 using MeshNet.Node.Api;
-using MeshNet.Node.Health;
 using MeshNet.Node.Paths;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

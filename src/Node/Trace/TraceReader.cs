@@ -10,7 +10,6 @@ using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Dns;
-using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.Paths;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.Gossip;
-using MeshNet.Actors.Membership;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Paths;
 using MeshNet.Linux.Host;

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Paths;
 
 namespace MeshNet.Linux.Tests.Paths;

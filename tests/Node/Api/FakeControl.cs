@@ -3,7 +3,6 @@ using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
-using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
 using MeshNet.Node.Paths;
 

@@ -2,7 +2,6 @@ using MeshNet.Actors.Paths;
 using MeshNet.Node.Api;
 using MeshNet.Node.Api.AkkaManagement;
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Paths;
 using MeshNet.Node.Tests.Daemon;
