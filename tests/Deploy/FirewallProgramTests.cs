@@ -2,7 +2,7 @@ namespace MeshNet.Deploy.Tests;
 
 /// <summary>The doctor's remedies under the real ufw and firewalld.</summary>
 [Collection(PackagesCollection.Name)]
-public sealed class FirewallTests(BuiltPackages packages) : CloudPair(packages)
+public sealed class FirewallProgramTests(BuiltPackages packages) : CloudPair(packages)
 {
     private const string PingFar = "docker exec near ping -c 1 -W 1 far";
     private const string FetchFromOwnHost = "docker exec near busybox timeout 2 busybox wget -q -O /dev/null http://10.99.0.1:8080/sh";
