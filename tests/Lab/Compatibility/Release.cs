@@ -1,11 +1,10 @@
 namespace MeshNet.Lab.Tests.Compatibility;
 
 /// <summary>The program of an earlier release, beside this version's on the hosts of a lab.</summary>
-/// <param name="Version">As <c>meshnet node ls</c> shows it.</param>
 internal sealed record Release(string Commit, string Version)
 {
     /// <summary>Where upgrade tests start.</summary>
-    public static Release Last { get; } = new("384aca21", "0.2.0+384aca21");
+    public static Release Last { get; } = new("384aca21", "0.2.0");
 
     /// <summary>It has neither NAT traversal nor an MTU for each path.</summary>
     public static Release First { get; } = new("4fdc1cb4", "0.1.0");

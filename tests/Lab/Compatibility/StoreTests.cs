@@ -38,10 +38,24 @@ public sealed class StoreTests : IAsyncLifetime
 
         foreach ((string command, JsonNode? then) in JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(recorded, "listings.json")))!.AsObject())
         {
+            if (command == "endpoint ls --json")
+            {
+                ExpectExits(then!.AsArray());
+            }
+
             JsonNode? now = JsonNode.Parse((await Host.MeshNet(command.Split(' '))).Stdout);
             Assert.True(JsonListing.Holds(now, then), $"meshnet {command} printed\n{now}\nand {commit} printed\n{then}");
         }
 
         Assert.Contains(File.ReadAllText(Path.Combine(recorded, "token")).Trim(), (await Host.MeshNet("token")).Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>The containers that ran on the recorded host have no processes here, as after a power cut. They keep everything but their health.</summary>
+    private void ExpectExits(JsonArray endpoints)
+    {
+        foreach (JsonNode? container in endpoints.Where(row => $"{row!["Node"]}" == Host.Name && row["IsHost"]?.GetValue<bool>() != true))
+        {
+            container!["Health"] = "exited";
+        }
     }
 }

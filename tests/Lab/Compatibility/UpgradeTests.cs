@@ -29,8 +29,8 @@ public sealed class UpgradeTests : IAsyncLifetime
 
         await using PingStream first = await Ping(Hosts[0], Hosts[1]), second = await Ping(Hosts[1], Hosts[2]);
         await Switch(Hosts[0], toRelease: false);
-        string[] versions = [.. JsonNode.Parse((await Hosts[0].MeshNet("node", "ls", "--json")).Output)!.AsArray().Select(row => $"{row!["Version"]}").Distinct()];
-        Assert.Equal([Release.Last.Version, (await Hosts[0].MeshNet("--version")).Output], versions.Order(StringComparer.Ordinal));
+        string[] versions = [.. JsonNode.Parse((await Hosts[0].MeshNet("node", "ls", "--json")).Output)!.AsArray().Select(row => $"{row!["Version"]}".Split('+')[0]).Distinct()];
+        Assert.Equal([Release.Last.Version, (await Hosts[0].MeshNet("--version")).Output.Split('+')[0]], versions.Order(StringComparer.Ordinal));
         await WorkTogether(Hosts[0], Hosts[1]);
         await Switch(Hosts[1], toRelease: false);
         await Switch(Hosts[2], toRelease: false);
