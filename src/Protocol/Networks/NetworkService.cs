@@ -46,9 +46,11 @@ public sealed class NetworkService(
     public NetworkRecord? DraftNamed(string name) => Redefinitions.Waiting.FirstOrDefault(draft => draft.Name == name);
 
     /// <summary>Completes the user's removal of the network that a draft redefines, if nothing uses that any more.</summary>
-    /// <returns>Why the draft can take no container; null if it redefines no open network.</returns>
-    public string? Replace(NetworkRecord? draft) =>
-        draft is { Name.Length: > 0 } && Redefinitions.Redefined(draft) is { } present && TryClose(present) is not null ? Redefinitions.Refusal(present, draft) : null;
+    /// <returns>Why the draft can take no container; null if no open network has its name.</returns>
+    public string? Replace(NetworkRecord? draft) => draft is not { Name.Length: > 0 } ? null
+        : Redefinitions.Redefined(draft) is not { } present ? Redefinitions.Superseded(draft)
+        : TryClose(present) is not null ? Redefinitions.Refusal(present, draft)
+        : null;
 
     /// <summary>Takes over another node's network record, byte for byte, and the duty to delete it later.</summary>
     public void Inherit(LogEntry entry)

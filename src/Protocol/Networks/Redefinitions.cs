@@ -48,5 +48,10 @@ internal sealed class Redefinitions(MeshContext context, NetworkBindings binding
     public string Refusal(NetworkView present, NetworkRecord draft) => NetworkUsers.RefusalToRedefine(
         context, present with { Uses = present.Uses.Remove(context.Self) }, NetworkDifferences.Of(present.Record, draft));
 
+    /// <summary>Why a draft is about to be discarded although nothing differs any more; null if it is not. A start would otherwise wait for its name in vain.</summary>
+    public string? Superseded(NetworkRecord draft) => context.Table.OpenByName(draft.Name) is null
+        ? null
+        : $"another host has just created network {draft.Name} with the same definition, and this host is switching to that one: repeat this command";
+
     private bool WasRemoved(NetworkId network) => _refusedAt.TryGetValue(network, out TimeSpan at) && context.Now - at < s_memory;
 }

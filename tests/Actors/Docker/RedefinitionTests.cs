@@ -55,6 +55,17 @@ public sealed class RedefinitionTests
     }
 
     [Fact]
+    public void A_redefinition_is_announced_again_at_once_if_another_host_has_replaced_the_old_network()
+    {
+        Remove();
+        Redefine();
+
+        _mirror.Observe(s_unbound.Without(s_demo).With(Mesh.Network(Mesh.Net(99), s_new.Name)));
+
+        Assert.Contains(_mirror.Begin(TimeSpan.Zero), step => step is MirrorStep.Announce);
+    }
+
+    [Fact]
     public void A_mirror_beside_a_redefinition_is_removed()
     {
         Redefine();

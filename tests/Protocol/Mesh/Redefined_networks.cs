@@ -45,6 +45,22 @@ public sealed class Redefined_networks
     }
 
     [Fact]
+    public void A_start_is_refused_at_once_if_another_host_has_made_the_same_change_first()
+    {
+        PoolGranted pool = Create("", isInternal: false);
+        _cluster.Ask<NetworkBound>(1, Name with { Labels = NoOptions.Add("tier", "new") });
+        _cluster.Ask<Acknowledged>(0, new DeleteEndpoint(EndpointOf("db", 0)));
+        _cluster.Pass(TimeSpan.FromSeconds(3));
+        _cluster.Ask<Acknowledged>(0, new UnbindNetwork("engine-0-demo"));
+        PoolGranted other = _cluster.Ask<PoolGranted>(0, new RequestPool("", "", NoOptions, V6: false));
+        _cluster.Ask<NetworkBound>(0, new BindNetwork("first", other.Subnet, other.Gateway, false, NoOptions));
+        _cluster.Ask<NetworkBound>(0, new NameNetwork("first", "demo", NoOptions.Add("tier", "new"), NetworkTraits.None));
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.StartsWith("another host has just created", _cluster.Ask<Refused>(1, new RequestAddress(pool.PoolId, null, ForGateway: false)).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Another_subnet_is_a_difference()
     {
         Create("172.31.0.0/24", isInternal: false);

@@ -271,16 +271,19 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         }
     }
 
-    /// <summary>A redefinition is announced again a little after the old network has gone, because whoever removed that may be creating the new one too.</summary>
+    /// <summary>
+    /// A redefinition is announced again a little after the old network has gone, because whoever removed that may be creating the new one too. Once that exists,
+    /// there is nothing to wait for.
+    /// </summary>
     private void ReviewRedefinitions(MeshView view)
     {
         foreach ((string id, Redefinition waiting) in _redefinitions.ToArray())
         {
-            if (!_state.Engine.TryGetValue(id, out EngineNetwork? engine) || waiting.NotBefore <= _now)
+            if (!_state.Engine.TryGetValue(id, out EngineNetwork? engine) || waiting.NotBefore <= _now || (Rival(view, engine) is { } rival && rival.Id != waiting.Old))
             {
                 _redefinitions.Remove(id);
             }
-            else if (waiting.NotBefore is null && (waiting.Old is null || Rival(view, engine)?.Id != waiting.Old))
+            else if (waiting.NotBefore is null && Rival(view, engine) is null)
             {
                 _redefinitions[id] = waiting with { NotBefore = _now + redefinitionWindow };
             }
