@@ -23,6 +23,9 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
       - run: .ci/in-debian tests/run --release "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}

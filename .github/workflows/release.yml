@@ -21,6 +21,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
       - run: .ci/in-debian deploy/release "$GITHUB_REF_NAME"
       # A draft: a maintainer reads it and publishes it.
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file artifacts/release-notes.md artifacts/meshnet[-_]*.{deb,rpm,tar.gz} artifacts/SHA256SUMS

@@ -22,6 +22,9 @@ jobs:
           # The upgrade tests build earlier releases, and the number of commits chooses the share of the long tests.
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
       - run: .ci/in-debian .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
