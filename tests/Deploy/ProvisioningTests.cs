@@ -99,7 +99,7 @@ public sealed class ProvisioningTests(BuiltPackages packages) : IAsyncLifetime
         Assert.Contains("did you mean meshnet.log-level?", refused.Stdout, StringComparison.Ordinal);
         Assert.Equal(before, await OnAll(State));
 
-        _ = (await _machines[2].Shell("meshnet reset --force")).Output;
+        _ = (await _machines[2].Shell("systemctl stop meshnet.socket meshnet.service; meshnet reset --force")).Output;
         CommandResult outside = await Play(new() { ["meshnet_secret"] = new string('x', 64), ["meshnet_wait_seconds"] = 4, ["meshnet_firewall_sources"] = Array.Empty<string>() });
         Assert.False(outside.Ok);
         Assert.Matches(@"fatal: \[10\.99\.0\.3\].*did not join the mesh within 4 s.*seed", outside.Stdout);

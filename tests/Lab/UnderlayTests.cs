@@ -154,6 +154,8 @@ public sealed class UnderlayTests : IAsyncLifetime
         await Task.WhenAll(_lab.Hosts.Select(Serve));
         foreach ((LabHost host, LabHost peer) in new[] { (Node1, Node3), (Node3, Node1) })
         {
+            // A veth passes TCP's segments on as one large packet, which the rule would drop although each fits a real wire.
+            _ = (await host.Exec("ethtool", "-K", "eth0", "tso", "off", "gso", "off", "tx-udp_tnl-segmentation", "off", "tx-udp_tnl-csum-segmentation", "off")).Output;
             _ = (await host.Exec("nft", "add table ip narrow; add chain ip narrow in { type filter hook prerouting priority -500; }; "
                 + $"add rule ip narrow in ip saddr {peer.Address} ip protocol udp ip length > 1400 drop")).Output;
         }

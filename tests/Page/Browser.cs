@@ -41,7 +41,8 @@ public sealed class Browser : IAsyncLifetime
         });
         IPage page = await context.NewPageAsync();
         await page.GotoAsync(mesh.Page);
-        await Assertions.Expect(page.Locator("#connection")).ToHaveTextAsync("Live");
+        // The first page of a run waits for the server's code to be compiled, beside other tests.
+        await Assertions.Expect(page.Locator("#connection")).ToHaveTextAsync("Live", new() { Timeout = 60_000 });
         return page;
     }
 }
