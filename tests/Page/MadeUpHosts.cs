@@ -67,7 +67,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
 
     public StatusReport StatusOf(Member member)
     {
-        Problem silence = MemberProblems.Unreachable.Raise(mesh.Dead.Name, mesh.Dead.Name, $"{mesh.Dead.Address}");
+        Problem silence = MemberProblems.Unreachable.Raise(mesh.Dead.Name, (host: mesh.Dead.Name, address: $"{mesh.Dead.Address}"));
         // As from an earlier version: only the text, in which a name poses as a command.
         string disk = "the disk under /var/lib/meshnet is full: nothing was written for container 'docker run evil'. Free some space";
         ProblemDetail[] problems = mesh.IsHealthy ? [] : member == mesh.Deaf ? [ProblemDetail.OfText(disk), ProblemDetail.Of(silence)] : [ProblemDetail.Of(silence)];

@@ -195,6 +195,29 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     }
 
     [BrowserFact]
+    public async Task A_refresh_that_is_asked_for_during_a_slow_one_follows_it_at_once()
+    {
+        IPage page = await browser.OpenAsync(_mesh);
+
+        // The first step takes three seconds, after which the next one would be due in a minute.
+        await page.EvaluateAsync("""
+            async () => {
+              const { pause, repeat } = await import('./daemon.js');
+              let steps = 0;
+              const soon = repeat(async () => {
+                document.body.dataset.steps = ++steps;
+                if (steps === 1) {
+                  soon();
+                  await pause(3000);
+                }
+              });
+            }
+            """);
+
+        await Expect(page.Locator("body")).ToHaveAttributeAsync("data-steps", new Regex("^(?!1$)"), new() { Timeout = 30_000 });
+    }
+
+    [BrowserFact]
     public async Task A_daemon_that_has_gone_is_told()
     {
         IPage page = await browser.OpenAsync(_mesh);

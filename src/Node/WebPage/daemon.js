@@ -1,7 +1,7 @@
 // Asks the daemon that served this page. Paths are relative, so that they hold below a proxy's base path too.
 
 const IntervalMilliseconds = 5_000;
-const FlockMilliseconds = 300;
+const BurstMilliseconds = 300;
 
 /** What it answers to a route below /meshnet/. A failure is thrown as its sentence. */
 export async function ask(path) {
@@ -32,15 +32,19 @@ export function repeat(step) {
   (async () => {
     for (;;) {
       await seen();
+      // Made before the step, so that what happens during the step has the next one follow at once.
+      const hurried = new Promise(resolve => { hurry = resolve; });
       const began = performance.now();
       await step();
       const interval = Math.max(IntervalMilliseconds, 20 * (performance.now() - began));
-      await Promise.race([pause(interval), new Promise(resolve => { hurry = resolve; })]);
+      await Promise.race([pause(interval), hurried]);
     }
   })();
-  // Events come in flocks.
+  // Events come in bursts. The first one starts the timer, so that a burst without end does not put the step off for ever.
   return () => {
-    clearTimeout(timer);
-    timer = setTimeout(() => hurry(), FlockMilliseconds);
+    timer ??= setTimeout(() => {
+      timer = undefined;
+      hurry();
+    }, BurstMilliseconds);
   };
 }
