@@ -76,11 +76,13 @@ report() { say "$1 ($(elapsed "${2:-$started_at}"))"; }
 
 # wait_until SECONDS CONDITION...: polls until the command succeeds; false when time, with patience, is up.
 wait_until() {
-  local deadline_us=$(($1 * 1000000 * patience)) from=$EPOCHREALTIME
+  local deadline_us=$(($1 * 1000000 * patience)) from=$EPOCHREALTIME pause=0.02
+  # On an emulated processor, constant polling would take the time that the awaited program needs.
+  if [ "$patience" -gt 1 ]; then pause=3; fi
   shift
   until "$@"; do
     [ "$(elapsed_us "$from")" -lt "$deadline_us" ] || return 1
-    sleep 0.02
+    sleep "$pause"
   done
 }
 

@@ -20,6 +20,15 @@ internal static class NamespaceSocket
     /// <param name="networkNamespace">The file of the namespace.</param>
     public static Task<Socket> OpenTcp(string networkNamespace) => Open(networkNamespace, SocketType.Stream, ProtocolType.Tcp);
 
+    /// <summary>The packets that found its receive buffer full. The kernel's trace of drops does not have those of a raw socket.</summary>
+    public static uint Dropped(Socket socket)
+    {
+        const int MemoryInfo = 55, Drops = 8;
+        Span<uint> counters = stackalloc uint[Drops + 1];
+        socket.GetRawSocketOption(LibC.SOL_SOCKET, MemoryInfo, MemoryMarshal.AsBytes(counters));
+        return counters[Drops];
+    }
+
     private static Task<Socket> Open(string networkNamespace, SocketType type, ProtocolType protocol) => Task.Factory.StartNew(
         () => OpenHere(networkNamespace, type, protocol),
         CancellationToken.None,

@@ -15,6 +15,9 @@ public sealed partial class PingStream : IAsyncDisposable
     /// <summary>What a machine without time for the sender missed is not made up for all at once: queues on the way have bounds.</summary>
     private const int BurstMax = 10;
 
+    /// <summary>How soon the receiving thread notices the end.</summary>
+    private const int ReceiveTimeoutMilliseconds = 100;
+
     private const int GapsShownMax = 5;
     private const int EchoRequest = 8;
     private const int EchoReply = 0;
@@ -33,12 +36,15 @@ public sealed partial class PingStream : IAsyncDisposable
     private ulong _sent;
     private ulong _answered;
     private volatile bool _isEnding;
+    private volatile bool _isClosed;
 
     private PingStream(Socket socket, EndPoint address)
     {
         _socket = socket;
+        _socket.ReceiveTimeout = ReceiveTimeoutMilliseconds;
         _address = address;
-        _receiving = Receive();
+        // Threads of their own: an awaited receive would wait for one of the test runner's few, which other tests can hold until the socket's buffer is full.
+        _receiving = Task.Factory.StartNew(Receive, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         _sending = Task.Factory.StartNew(Send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
@@ -60,11 +66,13 @@ public sealed partial class PingStream : IAsyncDisposable
         }
 
         int lost = _unanswered.Count;
+        uint unread = NamespaceSocket.Dropped(_socket);
         // Not later: an open socket keeps the namespace of a container that ends.
         await DisposeAsync();
         Figures.Print($"1 ms ping through {meanwhile}: {_sent} sent in {took.TotalSeconds:0.0} s ({_sent / took.TotalSeconds:0}/s), {lost} lost");
         Assert.True(_sent > 0, "no packet was sent");
-        Assert.True(lost == 0, lost == 0 ? "" : $"{lost} of {_sent} pings to {_address} were lost through {meanwhile}\n{await DescribeLosses()}");
+        Assert.True(lost == 0, lost == 0 ? ""
+            : $"{lost} of {_sent} pings to {_address} were lost through {meanwhile}, {unread} of them in the test's own socket\n{await DescribeLosses()}");
     }
 
     /// <summary>Waits for an answer to a packet sent from now on, for fifty times as long as it may take, so that a failure tells how long it took.</summary>
@@ -84,10 +92,10 @@ public sealed partial class PingStream : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _isEnding = true;
+        (_isEnding, _isClosed) = (true, true);
         await _sending;
-        _socket.Dispose();
         await _receiving;
+        _socket.Dispose();
     }
 
     /// <summary>Each run of consecutive losses, with the time of day that the daemons' logs use, and what the kernel dropped during the longest.</summary>
@@ -144,23 +152,23 @@ public sealed partial class PingStream : IAsyncDisposable
         }
     }
 
-    private async Task Receive()
+    private void Receive()
     {
         byte[] packet = new byte[2048];
-        while (true)
+        while (!_isClosed)
         {
             try
             {
-                int bytes = await _socket.ReceiveAsync(packet);
+                int bytes = _socket.Receive(packet);
                 if (Answered(packet.AsSpan(0, bytes)) is { } number)
                 {
                     _unanswered.TryRemove(number, out _);
                     Volatile.Write(ref _answered, Math.Max(_answered, number));
                 }
             }
-            catch (Exception end) when (_isEnding && end is SocketException or ObjectDisposedException)
+            catch (SocketException quiet) when (quiet.SocketErrorCode == SocketError.TimedOut)
             {
-                return;
+                // No answer is due, or none comes: the unanswered packets tell.
             }
         }
     }
