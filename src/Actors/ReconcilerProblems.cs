@@ -5,7 +5,7 @@ namespace MeshNet.Actors;
 /// <summary>What every <see cref="Reconciler{TDesired}"/> reports.</summary>
 public static class ReconcilerProblems
 {
-    public static readonly ProblemType KernelError = new("kernel-error", Severity.Critical, "{part}: {error}", "meshnet doctor")
+    public static readonly ProblemType<(string part, string error)> KernelError = new("kernel-error", Severity.Critical, "{part}: {error}", Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(2),
         Help = "A link, route, table entry or firewall rule could not be set up. The daemon retries until the cause, which the message names, is gone. "
@@ -13,14 +13,14 @@ public static class ReconcilerProblems
             + "program often holds the VXLAN port: `ss -lun sport = :7948`. If WireGuard fails, nothing is sent in clear. Direct mode needs `CONFIG_NFT_FWD_NETDEV`.",
     };
 
-    public static readonly ProblemType Stalled = new("reconciler-stalled", Severity.Critical, "{part}: a kernel operation hangs", "systemctl restart meshnet")
+    public static readonly ProblemType<string> Stalled = new("reconciler-stalled", Severity.Critical, "{part}: a kernel operation hangs", Remedy.Fix("systemctl restart meshnet"))
     {
         Delay = TimeSpan.FromSeconds(25),
         Help = "Changes do not reach the kernel. Another program may hold the iptables lock. A restart does not affect containers.",
     };
 
-    public static readonly ProblemType Repaired = new(
-        "drift-repaired", Severity.Notice, "{part}: {count} kernel objects were changed externally and repaired; the last repair: {repair}", "")
+    public static readonly ProblemType<(string part, string count, string repair)> Repaired = new(
+        "drift-repaired", Severity.Notice, "{part}: {count} kernel objects were changed externally and repaired; the last repair: {repair}", Remedy.None)
     {
         HasOwnEvent = true,
         Help = "Another program or a person changed what the daemon had set up. If it recurs, look for a firewall script or a network manager.",

@@ -25,7 +25,7 @@ public sealed class RepairLog
     {
         _repairs += repair.Count;
         RepairCounters.Of(_system).Add(_part, repair.Count);
-        Notice = ReconcilerProblems.Repaired.Raise(title, title, _repairs.ToString(CultureInfo.InvariantCulture), repair.ToString());
+        Notice = ReconcilerProblems.Repaired.Raise(title, (part: title, count: _repairs.ToString(CultureInfo.InvariantCulture), repair: repair.ToString()));
         string text = $"{title}: kernel state was changed outside meshnet and repaired: {repair}";
         _log.Warning("{0}", text);
         _system.EventStream.Publish(new MeshEvent(EventKind.Repaired, subject, text));

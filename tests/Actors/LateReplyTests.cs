@@ -16,7 +16,7 @@ public sealed class LateReplyTests : ActorTestKit
         Do(() => Sys.ActorOf(PropsFactory.Create(() => new TwoRequests(peer.Ref, TestActor))));
         Advance(Timeout + TimeSpan.FromSeconds(1));
 
-        Do(() => askers[0].Tell(isRefusal ? new Refused("first") : "first", peer.Ref));
+        Do(() => askers[0].Tell(isRefusal ? new Refused("first", RefusalCode.StepFailed) : "first", peer.Ref));
         Do(() => askers[1].Tell("second", peer.Ref));
 
         Assert.Equal("second", ExpectMsg<string>());

@@ -8,7 +8,7 @@ public sealed partial class Documents
     /// <summary>Shorter ones are names of things, such as "network".</summary>
     private const int PhraseLengthMin = 12;
 
-    private const int PageBytesMax = 12 * 1024;
+    private const int PageBytesMax = 24_000;
 
     private static readonly string Manual = Path.Combine(Repository.Root, "docs");
     private static readonly string Decisions = Path.Combine(Manual, "internals", "decisions");

@@ -27,23 +27,23 @@ public interface IBridgeKernel : IBlockingAdapter
 
 public static class BridgeProblems
 {
-    public static readonly ProblemType NoRoute = new("route-unavailable", Severity.Critical, "{reason}", "ip route")
+    public static readonly ProblemType<string> NoRoute = new("route-unavailable", Severity.Critical, "{reason}", Remedy.Inspect("ip route"))
     {
         MessageHasAdvice = true,
         Help = "Exported bridges and routed networks need hosts on one L2 segment, and subnets that overlap no other route.",
     };
 
-    public static readonly ProblemType ExportOutdated = new(
-        "bridge-export-outdated", Severity.Critical, "bridge {bridge} was exported with the subnet {subnet}, which it no longer has", "meshnet bridge export {bridge}")
+    public static readonly ProblemType<(string bridge, string subnet)> ExportOutdated = new(
+        "bridge-export-outdated", Severity.Critical, "bridge {bridge} was exported with the subnet {subnet}, which it no longer has", Remedy.Fix("meshnet bridge export {bridge}"))
     {
         Help = "Other hosts still route the old subnet to this host. Export the bridge again, or end its export with `meshnet bridge withdraw`.",
     };
 
-    public static readonly ProblemType StrictReversePath = new(
+    public static readonly ProblemType<NoValues> StrictReversePath = new(
         "strict-rp-filter",
         Severity.Critical,
         "this host uses strict reverse path filtering, so containers on networks with -o mode=routed cannot reply to external clients",
-        "sysctl -w net.ipv4.conf.all.rp_filter=2")
+        Remedy.Fix("sysctl -w net.ipv4.conf.all.rp_filter=2"))
     {
         Help = "Persist the setting in `/etc/sysctl.d`, and restart the containers: they inherit it when they start.",
     };

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Health;
+using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Dns;
 
@@ -54,6 +55,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<Stopped>(OnStopped);
         Receive<GetDnsStatus>(_ => Sender.Tell(Status()));
     }
+
+    public static FeatureActor Feature(INameServers servers, ISandboxMemory memory) => new(typeof(DnsActor), "names", (_, parts) => Props(servers, memory, parts.Mesh));
 
     public static Props Props(INameServers servers, ISandboxMemory memory, IActorRef mesh) =>
         PropsFactory.Create(() => new DnsActor(servers, memory, mesh));
@@ -145,7 +148,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         }
         else
         {
-            Sender.Tell(new Refused($"{RequestsPerSandboxMax} requests are already waiting for the DNS server in {request.SandboxPath}: try again"));
+            Sender.Tell(new Refused($"{RequestsPerSandboxMax} requests are already waiting for the DNS server in {request.SandboxPath}: try again", RefusalCode.Busy));
         }
 
         // Somebody waits, so a failed start is tried again at once.
@@ -289,7 +292,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             case SandboxState.Waiting when !wanted:
                 _sandboxes.Remove(path);
                 Queue.Remove(path);
-                Answer(sandbox.AwaitingServer, new Refused($"the container in {path} was released before its DNS server started"));
+                Answer(sandbox.AwaitingServer, new Refused($"the container in {path} was released before its DNS server started", RefusalCode.Missing));
                 break;
             case SandboxState.Waiting when _tables.AreKnown && Queue.TryStart(path, Now):
                 Start(sandbox);
@@ -481,7 +484,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
         sandbox.Endpoints.Clear();
         sandbox.Links.Clear();
-        Answer(sandbox.AwaitingServer, new Refused(reason));
+        Answer(sandbox.AwaitingServer, new Refused(reason, RefusalCode.StepFailed));
     }
 
     private void OnFailed(Sandbox sandbox, Exception cause)
@@ -490,7 +493,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         int failures = Queue.Failed(path, Now);
         _log.Warning("DNS server failed in {0}: {1}; retrying in {2} s", path, cause.Message, Retries.After(failures).TotalSeconds);
         sandbox.Failure = cause.Message;
-        Answer(sandbox.AwaitingServer, new Refused(cause.Message));
+        Answer(sandbox.AwaitingServer, new Refused(cause.Message, RefusalCode.StepFailed));
     }
 
     private static void Answer(List<IActorRef> askers, object answer)

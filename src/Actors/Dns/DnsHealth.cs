@@ -31,16 +31,16 @@ internal sealed class DnsHealth
         };
         if (reason is not null)
         {
-            yield return DnsProblems.Missing.Raise(name, name, reason);
+            yield return DnsProblems.Missing.Raise(name, (container: name, reason));
         }
         else if (sandbox?.Server?.Bypass is { } server)
         {
-            yield return DnsProblems.Bypassed.Raise(name, name, server.ToString());
+            yield return DnsProblems.Bypassed.Raise(name, (container: name, server: server.ToString()));
         }
 
         if (sandbox?.VirtualIpError is { } error)
         {
-            yield return DnsProblems.VirtualIpsFailed.Raise(name, name, error);
+            yield return DnsProblems.VirtualIpsFailed.Raise(name, (container: name, reason: error));
         }
     }
 }

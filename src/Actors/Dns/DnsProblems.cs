@@ -6,36 +6,36 @@ public static class DnsProblems
     /// <summary>Longer than one retry or repair, which a starting container or one that reloads its firewall may need.</summary>
     private static readonly TimeSpan s_delay = TimeSpan.FromSeconds(12);
 
-    public static readonly ProblemType Missing = new(
-        "dns-missing", Severity.Critical, "container {container} has no mesh DNS: {reason}", "docker restart {container}")
+    public static readonly ProblemType<(string container, string reason)> Missing = new(
+        "dns-missing", Severity.Critical, "container {container} has no mesh DNS: {reason}", Remedy.Fix("docker restart {container}"))
     {
         Delay = s_delay,
         Help = "The container runs, but its queries do not reach the daemon. If it has a firewall of its own, that must accept all traffic on the loopback "
             + "interface. Otherwise a restart sets DNS up again.",
     };
 
-    public static readonly ProblemType Bypassed = new(
+    public static readonly ProblemType<(string container, string server)> Bypassed = new(
         "dns-bypassed",
         Severity.Warning,
         "container {container} has no mesh DNS: its resolv.conf sends queries to {server}. List 127.0.0.11 there instead, and set other servers with --dns",
-        "docker exec {container} cat /etc/resolv.conf")
+        Remedy.Inspect("docker exec {container} cat /etc/resolv.conf"))
     {
         Delay = s_delay,
         Help = "The container mounts or rewrites its `/etc/resolv.conf`, so it cannot resolve other containers.",
     };
 
-    public static readonly ProblemType VirtualIpsFailed = new(
-        "virtual-ips-failed", Severity.Critical, "container {container} cannot reach virtual IPs: {reason}", "meshnet doctor")
+    public static readonly ProblemType<(string container, string reason)> VirtualIpsFailed = new(
+        "virtual-ips-failed", Severity.Critical, "container {container} cannot reach virtual IPs: {reason}", Remedy.Inspect("meshnet doctor"))
     {
         Delay = s_delay,
         Help = "The rules could not be installed in the container, usually because the kernel lacks a module. The daemon retries every few seconds.",
     };
 
-    public static readonly ProblemType StateUnsaved = new(
+    public static readonly ProblemType<(string action, string reason)> StateUnsaved = new(
         "dns-state-unsaved",
         Severity.Warning,
         "the list of containers that use the mesh's DNS cannot be {action}, so they will lose it when the daemon restarts: {reason}",
-        "df /run")
+        Remedy.Inspect("df /run"))
     {
         Help = "The run directory is full or read-only. The problem ends when the next container starts or stops.",
     };

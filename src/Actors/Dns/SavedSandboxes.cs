@@ -65,7 +65,7 @@ internal sealed class SavedSandboxes(ISandboxMemory memory, ProblemReporter prob
         }
         catch (IOException failure)
         {
-            problems.Report(DnsProblems.StateUnsaved.Raise("", what, failure.Message));
+            problems.Report(DnsProblems.StateUnsaved.Raise("", (action: what, reason: failure.Message)));
         }
     }
 }

@@ -43,7 +43,7 @@ internal sealed class CutOff
             listing.Ours.Where(network => !network.Attachments.IsEmpty && !view.Bindings.ContainsKey(network.Id)).Select(network => network.Id));
         _suspected = _suspected.Clear().Union(unknown.Select(pair => pair.Attachment.EndpointId));
         _containers = _containers.Clear().Union(certain.Select(pair => pair.Attachment.ContainerId));
-        Problems = [.. certain.Select(pair => DockerProblems.CutOff.Raise(pair.Attachment.ContainerName, pair.Attachment.ContainerName, pair.Network.Name))];
+        Problems = [.. certain.Select(pair => DockerProblems.CutOff.Raise(pair.Attachment.ContainerName, (container: pair.Attachment.ContainerName, network: pair.Network.Name)))];
         return isOpen;
     }
 

@@ -69,8 +69,11 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         Receive<ImmutableArray<LabelStatus>>(containers => _status = _status with { Containers = containers });
         Receive<GetDockerStatus>(_ => Sender.Tell(_status with { Networks = _mirrors?.Lines ?? [] }));
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(refused => OnNotice(new(DockerProblems.CheckFailed.Raise("", "Docker's state could not be reconciled with the mesh", refused.Reason))));
+        Receive<Refused>(refused => OnNotice(new(DockerProblems.CheckFailed.Raise("", (what: "Docker's state could not be reconciled with the mesh", error: refused.Reason)))));
     }
+
+    public static FeatureActor Feature(IEngine engine, IContainerProcesses processes) =>
+        FeatureActor.Of("docker-events", (setup, parts) => new DockerActor(engine, processes, parts.Actors, setup.Docker, setup.Adapters.ProcessTable));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -288,7 +291,8 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         foreach ((NetworkView network, EndpointView endpoint) in dead)
         {
             EndpointRecord record = endpoint.Record;
-            Problem removed = DockerProblems.EndpointRemoved.Raise(record.Name, record.Name, network.Record.TextOf(record.Address), network.Record.Name);
+            Problem removed = DockerProblems.EndpointRemoved.Raise(
+                record.Name, (container: record.Name, address: network.Record.TextOf(record.Address), network: network.Record.Name));
             if (listed.Listing.First)
             {
                 // This is what every boot looks like.

@@ -2,131 +2,133 @@ namespace MeshNet.Actors.Docker;
 
 public static class DockerProblems
 {
-    public static readonly ProblemType Unreachable = new(
-        "docker-unreachable", Severity.Critical, "docker: {error}", "systemctl status docker")
+    public static readonly ProblemType<string> Unreachable = new(
+        "docker-unreachable", Severity.Critical, "docker: {error}", Remedy.Inspect("systemctl status docker"))
     {
         Delay = TimeSpan.FromSeconds(15),
         Help = "dockerd is down, hangs, or listens on another socket than `docker-socket`. The daemon keeps reconnecting.",
     };
 
-    public static readonly ProblemType NetworkMissing = new(
-        "network-missing", Severity.Critical, "network {network} is missing in Docker on this host, so no container can join it here", "journalctl -u docker -n 50")
+    public static readonly ProblemType<string> NetworkMissing = new(
+        "network-missing", Severity.Critical, "network {network} is missing in Docker on this host, so no container can join it here", Remedy.Inspect("journalctl -u docker -n 50"))
     {
         Delay = TimeSpan.FromSeconds(15),
         Help = "The daemon has not been able to create the network yet. Usually dockerd hangs or is overloaded.",
     };
 
-    public static readonly ProblemType NetworkNameTaken = new(
+    public static readonly ProblemType<(string network, string driver, string id, string word)> NetworkNameTaken = new(
         "network-name-taken",
         Severity.Critical,
         "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: remove that one with 'docker network rm {id}', or the "
             + "mesh's with 'meshnet network rm {word}'",
-        "docker network rm {id}")
+        Remedy.Fix("docker network rm {id}"))
     {
         MessageHasAdvice = true,
         Help = "Remove one of the two.",
     };
 
-    public static readonly ProblemType NetworkRefused = new(
-        "network-not-created", Severity.Critical, "network {network} cannot be created in Docker on this host: {error}", "journalctl -u docker -n 50")
+    public static readonly ProblemType<(string network, string error)> NetworkRefused = new(
+        "network-not-created", Severity.Critical, "network {network} cannot be created in Docker on this host: {error}", Remedy.Inspect("journalctl -u docker -n 50"))
     {
         MessageHasAdvice = true,
         Help = "dockerd refused it. The daemon retries.",
     };
 
-    public static readonly ProblemType NetworkNotRemoved = new(
-        "network-not-removed", Severity.Warning, "network {network} was deleted but still exists in Docker on this host: {error}", "docker network inspect {id}")
+    public static readonly ProblemType<(string network, string error, string id)> NetworkNotRemoved = new(
+        "network-not-removed", Severity.Warning, "network {network} was deleted but still exists in Docker on this host: {error}", Remedy.Inspect("docker network inspect {id}"))
     {
         Delay = TimeSpan.FromSeconds(5),
         Help = "Remove its local containers. If it has none, dockerd has miscounted its endpoints (moby#42119): restart dockerd.",
     };
 
-    public static readonly ProblemType NetworkNotEvicted = new(
-        "network-copy-in-use", Severity.Warning, "{cause}: it must be removed from Docker on this host, but is in use: {error}", "docker network inspect {id}")
+    public static readonly ProblemType<(string cause, string error, string id)> NetworkNotEvicted = new(
+        "network-copy-in-use", Severity.Warning, "{cause}: it must be removed from Docker on this host, but is in use: {error}", Remedy.Inspect("docker network inspect {id}"))
     {
         Help = "Docker's network lost a conflict or is a duplicate. Remove its local containers.",
     };
 
-    public static readonly ProblemType NetworkStray = new(
-        "network-not-in-mesh", Severity.Critical, "network {network} on this host is not part of the mesh: {error}", "docker network rm {id}")
+    public static readonly ProblemType<(string network, string error, string id)> NetworkStray = new(
+        "network-not-in-mesh", Severity.Critical, "network {network} on this host is not part of the mesh: {error}", Remedy.Fix("docker network rm {id}"))
     {
         Help = "The network is left over, or the mesh refused it. Remove its containers first.",
     };
 
-    public static readonly ProblemType IpamRefused = new(
-        "network-without-ipam", Severity.Critical, "network {network} on this host gets no addresses from meshnet: {error}", "docker network inspect {id}")
+    public static readonly ProblemType<(string network, string error, string id)> IpamRefused = new(
+        "network-without-ipam", Severity.Critical, "network {network} on this host gets no addresses from meshnet: {error}", Remedy.Inspect("docker network inspect {id}"))
     {
         MessageHasAdvice = true,
         Help = "The mesh cannot manage the subnet of another driver's network that has `--ipam-driver meshnet`.",
     };
 
-    public static readonly ProblemType CutOff = new(
+    public static readonly ProblemType<(string container, string network)> CutOff = new(
         "container-cut-off",
         Severity.Critical,
         "container {container} is cut off from network {network}, because this host was removed from the mesh and rejoined, or has lost its state database",
-        "docker restart {container}")
+        Remedy.Fix("docker restart {container}"))
     {
         Help = "Only a restart gives the container a new interface.",
     };
 
-    public static readonly ProblemType StaleReference = new(
+    public static readonly ProblemType<(string container, string networks, string error)> StaleReference = new(
         "container-network-stale",
         Severity.Warning,
         "container {container} refers to an old copy of network {networks}, which Docker has since recreated, and cannot be connected to the current one: {error}. Remove the "
             + "container and create it again",
-        "docker inspect {container}")
+        Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
         Help = "The container cannot start as it is.",
     };
 
-    public static readonly ProblemType Reconnected = new(
-        "container-reconnected", Severity.Notice, "container {container} referred to an old copy of a recreated network and was reconnected: it can be started{started}", "")
+    public static readonly ProblemType<(string container, string started)> Reconnected = new(
+        "container-reconnected", Severity.Notice, "container {container} referred to an old copy of a recreated network and was reconnected: it can be started{started}",
+        Remedy.None)
     {
         Help = "Docker stores a network id with each container, and a recreated network has a new one.",
     };
 
-    public static readonly ProblemType Revived = new(
-        "container-revived", Severity.Notice, "container {container} was started, after Docker's own attempt had failed ({error})", "")
+    public static readonly ProblemType<(string container, string error)> Revived = new(
+        "container-revived", Severity.Notice, "container {container} was started, after Docker's own attempt had failed ({error})", Remedy.None)
     {
         Help = "Docker gives up on a restart policy when a start fails; MeshNet retries if the network was the cause.",
     };
 
-    public static readonly ProblemType NotRevived = new(
-        "container-not-revived", Severity.Notice, "container {container} may need to be running, but could not be started: {error}", "")
+    public static readonly ProblemType<(string container, string error)> NotRevived = new(
+        "container-not-revived", Severity.Notice, "container {container} may need to be running, but could not be started: {error}", Remedy.None)
     {
         Help = "The container has a restart policy. The daemon keeps trying.",
     };
 
-    public static readonly ProblemType CheckFailed = new(
-        "docker-check-failed", Severity.Notice, "{what}: {error}", "")
+    public static readonly ProblemType<(string what, string error)> CheckFailed = new(
+        "docker-check-failed", Severity.Notice, "{what}: {error}", Remedy.None)
     {
         Help = "Docker's state could not be compared with the mesh's. The daemon retries.",
     };
 
-    public static readonly ProblemType EndpointRemoved = new(
+    public static readonly ProblemType<(string container, string address, string network)> EndpointRemoved = new(
         "endpoint-cleaned-up",
         Severity.Notice,
         "endpoint {container} ({address}) of network {network} was removed: its container stopped while Docker could not notify meshnet",
-        "")
+        Remedy.None)
     {
         Help = "Its address and name are free again.",
     };
 
-    public static readonly ProblemType NetworkDiscarded = new(
-        "network-discarded", Severity.Notice, "network {network}, which was created on this host, was removed from Docker again: {reason}", "")
+    public static readonly ProblemType<(string network, string reason)> NetworkDiscarded = new(
+        "network-discarded", Severity.Notice, "network {network}, which was created on this host, was removed from Docker again: {reason}", Remedy.None)
     {
         Help = "Docker tells a driver the name and labels of a network only after creating it.",
     };
 
-    public static readonly ProblemType NetworkEvicted = new(
-        "network-copy-removed", Severity.Notice, "{cause}: {outcome}", "")
+    public static readonly ProblemType<(string cause, string outcome)> NetworkEvicted = new(
+        "network-copy-removed", Severity.Notice, "{cause}: {outcome}", Remedy.None)
     {
         Help = "Docker's network lost a conflict or was a duplicate, and had no containers.",
     };
 
-    public static readonly ProblemType RemovalRefused = new(
-        "network-removal-refused", Severity.Notice, "the removal of a network was refused, although Docker reported success, and the network is back on this host: {reason}", "")
+    public static readonly ProblemType<string> RemovalRefused = new(
+        "network-removal-refused", Severity.Notice, "the removal of a network was refused, although Docker reported success, and the network is back on this host: {reason}",
+        Remedy.None)
     {
         Help = "Containers on other hosts still use the network. Remove it after them.",
     };

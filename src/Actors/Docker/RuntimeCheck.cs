@@ -17,7 +17,7 @@ internal sealed class RuntimeCheck(ProblemReporter problems)
         string names = $"{container.Runtime} {Path.GetFileName(_programs.GetValueOrDefault(container.Runtime))}";
         if (s_sandboxed.Any(name => names.Contains(name, StringComparison.OrdinalIgnoreCase)))
         {
-            _open[container.Id] = RuntimeProblems.Unsupported.Raise(container.Name, container.Name, container.Runtime);
+            _open[container.Id] = RuntimeProblems.Unsupported.Raise(container.Name, (container: container.Name, runtime: container.Runtime));
             problems.Report(_open.Values);
         }
     }

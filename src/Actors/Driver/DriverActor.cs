@@ -1,3 +1,5 @@
+using MeshNet.Actors.MeshNode;
+
 namespace MeshNet.Actors.Driver;
 
 /// <summary>
@@ -52,6 +54,9 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
     protected override string Subject => "";
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    public static FeatureActor Feature(IOverlayKernel kernel, ISandboxLocator sandboxes) =>
+        new(typeof(DriverActor), "driver", (setup, parts) => Props(kernel, sandboxes, setup.Driver, parts.Mesh));
 
     public static Props Props(IOverlayKernel kernel, ISandboxLocator sandboxes, DriverSettings settings, IActorRef mesh) =>
         PropsFactory.Create(() => new DriverActor(kernel, sandboxes, settings, mesh));
@@ -140,7 +145,7 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
     {
         if (Adopt(network) is { } refusal)
         {
-            asker.Tell(new Refused(refusal));
+            asker.Tell(new Refused(refusal, RefusalCode.StepFailed));
             return;
         }
 

@@ -21,40 +21,41 @@ public sealed record NetworkStatus(string Name, bool IsProgrammed, DirectMode? D
 
 public static class DriverProblems
 {
-    public static readonly ProblemType OverlayPending = new("overlay-pending", Severity.Critical, "network {network}: overlay: {reason}", "meshnet network ls")
+    public static readonly ProblemType<(string network, string reason)> OverlayPending = new(
+        "overlay-pending", Severity.Critical, "network {network}: overlay: {reason}", Remedy.Inspect("meshnet network ls"))
     {
         Delay = TimeSpan.FromSeconds(5),
         Help = "Containers of this host are attached to a network that the daemon cannot program. Their links are left as they are.",
     };
 
-    public static readonly ProblemType EndpointWithheld = new(
-        "endpoint-not-programmed", Severity.Critical, "network {network}: endpoint {endpoint}: {reason}", "meshnet network inspect {network}")
+    public static readonly ProblemType<(string network, string endpoint, string reason)> EndpointWithheld = new(
+        "endpoint-not-programmed", Severity.Critical, "network {network}: endpoint {endpoint}: {reason}", Remedy.Inspect("meshnet network inspect {network}"))
     {
         Delay = TimeSpan.FromSeconds(2),
         Help = "This host sends no packets to the container, because of a conflict over its address or MAC, or because its host's address is unusable. "
             + "Restart a container that lost a conflict. If hosts mix IPv4 and IPv6 or share an address, set `advertise`.",
     };
 
-    public static readonly ProblemType InterfaceMissing = new(
-        "interface-missing", Severity.Critical, "network {network}: endpoint {endpoint}: {reason}", "docker restart {container}")
+    public static readonly ProblemType<(string network, string endpoint, string reason, string container)> InterfaceMissing = new(
+        "interface-missing", Severity.Critical, "network {network}: endpoint {endpoint}: {reason}", Remedy.Fix("docker restart {container}"))
     {
         Delay = TimeSpan.FromSeconds(5),
         Help = "A container's veth was deleted, and the daemon could not recreate it.",
     };
 
-    public static readonly ProblemType UnknownLink = new(
+    public static readonly ProblemType<(string network, string link)> UnknownLink = new(
         "link-without-endpoint",
         Severity.Warning,
         "network {network}: link {link}: a container uses it, but meshnet knows no endpoint for it, so it is left alone: restart that container",
-        "docker network inspect {network}")
+        Remedy.Inspect("docker network inspect {network}"))
     {
         Delay = TimeSpan.FromSeconds(5),
         MessageHasAdvice = true,
         Help = "The host's state was lost or rolled back while the container ran. Other hosts cannot reach it.",
     };
 
-    public static readonly ProblemType Ipv6Lost = new(
-        "container-lost-ipv6", Severity.Notice, "{container} lost {what} while starting: {reason}; restart it", "")
+    public static readonly ProblemType<(string container, string what, string reason)> Ipv6Lost = new(
+        "container-lost-ipv6", Severity.Notice, "{container} lost {what} while starting: {reason}; restart it", Remedy.None)
     {
         Help = "Docker disables IPv6 in a container that it sees on no IPv6 network, and the daemon could not enable it again.",
     };

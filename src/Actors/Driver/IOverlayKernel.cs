@@ -17,7 +17,7 @@ public interface IOverlayKernel : IBlockingAdapter
     KernelResult Change(OverlayPlan plan, OverlayChange change);
 
     /// <summary>Looks up the routes to other hosts. Read-only.</summary>
-    Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts);
+    Segment ReadSegment(NodeRecord self, ImmutableArray<NodeRecord> hosts);
 
     /// <summary>Reads a network's ports, groups and fast path; needs no plan.</summary>
     /// <exception cref="IOException">The kernel cannot be read.</exception>
@@ -46,7 +46,7 @@ public interface IOverlayKernel : IBlockingAdapter
     RefusedPackets CountRefused();
 
     /// <summary>Calls back, from any thread, when an overlay object is deleted or changed. Events may be late, duplicated or, under load, lost.</summary>
-    /// <param name="deleted">In direct mode, also called when the result of <see cref="Survey"/> may have changed.</param>
+    /// <param name="deleted">In direct mode, also called when the result of <see cref="ReadSegment"/> may have changed.</param>
     /// <param name="unguarded">Called when the VXLAN port's rules are deleted or changed, and when the route of a narrow path may have changed.</param>
     IDisposable Watch(Action<NetworkId> deleted, Action unguarded);
 }

@@ -68,7 +68,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         (_programmed, _isReviewDue) = ([.. desired.Locals.Select(link => link.Endpoint)], true);
         if (Applied is null)
         {
-            Log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", _network.ToShortString(), desired.Remotes.Count);
+            Log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", Say(_network.ToShortString()), desired.Remotes.Count);
         }
 
         if (desired.Host is not null && result.Count > 0)
@@ -99,7 +99,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         (_state, _programmed) = (new([]), []);
         if (result.Count > 0)
         {
-            Log.Info("network {0}: overlay removed from this host", _network.ToShortString());
+            Log.Info("network {0}: overlay removed from this host", Say(_network.ToShortString()));
         }
 
         return result;
@@ -130,13 +130,15 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
     {
         if (!IsReady)
         {
-            return [DriverProblems.OverlayPending.Raise(Subject, Subject, NoPlan)];
+            return [DriverProblems.OverlayPending.Raise(Subject, (network: Subject, reason: NoPlan))];
         }
 
         return _missing.Where(missing => missing.Value.Length > 0 && _locals.Current.Contains(missing.Key))
-            .Select(missing => DriverProblems.InterfaceMissing.Raise(Name(missing.Key), Subject, Label(missing.Key), missing.Value, Name(missing.Key)))
-            .Concat(_unknownPorts.Select(port => DriverProblems.UnknownLink.Raise(port, Subject, port)))
-            .Concat(_plan?.Withheld.Select(withheld => DriverProblems.EndpointWithheld.Raise(Name(withheld.Key), Subject, Label(withheld.Key), withheld.Value)) ?? []);
+            .Select(missing =>
+                DriverProblems.InterfaceMissing.Raise(Name(missing.Key), (network: Subject, endpoint: Label(missing.Key), reason: missing.Value, container: Name(missing.Key))))
+            .Concat(_unknownPorts.Select(port => DriverProblems.UnknownLink.Raise(port, (network: Subject, link: port))))
+            .Concat(_plan?.Withheld.Select(
+                withheld => DriverProblems.EndpointWithheld.Raise(Name(withheld.Key), (network: Subject, endpoint: Label(withheld.Key), reason: withheld.Value))) ?? []);
 
         string Name(EndpointId id) => _replicated?.Endpoints.GetValueOrDefault(id)?.Title ?? id.ToShortString();
 
@@ -166,7 +168,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
 
     private void Follow(Pass pass)
     {
-        _plan = IsUsed && _replicated is not null ? _planner.Plan(View!, _replicated, _locals.Current, _locals.Claimed, _kernel.Survey) : null;
+        _plan = IsUsed && _replicated is not null ? _planner.Plan(View!, _replicated, _locals.Current, _locals.Claimed, _kernel.ReadSegment) : null;
         Reconcile(pass);
     }
 
@@ -231,7 +233,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
             (_programmed, _missing) = (_programmed.Add(endpoint), _missing.Remove(endpoint));
             if (result.Count > 0)
             {
-                Log.Info("endpoint {0}: its link {1} is on the overlay", endpoint.ToShortString(), link.Name);
+                Log.Info("endpoint {0}: its link {1} is on the overlay", Say(endpoint), link.Name);
             }
 
             if (_isReviewDue)
@@ -245,8 +247,8 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         string refusal = result is null
             ? NoPlan
             : string.Join("; ", Faults.Where(fault => fault.Object == KernelObject.Overlay).Concat(result.Faults).Select(fault => fault.Message).Distinct());
-        Log.Warning("{0}: {1}", Title, refusal);
-        Sender.Tell(new Refused($"the endpoint's interface could not be created on this host: {refusal}"));
+        Log.Warning("{0}: {1}", Say(Title), refusal);
+        Sender.Tell(new Refused($"the endpoint's interface could not be created on this host: {refusal}", RefusalCode.StepFailed));
 
         // A failed duplicate request must not remove a running container's veth.
         if (isNew)
@@ -352,23 +354,27 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         }
     }
 
+    private IAbout Say(string text) => new About(Network: Subject).Says(text);
+
+    private IAbout Say(EndpointId id) => new About(Network: Subject, Container: _replicated?.Endpoints.GetValueOrDefault(id)?.Name).Says(id.ToShortString());
+
     /// <summary>Logs the same endpoint id as the endpoint's own host, so that the logs can be correlated.</summary>
     private void LogChange(OverlayPlan plan, OverlayChange change)
     {
         foreach (RemoteEndpoint added in change.Added)
         {
-            Log.Info("endpoint {0}: {1} is reachable through {2}", added.Endpoint.ToShortString(), plan.AddressOf(added.Address), added.Vtep);
+            Log.Info("endpoint {0}: {1} is reachable through {2}", Say(added.Endpoint), plan.AddressOf(added.Address), added.Vtep);
         }
 
         foreach (RemoteEndpoint removed in change.Removed.Where(removed => !plan.Remotes.ContainsKey(removed.Address)))
         {
-            Log.Info("endpoint {0}: {1} is no longer reachable", removed.Endpoint.ToShortString(), plan.AddressOf(removed.Address));
+            Log.Info("endpoint {0}: {1} is no longer reachable", Say(removed.Endpoint), plan.AddressOf(removed.Address));
         }
 
         foreach (DirectPeer peer in (plan.Direct?.Peers ?? []).Except(Applied?.Direct?.Peers ?? []))
         {
             string path = peer.IsReached ? "directly, without VXLAN" : $"through VXLAN: {peer.Error}";
-            Log.Info("network {0}: packets to host {1} go {2}", _network.ToShortString(), peer.Name, path);
+            Log.Info("network {0}: packets to host {1} go {2}", Say(_network.ToShortString()), new About(peer.Name).Says(peer.Name), path);
         }
     }
 

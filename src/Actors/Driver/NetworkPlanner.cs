@@ -13,14 +13,14 @@ public sealed class NetworkPlanner
 
     /// <param name="locals">The endpoints whose veths belong on this host.</param>
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
-    /// <param name="survey">Looks up routes to other hosts for direct mode; null if the result is not needed.</param>
+    /// <param name="readSegment">Looks up routes to other hosts for direct mode; null if the result is not needed.</param>
     /// <returns>Null until this host has announced its VTEP.</returns>
     public OverlayPlan? Plan(
         MeshView view,
         NetworkView network,
         ImmutableSortedSet<EndpointId> locals,
         ImmutableSortedDictionary<EndpointId, OverlayLink>? claimed = null,
-        Func<NodeRecord, ImmutableArray<NodeRecord>, Segment>? survey = null)
+        Func<NodeRecord, ImmutableArray<NodeRecord>, Segment>? readSegment = null)
     {
         if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self))
         {
@@ -52,7 +52,7 @@ public sealed class NetworkPlanner
             IsDirect = options.IsDirect,
             IsRouted = options.IsRouted,
             IsEncrypted = network.IsEncrypted,
-            Direct = options.IsDirect && survey is not null ? DirectMode.Of(self, byTunnel[false], byTunnel[true], survey) : null,
+            Direct = options.IsDirect && readSegment is not null ? DirectMode.Of(self, byTunnel[false], byTunnel[true], readSegment) : null,
             Snoops = options.Multicast,
             Groups = options.Multicast ? Groups(network, hosts) : ImmutableSortedDictionary<MacAddress, ImmutableArray<IPAddress>>.Empty,
         };

@@ -51,7 +51,7 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
             let network = view.Networks[ports.Key]
             from endpoint in network.Endpoints.Values
             where endpoint.Owner == view.Self && ports.Value.Contains(OverlayLinks.NameOf(endpoint.Id))
-            select DataPathProblems.Spoofing.Raise(endpoint.Title, endpoint.Title, network.Record.Name));
+            select DataPathProblems.Spoofing.Raise(endpoint.Title, (container: endpoint.Title, network: network.Record.Name)));
     }
 
     private void Read(SortedSet<NetworkId> overlays)

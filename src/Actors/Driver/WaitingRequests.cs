@@ -54,7 +54,8 @@ internal sealed class WaitingRequests(TimeSpan timeout)
     }
 
     private static void Refuse(Waiting waiting) => waiting.Asker.Tell(new Refused(
-        $"this host does not know network {waiting.Network.ToShortString()} yet: see 'meshnet network ls', then try again"));
+        $"this host does not know network {waiting.Network.ToShortString()} yet: see 'meshnet network ls', then try again",
+        RefusalCode.NotReady));
 
     private sealed record Waiting(NetworkId Network, object Request, IActorRef Asker, TimeSpan Deadline);
 }

@@ -75,7 +75,7 @@ public sealed class ExposeActor : Reconciler<ExposePlan>
 
     protected override KernelResult Remove() => _kernel.Remove();
 
-    protected override IEnumerable<Problem> Problems() => _withheld.Select(one => ExposeProblems.Unreachable.Raise(one.Network, one.Network, one.Reason));
+    protected override IEnumerable<Problem> Problems() => _withheld.Select(one => ExposeProblems.Unreachable.Raise(one.Network, (network: one.Network, reason: one.Reason)));
 
     protected override void OnSettled()
     {

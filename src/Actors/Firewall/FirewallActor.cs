@@ -65,7 +65,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
         KernelResult result = new();
         if (!result.Try(KernelObject.Rules, Subject, step))
         {
-            Report([ReconcilerProblems.KernelError.Raise(Subject, Subject, result.Faults[0].Message)]);
+            Report([ReconcilerProblems.KernelError.Raise(Subject, (part: Subject, error: result.Faults[0].Message))]);
         }
     }
 

@@ -45,6 +45,9 @@ public sealed class GatewayBridgeActor : MatchingActor
         Receive<GetGatewayStatus>(_ => Sender.Tell(_status));
     }
 
+    public static FeatureActor Feature(IEngineGateway engine, IGatewayKernel kernel, IHostFirewall? firewall = null) =>
+        new(typeof(GatewayBridgeActor), "gateway-bridge", (setup, parts) => Props(engine, kernel, setup.Gateway, parts.Mesh, firewall));
+
     public static Props Props(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IActorRef mesh, IHostFirewall? firewall = null) =>
         PropsFactory.Create(() => new GatewayBridgeActor(engine, kernel, settings, mesh, firewall));
 

@@ -111,7 +111,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private void Answer(ConnectGatewayBridge request, bool isBeside, IActorRef asker)
     {
         string? refusal = Lease(request, isBeside);
-        asker.Tell(refusal is null ? Acknowledged.Instance : new Refused(refusal));
+        asker.Tell(refusal is null ? Acknowledged.Instance : new Refused(refusal, RefusalCode.StepFailed));
     }
 
     private string? Lease(ConnectGatewayBridge request, bool isBeside)

@@ -91,7 +91,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private void AwaitWritableStore()
     {
         Receive<GetMeshView>(_ => Sender.Tell(_published!), _ => _published is not null);
-        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Error!, RefusalCode.Unavailable)));
+        Receive<IMeshRequest>(_ => Sender.Tell(new Refused(_setup.Health.Error!, RefusalCode.StoreUnwritable)));
         Receive<DescribeHost>(host => _setup.Described = host);
         Receive<GetGossipStatus>(_ => Sender.Tell(Status()));
         Receive<Tick>(_ =>
@@ -159,7 +159,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         foreach (IActorRef asker in _askers.Values)
         {
-            asker.Tell(new Refused(reason, RefusalCode.Unavailable));
+            asker.Tell(new Refused(reason, RefusalCode.StoreUnwritable));
         }
 
         _askers.Clear();
@@ -319,7 +319,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         foreach (MeshEvent happened in before is null ? [] : ViewEvents.Networks(before, after))
         {
-            _log.Info("network {0}: {1}", happened.Correlation, happened.Text);
+            _log.Info("network {0}: {1}", happened.Correlation, new About(Network: happened.Subject).Says(happened.Text));
         }
     }
 

@@ -58,7 +58,7 @@ public sealed class ProblemBoard
     /// <returns>False if it was there already.</returns>
     public bool Announce(Problem problem)
     {
-        Problem notice = problem with { Type = problem.Type with { Severity = Severity.Notice } };
+        Problem notice = problem.AsNotice();
         lock (_lock)
         {
             TimeSpan now = _clock.MonotonicClock;

@@ -1,3 +1,5 @@
+using MeshNet.Actors.MeshNode;
+
 namespace MeshNet.Actors.HostSubnets;
 
 /// <summary>Reports to the mesh which subnets are already in use on this host, by kernel routes or by other Docker networks.</summary>
@@ -47,6 +49,8 @@ public sealed class HostSubnetsActor : TaskActor, IWithTimers
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _reported = null);
     }
+
+    public static FeatureActor Feature(IHostRoutes routes) => FeatureActor.Of("host-subnets", (_, parts) => new HostSubnetsActor(routes, parts.Mesh));
 
     public ITimerScheduler Timers { get; set; } = null!;
 

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
@@ -43,6 +44,9 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _announced = null);
     }
+
+    public static FeatureActor Feature(IIngressKernel kernel, IContainerProcesses processes) =>
+        FeatureActor.Of("ingress", (_, parts) => new IngressActor(kernel, processes, parts.Mesh, parts.Membership));
 
     protected override string Title => "ingress ports";
 
@@ -102,11 +106,12 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     }
 
     protected override Problem? Explain(KernelFault fault) => fault.Problem ?? (_services.FirstOrDefault(service => service.Place == fault.Key) is { } service
-        ? IngressProblems.PortUnavailable.Raise(service.Place, service.Place, service.Name, fault.Message)
+        ? IngressProblems.PortUnavailable.Raise(service.Place, (port: service.Place, service: service.Name, reason: fault.Message))
         : null);
 
     protected override IEnumerable<Problem> Problems() => _services.SelectMany(ProblemsOf).Concat(_refusals.Count == 0 ? [] :
-        [IngressProblems.ConnectionLimit.Raise("", _refusals.Limit.ToString(CultureInfo.InvariantCulture), _refusals.Count.ToString(CultureInfo.InvariantCulture))]);
+        [IngressProblems.ConnectionLimit.Raise(
+            "", (limit: _refusals.Limit.ToString(CultureInfo.InvariantCulture), count: _refusals.Count.ToString(CultureInfo.InvariantCulture)))]);
 
     private IEnumerable<Problem> ProblemsOf(IngressService service)
     {
@@ -114,18 +119,18 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         {
             if (_locations.GetValueOrDefault(member.Endpoint.Id).Place is { Address: null } place)
             {
-                yield return IngressProblems.ContainerUnreachable.Raise(member.Endpoint.Name, service.Place, member.Endpoint.Name, place.Error);
+                yield return IngressProblems.ContainerUnreachable.Raise(member.Endpoint.Name, (port: service.Place, container: member.Endpoint.Name, reason: place.Error));
             }
         }
 
         if (IngressRoute.NetworkToExpose(service, View!) is { } network)
         {
-            yield return IngressProblems.AcrossNat.Raise(service.Place, service.Place, service.Name, network.Record.Name);
+            yield return IngressProblems.AcrossNat.Raise(service.Place, (port: service.Place, service: service.Name, network: network.Record.Name));
         }
 
         foreach (IngressMember loser in service.Losers.Where(loser => loser.Host == View!.Self))
         {
-            yield return IngressProblems.PortConflict.Raise(loser.Endpoint.Name, service.Place, loser.Endpoint.Name, service.Name);
+            yield return IngressProblems.PortConflict.Raise(loser.Endpoint.Name, (port: service.Place, container: loser.Endpoint.Name, service: service.Name));
         }
     }
 

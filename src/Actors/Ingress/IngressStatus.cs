@@ -13,46 +13,46 @@ public sealed record IngressPortStatus(IngressService Service, IngressRoute Rout
 
 public static class IngressProblems
 {
-    public static readonly ProblemType PortUnavailable = new(
-        "ingress-port-unavailable", Severity.Critical, "port {port} is not forwarded to the service {service} on this host: it {reason}", "meshnet ingress ls")
+    public static readonly ProblemType<(string port, string service, string reason)> PortUnavailable = new(
+        "ingress-port-unavailable", Severity.Critical, "port {port} is not forwarded to the service {service} on this host: it {reason}", Remedy.Inspect("meshnet ingress ls"))
     {
         Help = "Another program or container has the port. The daemon binds it within 5 s after it is free.",
     };
 
-    public static readonly ProblemType ContainerUnreachable = new(
-        "ingress-container-unreachable", Severity.Critical, "port {port} is not forwarded to container {container}: it {reason}", "docker inspect {container}")
+    public static readonly ProblemType<(string port, string container, string reason)> ContainerUnreachable = new(
+        "ingress-container-unreachable", Severity.Critical, "port {port} is not forwarded to container {container}: it {reason}", Remedy.Inspect("docker inspect {container}"))
     {
         Delay = TimeSpan.FromSeconds(2),
         Help = "An ingress port reaches a container through its default gateway, which must be this host.",
     };
 
-    public static readonly ProblemType AcrossNat = new(
+    public static readonly ProblemType<(string port, string service, string network)> AcrossNat = new(
         "ingress-across-nat",
         Severity.Notice,
         "port {port} is not forwarded to the service {service} on this host, because all its containers are across NAT or a firewall: to reach them, run "
             + "'meshnet network expose {network}' here",
-        "meshnet ingress ls")
+        Remedy.Inspect("meshnet ingress ls"))
     {
         MessageHasAdvice = true,
         Help = "A host reaches containers on tunnelled hosts only through their network. Once it exposes that network, its daemon proxies the connections.",
     };
 
-    public static readonly ProblemType PortConflict = new(
+    public static readonly ProblemType<(string port, string container, string service)> PortConflict = new(
         "ingress-port-conflict",
         Severity.Critical,
         "port {port} is not forwarded to container {container}, because the service {service} uses it: choose another port in the label meshnet.ingress, or, if "
             + "they are one service, give both the same meshnet.service",
-        "docker inspect {container}")
+        Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
         Help = "Two services ask for the same ingress port, and only one of them gets it.",
     };
 
-    public static readonly ProblemType ConnectionLimit = new(
+    public static readonly ProblemType<(string limit, string count)> ConnectionLimit = new(
         "ingress-connection-limit",
         Severity.Warning,
         "the ingress proxy's limit of {limit} connections was reached, and it refused {count}: have containers connect to the service by name, and other clients over IPv4",
-        "meshnet ingress ls")
+        Remedy.Inspect("meshnet ingress ls"))
     {
         MessageHasAdvice = true,
         Help = "Connections that NAT cannot forward pass through the daemon, whose limit of open files bounds them. The problem ends 2 minutes after the last refusal.",

@@ -1,14 +1,8 @@
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
-using MeshNet.Actors.Expose;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
-using MeshNet.Actors.HostSubnets;
-using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Membership;
-using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 
 namespace MeshNet.Actors.MeshNode;
@@ -19,8 +13,6 @@ namespace MeshNet.Actors.MeshNode;
 /// </summary>
 public sealed class MeshNodeActor : MatchingActor
 {
-    private readonly MeshNodeParts _parts;
-
     public MeshNodeActor(MeshNodeSetup setup)
     {
         MeshNodeAdapters adapters = setup.Adapters;
@@ -42,26 +34,13 @@ public sealed class MeshNodeActor : MatchingActor
             ProcessTable = adapters.ProcessTable,
         };
         IActorRef gossip = Context.ActorOf(PropsFactory.Create(() => new GossipActor(gossipSetup)), "gossip");
-        IActorRef driver = Context.ActorOf(
-            DriverActor.Props(adapters.Overlay, adapters.Sandboxes, setup.Driver, gossip), "driver");
-        IActorRef gateway = Context.ActorOf(
-            GatewayBridgeActor.Props(adapters.EngineGateway, adapters.Gateway, setup.Gateway, gossip, adapters.Firewall), "gateway-bridge");
-        IActorRef names = Context.ActorOf(DnsActor.Props(adapters.NameServers, adapters.SandboxMemory, gossip), "names");
-        Context.ActorOf(PropsFactory.Create(() => new HostSubnetsActor(adapters.Routes, gossip)), "host-subnets");
-        MeshActors actors = new(gossip, driver, names, gateway);
-        IActorRef docker = Context.ActorOf(
-            PropsFactory.Create(() => new DockerActor(adapters.Engine, adapters.Processes, actors, setup.Docker, adapters.ProcessTable)), "docker-events");
-        IActorRef ingress = Context.ActorOf(
-            PropsFactory.Create(() => new IngressActor(adapters.Ingress, adapters.Processes, gossip, membership)), "ingress");
-        Context.ActorOf(PropsFactory.Create(() => new BridgesActor(adapters.Bridges, gossip)), "bridges");
-        IActorRef paths = Context.ActorOf(
-            PropsFactory.Create(() => new PathsActor(new(adapters.Tunnel, adapters.Probes, gossip, transport, membership, driver, setup.Random("paths").NextUInt64()))), "paths");
-        _parts = new MeshNodeParts(actors, transport, membership, docker, ingress, paths, RepairCounters.Of(Context.System))
+        MeshNodeParts parts = new(gossip, transport, membership, RepairCounters.Of(Context.System));
+        foreach (FeatureActor feature in adapters.Features)
         {
-            Expose = adapters.Expose is { } expose ? Context.ActorOf(PropsFactory.Create(() => new ExposeActor(expose, gossip)), "expose") : ActorRefs.Nobody,
-        };
+            parts = parts with { Features = parts.Features.Add(feature.Key, Context.ActorOf(feature.Props(setup, parts), feature.Name)) };
+        }
 
-        Receive<GetMeshNodeParts>(_ => Sender.Tell(_parts));
+        Receive<GetMeshNodeParts>(_ => Sender.Tell(parts));
     }
 
     protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
@@ -71,8 +50,14 @@ public sealed class MeshNodeActor : MatchingActor
 public sealed record GetMeshNodeParts;
 
 /// <summary>A host's actors, for callers outside the actor tree.</summary>
-public sealed record MeshNodeParts(
-    MeshActors Actors, IActorRef Transport, IActorRef Membership, IActorRef Docker, IActorRef Ingress, IActorRef Paths, RepairCounters Repairs)
+/// <param name="Mesh">Answers every <see cref="IMeshRequest"/>.</param>
+public sealed record MeshNodeParts(IActorRef Mesh, IActorRef Transport, IActorRef Membership, RepairCounters Repairs)
 {
-    public IActorRef Expose { get; init; } = ActorRefs.Nobody;
+    public ImmutableDictionary<Type, IActorRef> Features { get; init; } = ImmutableDictionary<Type, IActorRef>.Empty;
+
+    public MeshActors Actors => new(Mesh, Of<DriverActor>(), Of<DnsActor>(), Of<GatewayBridgeActor>());
+
+    /// <summary>The actor of a feature.</summary>
+    public IActorRef Of<TActor>()
+        where TActor : ActorBase => Features[typeof(TActor)];
 }

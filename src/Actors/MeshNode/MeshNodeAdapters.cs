@@ -1,35 +1,20 @@
-using MeshNet.Actors.Bridges;
-using MeshNet.Actors.Dns;
+using Akka.Actor;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Driver;
-using MeshNet.Actors.Expose;
-using MeshNet.Actors.Firewall;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
-using MeshNet.Actors.HostSubnets;
-using MeshNet.Actors.Ingress;
-using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 
 namespace MeshNet.Actors.MeshNode;
 
 /// <summary>The I/O adapters of a host's actors: real ones in the daemon, models in the simulator.</summary>
-public sealed record MeshNodeAdapters(
-    IDurableStore Store,
-    IPacketNetwork Network,
-    IOverlayKernel Overlay,
-    ISandboxLocator Sandboxes,
-    IEngineGateway EngineGateway,
-    IGatewayKernel Gateway,
-    INameServers NameServers,
-    ISandboxMemory SandboxMemory,
-    IEngine Engine,
-    IContainerProcesses Processes,
-    IHostRoutes Routes,
-    IIngressKernel Ingress,
-    IBridgeKernel Bridges,
-    ITunnelKernel Tunnel,
-    IPathProbes Probes,
-    IHostFirewall? Firewall = null,
-    IExposeKernel? Expose = null,
-    IProcessTable? ProcessTable = null);
+/// <param name="Features">Each brings its own adapters. They are started in this order, after the transport, membership and gossip.</param>
+public sealed record MeshNodeAdapters(IDurableStore Store, IPacketNetwork Network, ImmutableArray<FeatureActor> Features, IProcessTable? ProcessTable = null);
+
+/// <summary>How to start the actor of a feature.</summary>
+/// <param name="Key">What <see cref="MeshNodeParts.Of"/> finds it by.</param>
+/// <param name="Name">Its name in the actor tree and in the log.</param>
+/// <param name="Props">Gets the actors that were started before it.</param>
+public sealed record FeatureActor(Type Key, string Name, Func<MeshNodeSetup, MeshNodeParts, Props> Props)
+{
+    public static FeatureActor Of<TActor>(string name, Func<MeshNodeSetup, MeshNodeParts, TActor> make)
+        where TActor : ActorBase => new(typeof(TActor), name, (setup, parts) => PropsFactory.Create(() => make(setup, parts)));
+}

@@ -2,27 +2,28 @@ namespace MeshNet.Actors.Paths;
 
 public static class DataPathProblems
 {
-    public static readonly ProblemType VxlanBlocked = new(
-        "vxlan-blocked", Severity.Critical, "containers' packets (VXLAN, UDP {port}) are dropped {where}, although gossip gets through", "meshnet doctor")
+    public static readonly ProblemType<(string port, string where)> VxlanBlocked = new(
+        "vxlan-blocked", Severity.Critical, "containers' packets (VXLAN, UDP {port}) are dropped {where}, although gossip gets through", Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(5),
         Help = "A firewall on one of the hosts, or between them, drops the VXLAN port. Doctor prints the rule that opens it. See "
             + "/usr/share/doc/meshnet/docs/operations/firewall.md.",
     };
 
-    public static readonly ProblemType WireGuardBlocked = new(
-        "wireguard-blocked", Severity.Critical, "packets of encrypted networks (WireGuard, UDP {port}) are dropped {where}, although gossip gets through", "meshnet doctor")
+    public static readonly ProblemType<(string port, string where)> WireGuardBlocked = new(
+        "wireguard-blocked", Severity.Critical, "packets of encrypted networks (WireGuard, UDP {port}) are dropped {where}, although gossip gets through",
+        Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(5),
         Help = "A firewall drops the WireGuard port, or the handshake fails. A handshake needs both directions, so a one-way drop soon shows as both. Nothing is sent in "
             + "clear.",
     };
 
-    public static readonly ProblemType DirectBlocked = new(
+    public static readonly ProblemType<string> DirectBlocked = new(
         "direct-path-blocked",
         Severity.Critical,
         "packets of direct and routed networks are dropped {where}: allow containers' addresses on the network between the hosts, or recreate the networks without -o mode",
-        "meshnet network ls")
+        Remedy.Inspect("meshnet network ls"))
     {
         Delay = TimeSpan.FromSeconds(5),
         MessageHasAdvice = true,
@@ -30,12 +31,12 @@ public static class DataPathProblems
             + "/usr/share/doc/meshnet/docs/guides/direct-and-routed.md.",
     };
 
-    public static readonly ProblemType Spoofing = new(
+    public static readonly ProblemType<(string container, string network)> Spoofing = new(
         "spoofed-frames-dropped",
         Severity.Warning,
         "the anti-spoofing filter drops frames of container {container} on network {network}: it sends from a MAC or address that is not its own, or acts as a router or DHCP "
             + "server. If that is intended, recreate the network with -o spoofing=allow",
-        "docker inspect {container}")
+        Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
         Help = "Typical for keepalived, VPN gateways and nested containers. The problem ends about a minute after the last dropped frame.",

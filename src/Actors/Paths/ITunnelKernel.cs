@@ -21,11 +21,11 @@ public interface ITunnelKernel : IBlockingAdapter
 
 public static class TunnelProblems
 {
-    public static readonly ProblemType Unavailable = new(
+    public static readonly ProblemType<string> Unavailable = new(
         "wireguard-unavailable",
         Severity.Notice,
         "containers of this host cannot be in encrypted networks, or reach hosts across a NAT: {reason}",
-        "meshnet doctor")
+        Remedy.Inspect("meshnet doctor"))
     {
         Help = "The mesh has an encrypted network or a host behind NAT, and this host has no WireGuard. The daemon uses it within 10 s of its installation.",
     };

@@ -21,8 +21,8 @@ internal sealed class PathFindings(PathProber prober, ILoggingAdapter log)
             // One problem for each kind of path: one firewall rule blocks the paths to all hosts.
             .. prober.Blocked.Where(blocked => view.Nodes.ContainsKey(blocked.Peer)).GroupBy(blocked => blocked.Path).OrderBy(same => same.Key).Select(same => same.Key switch
             {
-                ProbePath.Vxlan => DataPathProblems.VxlanBlocked.Raise("", $"{underlay?.VxlanPort}", Where(view, same)),
-                ProbePath.WireGuard => DataPathProblems.WireGuardBlocked.Raise("", $"{wireGuardPort}", Where(view, same)),
+                ProbePath.Vxlan => DataPathProblems.VxlanBlocked.Raise("", (port: $"{underlay?.VxlanPort}", where: Where(view, same))),
+                ProbePath.WireGuard => DataPathProblems.WireGuardBlocked.Raise("", (port: $"{wireGuardPort}", where: Where(view, same))),
                 _ => DataPathProblems.DirectBlocked.Raise("", Where(view, same)),
             }),
             .. mtuError is not null && prober.NeedsTunnel && underlay?.LinkMtu is not null ? [PathProblems.PathMtuUnknown.Raise("", mtuError)] : (Problem[])[],
@@ -56,7 +56,7 @@ internal sealed class PathFindings(PathProber prober, ILoggingAdapter log)
             PeerStatus? former = _logged.GetValueOrDefault(peer);
             if ((path.Kind, path.Relay) != (former?.Kind ?? PathKind.None, former?.Relay) && (path.IsTunnelled || former?.IsTunnelled == true))
             {
-                log.Info("the path to host {0} is {1}", view.Nodes[peer].Name, path switch
+                log.Info("the path to host {0} is {1}", new About(view.Nodes[peer].Name).Says(view.Nodes[peer].Name), path switch
                 {
                     { Relay: { } relay } => $"relayed by {view.Nodes.GetValueOrDefault(relay)?.Name}",
                     { Kind: PathKind.None } => "down",

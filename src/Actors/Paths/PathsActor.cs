@@ -1,4 +1,5 @@
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
 using MeshNet.Protocol.Paths;
 
@@ -51,6 +52,9 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         Receive<GetPaths>(_ => Sender.Tell(_prober.Status));
         Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
     }
+
+    public static FeatureActor Feature(ITunnelKernel tunnel, IPathProbes probes) => FeatureActor.Of("paths", (setup, parts) =>
+        new PathsActor(new(tunnel, probes, parts.Mesh, parts.Transport, parts.Membership, parts.Of<DriverActor>(), setup.Random("paths").NextUInt64())));
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -188,12 +192,13 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     {
         if (Applied is not { } plan || _kernel.Key is not { } former || _error is not "")
         {
-            return new Refused($"this host has no tunnel: {(_error is { Length: > 0 } ? _error : "it gets one with the mesh's first encrypted network or host behind NAT")}");
+            return new Refused(
+                $"this host has no tunnel: {(_error is { Length: > 0 } ? _error : "it gets one with the mesh's first encrypted network or host behind NAT")}", RefusalCode.Missing);
         }
 
         Record(_kernel.Reconcile(plan, rotatesKey: true));
         Announce();
-        return _kernel.Key is { } key && !key.Equals(former) ? key : new Refused("the tunnel could not be given a new key: 'meshnet status' says why");
+        return _kernel.Key is { } key && !key.Equals(former) ? key : new Refused("the tunnel could not be given a new key: 'meshnet status' says why", RefusalCode.StepFailed);
     }
 
     private void Announce()

@@ -22,7 +22,7 @@ internal sealed class AddressRequestActor(
 
     protected override void Fail(string reason)
     {
-        caller.Tell(new Refused(reason));
+        caller.Tell(new Refused(reason, RefusalCode.StepFailed));
         Finish();
     }
 

@@ -13,7 +13,7 @@ internal sealed class BindRequestActor(MeshActors mesh, TimeSpan timeout, BindAd
         End(created);
     });
 
-    protected override void Fail(string reason) => End(new Refused(reason));
+    protected override void Fail(string reason) => End(new Refused(reason, RefusalCode.StepFailed));
 
     private void End(object answer)
     {

@@ -22,7 +22,7 @@ internal sealed class EgressRequestActor(
         IdentifyAsync().PipeTo(NextReply, success: id => new Identified(id));
         Await<Identified>("Docker", OnIdentified, otherwise: reason =>
         {
-            Context.System.EventStream.Publish(new Notice(GatewayProblems.ContainerUnknown.Raise(sandbox.Address, sandbox.Address, reason)));
+            Context.System.EventStream.Publish(new Notice(GatewayProblems.ContainerUnknown.Raise(sandbox.Address, (address: sandbox.Address, reason))));
             Fail(reason);
         });
     }
@@ -91,7 +91,7 @@ internal sealed class EgressRequestActor(
             if (found.Process != 0)
             {
                 string container = EndpointRecord.ShortId(_containerId);
-                Context.System.EventStream.Publish(new Notice(GatewayProblems.ConnectFailed.Raise(container, container, reason)));
+                Context.System.EventStream.Publish(new Notice(GatewayProblems.ConnectFailed.Raise(container, (container, reason))));
             }
 
             Fail(reason);

@@ -50,11 +50,11 @@ internal sealed class JoinRequestActor(
     {
         if (_answered)
         {
-            _log.Warning("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), _container.Name, reason);
+            _log.Warning("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), new About(Container: _container.Name).Says(_container.Name), reason);
         }
         else
         {
-            caller.Tell(new Refused(reason));
+            caller.Tell(new Refused(reason, RefusalCode.StepFailed));
         }
 
         Finish();
@@ -173,7 +173,7 @@ internal sealed class JoinRequestActor(
         _answered = true;
         _log.Info(
             "endpoint {0}: container {1} has {2} in network {3}",
-            created.Endpoint.ToShortString(), _container.Name, created.AddressText, created.Network.ToShortString());
+            created.Endpoint.ToShortString(), new About(null, created.NetworkName, _container.Name).Says(_container.Name), created.AddressText, created.Network.ToShortString());
         if (_options.OwnGateway)
         {
             Context.Parent.Tell(new SandboxWithoutGateway(join, created.AddressText, _container.Id));
@@ -186,7 +186,7 @@ internal sealed class JoinRequestActor(
             late =>
             {
                 // A busy engine may create the sandbox after this timeout, and the DNS actor reports its own errors.
-                _log.Debug("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), _container.Name, late);
+                _log.Debug("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), new About(Container: _container.Name).Says(_container.Name), late);
                 Finish();
             });
     }

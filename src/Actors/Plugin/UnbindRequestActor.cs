@@ -25,7 +25,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     protected override void Fail(string reason)
     {
         Context.System.EventStream.Publish(new Notice(DockerProblems.RemovalRefused.Raise("", reason)));
-        End(new Refused(reason));
+        End(new Refused(reason, RefusalCode.StepFailed));
     }
 
     /// <summary>Neither call needs a lock that dockerd holds during the plugin call.</summary>

@@ -7,13 +7,13 @@ namespace MeshNet.Messages;
 public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray<DirectPeer> Peers)
 {
     /// <param name="reached">The hosts of the network's other containers that have a plain path, each with its address on that path.</param>
-    /// <param name="tunnelled">The others. They are not surveyed: another site may use this host's subnet.</param>
-    /// <param name="survey">Looks up the kernel's routes.</param>
+    /// <param name="tunnelled">The others. Their routes are not looked up: another site may use this host's subnet.</param>
+    /// <param name="readSegment">Looks up the kernel's routes.</param>
     public static DirectMode Of(
-        NodeRecord self, IEnumerable<NodeRecord> reached, IEnumerable<NodeRecord> tunnelled, Func<NodeRecord, ImmutableArray<NodeRecord>, Segment> survey)
+        NodeRecord self, IEnumerable<NodeRecord> reached, IEnumerable<NodeRecord> tunnelled, Func<NodeRecord, ImmutableArray<NodeRecord>, Segment> readSegment)
     {
         ImmutableArray<NodeRecord> hosts = [.. reached.DistinctBy(host => host.Vtep)];
-        Segment segment = survey(self, hosts);
+        Segment segment = readSegment(self, hosts);
         string own = segment.LinkName is null || self.Mac == segment.Mac ? "" : "this host has not announced its MAC yet";
         return new(
             segment.LinkName,

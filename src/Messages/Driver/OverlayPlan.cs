@@ -55,7 +55,7 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>Direct mode: containers use the full underlay MTU, with no room for VXLAN.</summary>
     public bool IsDirect { get; init; }
 
-    /// <summary>The peers of a network in direct mode; null without a survey, and in other modes.</summary>
+    /// <summary>The peers of a network in direct mode; null without a lookup of the routes, and in other modes.</summary>
     public DirectMode? Direct { get; init; }
 
     /// <summary>Routed mode: the host itself is the gateway, so it can reach its containers and route to them.</summary>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MeshNet.Messages;
 
 public enum Severity
@@ -12,15 +14,11 @@ public enum Severity
     Critical,
 }
 
-/// <summary>The one declaration of a kind of problem. Status, doctor, events, metrics, the page and the reference page all come from it.</summary>
+/// <summary>The one declaration of a kind of problem. Status, doctor, trace, events, metrics, the page and the reference all come from it.</summary>
 /// <param name="Code">Stable, because alerts and scripts match on it: lower case with hyphens.</param>
 /// <param name="Message">What is wrong, with placeholders such as <c>{host}</c>.</param>
-/// <param name="Remedy">One shell command, with placeholders. Each value becomes one word of it. A notice that asks for nothing has none.</param>
-public sealed record ProblemType(string Code, Severity Severity, string Message, string Remedy)
+public abstract record ProblemType(string Code, Severity Severity, string Message, Remedy Remedy)
 {
-    /// <summary>Longer than any valid name or path. Only the message can show a longer value, because it may be shortened.</summary>
-    private const int WordLengthMax = 255;
-
     /// <summary>How long it must last before it shows, so that a normal start or stop raises no alarm.</summary>
     public TimeSpan Delay { get; init; }
 
@@ -31,38 +29,67 @@ public sealed record ProblemType(string Code, Severity Severity, string Message,
     public bool HasOwnEvent { get; init; }
 
     /// <summary>For the reference page: the usual causes, and what to do where one command is not enough.</summary>
-    public required string Help { get; init; }
+    public string Help { get; init; } = "";
 
-    /// <param name="subject">What it is about, such as a host or a network. With the code, it identifies the problem while its message changes.</param>
-    /// <param name="values">One for each placeholder, in the order in which they first appear in the message and then in the remedy.</param>
-    public Problem Raise(string subject, params ReadOnlySpan<string> values)
-    {
-        List<string> names = [.. Placeholders(Message).Concat(Placeholders(Remedy)).Distinct()];
-        if (names.Count != values.Length)
-        {
-            throw new ArgumentException($"{Code} takes {names.Count} values ({string.Join(", ", names)}), not {values.Length}", nameof(values));
-        }
-
-        string[] given = [.. values];
-        bool isRunnable = Placeholders(Remedy).All(name => ValueOf(name).Length <= WordLengthMax);
-        return new(this, Printable.Shorten(subject), Printable.Shorten(Fill(Message, ValueOf)), isRunnable ? Fill(Remedy, name => ShellCommand.Word(ValueOf(name))) : "");
-
-        string ValueOf(string name) => given[names.IndexOf(name)];
-    }
-
-    // Split at the braces, a template has its placeholders at the odd positions.
-    private static IEnumerable<string> Placeholders(string template) => template.Split('{', '}').Where((_, index) => index % 2 == 1);
-
-    private static string Fill(string template, Func<string, string> valueOf) =>
-        string.Concat(template.Split('{', '}').Select((part, index) => index % 2 == 1 ? valueOf(part) : part));
+    /// <summary>The names of the placeholders, in the order in which they first appear in the message and then in the remedy.</summary>
+    public IEnumerable<string> Placeholders => new[] { Message, Remedy.Command, Remedy.Advice }.SelectMany(Template.Placeholders).Distinct();
 }
 
-/// <summary>A problem that is present now. Made by <see cref="ProblemType.Raise"/>.</summary>
-public sealed record Problem(ProblemType Type, string Subject, string Message, string Remedy)
+/// <typeparam name="TValues">
+/// A tuple that names the <see cref="ProblemType.Placeholders"/> in their order, so that the compiler refuses a value that is missing or has another name. For one
+/// placeholder it is that value's type, and for none <see cref="NoValues"/>.
+/// </typeparam>
+public sealed record ProblemType<TValues>(string Code, Severity Severity, string Message, Remedy Remedy) : ProblemType(Code, Severity, Message, Remedy)
 {
+    /// <summary>A more precise message and remedy for the same problem, from a check that knows more than the daemon.</summary>
+    public ProblemType(ProblemType general, string message, Remedy remedy)
+        : this(general.Code, general.Severity, message, remedy)
+    {
+    }
+
+    /// <param name="subject">What it is about, such as a host or a network. With the code, it identifies the problem while its message changes.</param>
+    public Problem Raise(string subject, TValues values)
+    {
+        object?[] given = values switch
+        {
+            NoValues => [],
+            ITuple tuple => [.. Enumerable.Range(0, tuple.Length).Select(index => tuple[index])],
+            _ => [values],
+        };
+        Dictionary<string, string> named = Placeholders.Zip(given).ToDictionary(pair => pair.First, pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Second}"));
+        return new(this, Printable.Shorten(subject), Printable.Shorten(Template.Fill(Message, name => named[name])), Remedy.CommandWith(named))
+        {
+            Advice = Printable.Shorten(Template.Fill(Remedy.Advice, name => named[name])),
+            About = new(named.GetValueOrDefault("host"), named.GetValueOrDefault("network"), named.GetValueOrDefault("container")),
+        };
+    }
+}
+
+/// <summary>The values of a problem without placeholders.</summary>
+public readonly record struct NoValues;
+
+public static class ProblemTypes
+{
+    /// <inheritdoc cref="ProblemType{TValues}.Raise"/>
+    public static Problem Raise(this ProblemType<NoValues> type, string subject) => type.Raise(subject, default);
+}
+
+/// <summary>A problem that is present now. Made by <see cref="ProblemType{TValues}.Raise"/>.</summary>
+/// <param name="Remedy">The remedy's command; empty if it has none.</param>
+public sealed record Problem(ProblemType Type, string Subject, string Message, string Remedy) : IAbout
+{
+    /// <inheritdoc cref="Messages.Remedy.Advice"/>
+    public string Advice { get; init; } = "";
+
+    public About About { get; init; }
+
     /// <summary>Identifies it while its message changes.</summary>
     public (string Code, string Subject) Key => (Type.Code, Subject);
 
+    /// <summary>The same for a case in which nothing is broken.</summary>
+    public Problem AsNotice() => this with { Type = Type with { Severity = Severity.Notice } };
+
     /// <summary>The message with its remedy, as one line of <c>meshnet status</c>.</summary>
-    public override string ToString() => Type.MessageHasAdvice || Remedy.Length == 0 ? Message : $"{Message}: run '{Remedy}'";
+    public override string ToString() =>
+        Type.MessageHasAdvice || Remedy.Length == 0 ? Message : $"{Message}: {(Type.Remedy.Inspects ? "to see more, " : "")}run '{Remedy}'";
 }

@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
 /// <summary>Something that happened to a member, for the log, for <c>meshnet status</c> and for the actors that must act on it.</summary>
-public abstract record MembershipEvent
+public abstract record MembershipEvent : IAbout
 {
     private MembershipEvent()
     {
@@ -12,6 +12,17 @@ public abstract record MembershipEvent
 
     /// <summary>True if the event needs attention and is logged as a warning.</summary>
     public virtual bool IsWarning => false;
+
+    public About About => new((this switch
+    {
+        Joined joined => joined.Member,
+        Suspected suspected => suspected.Member,
+        Died died => died.Member,
+        Returned returned => returned.Member,
+        Left left => left.Member,
+        Moved moved => moved.Member,
+        _ => null,
+    })?.Name);
 
     public sealed override string ToString() => Text;
 

@@ -11,7 +11,7 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     public MacAddress? Mac { get; init; }
 
     /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
-    public ProtocolRevision Revision { get; init; } = ProtocolRevision.NatTraversal;
+    public ProtocolRevision Revision { get; init; } = ProtocolRevision.Sites;
 
     /// <summary>Null if an earlier version wrote the record.</summary>
     public MeasuredMtus? PathMtus { get; init; }
@@ -65,6 +65,9 @@ public enum ProtocolRevision : byte
 
     /// <summary>It reaches hosts behind NAT, and keeps its <see cref="PathsRecord"/> current.</summary>
     NatTraversal = 3,
+
+    /// <summary>Version 0.3.0: it reaches hosts of the other address family, and follows the mesh's rule on paths in clear.</summary>
+    Sites = 4,
 }
 
 /// <summary>The header record of a log: tombstones up to <paramref name="Floor"/> are collected everywhere (R8).</summary>

@@ -16,6 +16,9 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
     /// <summary>Its IPv6 address with the prefix length; empty where the network carries only IPv4.</summary>
     public string Ipv6 { get; init; } = "";
 
+    /// <summary>For messages; null if the network has just been removed.</summary>
+    public string? NetworkName { get; init; }
+
     /// <summary>Its address for display: IPv4 if it has one.</summary>
     public string AddressText => Ipv6Subnet.AllOffsets.Contains(Address) ? Ipv6.Split('/')[0] : Ipv4.ToText(Address);
 }

@@ -27,9 +27,9 @@ internal sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
         {
             return await actor.Ask<object>(question, timeout, cancellation).ConfigureAwait(false) switch
             {
-                T answer => answer,
                 // While the store is unwritable, every request but the view is refused; the gossip status reports that.
                 Refused => null,
+                T answer => answer,
                 object other => throw new InvalidOperationException($"{whom} answered with {other.GetType().Name}"),
             };
         }

@@ -49,7 +49,8 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
         {
             [var one] => one,
             [] => throw ControlException.NotFound($"there is no host {host}: see 'meshnet node ls'"),
-            _ => throw ControlException.Conflict($"{host} matches {string.Join(", ", found.Select(member => member.Id.ToShortString()))}: give more digits of the id"),
+            _ => throw ControlException.Conflict(
+                $"{host} matches {string.Join(", ", found.Select(member => member.Id.ToShortString()))}: give more digits of the id", RefusalCode.Ambiguous),
         };
     }
 

@@ -30,7 +30,7 @@ public sealed class ControlException(int status, string message, Exception? caus
 
     public static ControlException NotFound(string message) => new(404, message);
 
-    public static ControlException Conflict(string message) => new(409, message);
+    public static ControlException Conflict(string message, RefusalCode code) => Of(new(message, code));
 
     public static ControlException BadRequest(string message) => new(400, message);
 

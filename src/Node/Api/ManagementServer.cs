@@ -33,14 +33,14 @@ public sealed class ManagementServer : IAsyncDisposable
 
     private readonly RequestFailures _failures;
     private readonly MetricsPage _metrics;
-    private readonly Survey _survey;
+    private readonly MeshWideQuery _meshWide;
     private readonly List<Listener> _listeners = [];
 
     private ManagementServer(IMeshControl control, RequestFailed failed)
     {
         _failures = new(failed);
         _metrics = new(control);
-        _survey = new(control);
+        _meshWide = new(control);
     }
 
     /// <summary>Where it listens: a URL for the socket and one for the TCP address.</summary>
@@ -125,7 +125,7 @@ public sealed class ManagementServer : IAsyncDisposable
         }
 
         _metrics.Dispose();
-        _survey.Dispose();
+        _meshWide.Dispose();
     }
 
     private void MapReading(WebApplication application, IMeshControl control)
@@ -135,7 +135,7 @@ public sealed class ManagementServer : IAsyncDisposable
         ManagementRoutes.MapReading(reading, control);
         EventRoutes.Map(reading, control);
         ClusterRoutes.Map(reading, control);
-        _survey.Map(reading);
+        _meshWide.Map(reading);
         PageRoutes.Map(reading);
     }
 

@@ -78,7 +78,8 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
             StoreWrite[] evicted = stored.Count < InvitationsMax ? [] :
             [
                 Row(stored.Where(old => old.StateAt(Now, key) != InvitationState.Valid).MinBy(old => old.Expires)
-                    ?? throw ControlException.Conflict($"this host has {InvitationsMax} valid invitations, which is the limit: revoke some with 'meshnet token revoke'"))
+                    ?? throw ControlException.Conflict(
+                        $"this host has {InvitationsMax} valid invitations, which is the limit: revoke some with 'meshnet token revoke'", RefusalCode.LimitReached))
                     with { Value = null },
             ];
             _context.Store.Commit([.. evicted, Row(issued)]);
@@ -143,7 +144,7 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     private async Task<ClusterSecret> KeyAsync(CancellationToken cancellation) =>
         await _presence.GossipAsync(cancellation).ConfigureAwait(false) is { Removed: false } && !_presence.Rows.IsErasable
             ? (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)).Secret
-            : throw ControlException.Conflict("this host is still joining its mesh or was removed from it, so it cannot invite others: use a member");
+            : throw ControlException.Conflict("this host is still joining its mesh or was removed from it, so it cannot invite others: use a member", RefusalCode.NotReady);
 
     private bool Receive(IPEndPoint source, ReadOnlySpan<byte> packet)
     {

@@ -51,7 +51,8 @@ internal sealed class InvitationRedeemer
 
         throw ControlException.Conflict(
             $"no answer from {invitation.Issuer}{cause}, which issued invitation {invitation.Id} and alone can accept it: check that it is in its mesh and that UDP port "
-            + $"{invitation.Issuer.Port} is open, or run 'meshnet token create' on another member");
+            + $"{invitation.Issuer.Port} is open, or run 'meshnet token create' on another member",
+            RefusalCode.HostUnreachable);
     }
 
     /// <returns>Why the datagram was not sent; null if it was.</returns>

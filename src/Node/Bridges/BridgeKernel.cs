@@ -42,7 +42,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
             {
                 if (SubnetOf(host.Netlink, bridge.Name) != bridge.Subnet)
                 {
-                    result.Failed(KernelObject.Bridge, BridgeProblems.ExportOutdated.Raise($"{bridge.Subnet}", bridge.Name, $"{bridge.Subnet}"));
+                    result.Failed(KernelObject.Bridge, BridgeProblems.ExportOutdated.Raise($"{bridge.Subnet}", (bridge: bridge.Name, subnet: $"{bridge.Subnet}")));
                 }
                 else if (DockerTable.Read(host.Namespace).FindDrop($"{bridge.Subnet}", $"exported bridge {bridge.Name}", bridge.Name, isRouted: true) is { } drop)
                 {

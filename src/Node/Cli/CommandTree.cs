@@ -1,4 +1,11 @@
 using System.CommandLine;
+using MeshNet.Node.Cli.Daemon;
+using MeshNet.Node.Cli.Diagnostics;
+using MeshNet.Node.Cli.Hosts;
+using MeshNet.Node.Cli.Keys;
+using MeshNet.Node.Cli.Manual;
+using MeshNet.Node.Cli.Networks;
+using MeshNet.Node.Cli.Top;
 
 namespace MeshNet.Node.Cli;
 

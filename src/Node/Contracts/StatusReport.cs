@@ -80,8 +80,14 @@ public sealed record StatusReport(
 /// <param name="Text">The message with the remedy, as <c>meshnet status</c> prints it.</param>
 public sealed record ProblemDetail(string Code, string Severity, string Subject, string Message, string Remedy, string Text)
 {
+    /// <summary>The command in <see cref="Remedy"/> only shows more, and repairs nothing. Earlier versions omit it.</summary>
+    public bool Inspects { get; init; }
+
     public static ProblemDetail Of(Problem problem) => new(
-        problem.Type.Code, JsonNamingPolicy.KebabCaseLower.ConvertName(problem.Type.Severity.ToString()), problem.Subject, problem.Message, problem.Remedy, problem.ToString());
+        problem.Type.Code, JsonNamingPolicy.KebabCaseLower.ConvertName(problem.Type.Severity.ToString()), problem.Subject, problem.Message, problem.Remedy, problem.ToString())
+    {
+        Inspects = problem.Type.Remedy.Inspects,
+    };
 
     /// <summary>For a problem of which only the text is known, such as one from an earlier version.</summary>
     public static ProblemDetail OfText(string text) => new("", "", "", text, "", text);

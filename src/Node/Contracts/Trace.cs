@@ -138,13 +138,6 @@ public sealed record TraceLink(string Name, bool IsUp, bool IsOnBridge, int Mtu)
 /// <param name="PacketBytesWanted">The size on the underlay of the largest packet that the container may send.</param>
 /// <param name="PacketBytesMax">The largest ping answered, up to that size; null if none was.</param>
 /// <param name="Paths">Port probes in each direction; run only if the containers cannot reach each other.</param>
-/// <param name="LetsOut">This host's firewall allows output to the peer's VXLAN port.</param>
-/// <param name="Detour">A route that misdirects packets for the peer host, for <c>ip route del</c>; empty for none.</param>
-/// <param name="FixedNeighbour">The next hop, if it has a static neighbour entry, for <c>ip neigh del</c>; otherwise empty.</param>
-/// <param name="Rules">Null if not reported.</param>
-/// <param name="DownInterface">The interface with this host's underlay address, if it is down; otherwise empty.</param>
-/// <param name="Heard">Pings captured on this host while both hosts pinged each other; null if not captured.</param>
-/// <param name="Tunnel">Null where the packets do not travel inside WireGuard.</param>
 public sealed record TraceUnderlay(
     string Vtep,
     int VxlanPort,
@@ -154,15 +147,29 @@ public sealed record TraceUnderlay(
     bool LetsPeerIn,
     int PacketBytesWanted,
     int? PacketBytesMax,
-    [property: JsonPropertyName("Ways")] PathRow? Paths,
-    bool LetsOut = true,
-    string Detour = "",
-    string FixedNeighbour = "",
-    TraceRules? Rules = null,
-    string DownInterface = "",
-    TraceHeard? Heard = null,
-    TraceTunnel? Tunnel = null)
+    [property: JsonPropertyName("Ways")] PathRow? Paths)
 {
+    /// <summary>This host's firewall allows output to the peer's VXLAN port.</summary>
+    public bool LetsOut { get; init; } = true;
+
+    /// <summary>A route that misdirects packets for the peer host, for <c>ip route del</c>; empty for none.</summary>
+    public string Detour { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The next hop, if it has a static neighbour entry, for <c>ip neigh del</c>; otherwise empty.</summary>
+    public string FixedNeighbour { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Null if not reported.</summary>
+    public TraceRules? Rules { get; init; }
+
+    /// <summary>The interface with this host's underlay address, if it is down; otherwise empty.</summary>
+    public string DownInterface { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Pings captured on this host while both hosts pinged each other; null if not captured.</summary>
+    public TraceHeard? Heard { get; init; }
+
+    /// <summary>Null where the packets do not travel inside WireGuard.</summary>
+    public TraceTunnel? Tunnel { get; init; }
+
     /// <summary>Where VXLAN packets for the peer's host go, if that is not its advertised address; otherwise empty.</summary>
     public string PeerVtep { get; init => field = value ?? ""; } = "";
 
@@ -206,4 +213,6 @@ public sealed record TraceReport(bool Works, TraceFault? Fault, TraceEnds Ends, 
 /// <param name="Node">The host on which to fix it.</param>
 /// <param name="Repair">The command, or what to do where no command can.</param>
 /// <param name="Command">The same if it is a command, fit to be copied and run; otherwise empty.</param>
-public sealed record TraceFault(string Node, string What, [property: JsonPropertyName("Mend")] string Repair, string Command = "");
+/// <param name="Code">The problem's code, which the reference explains.</param>
+/// <param name="Inspects">The command only shows more, and repairs nothing.</param>
+public sealed record TraceFault(string Node, string What, [property: JsonPropertyName("Mend")] string Repair, string Command = "", string Code = "", bool Inspects = false);

@@ -9,7 +9,7 @@ namespace MeshNet.Node.Daemon;
 /// </summary>
 /// <param name="name">The API's name in the log.</param>
 /// <param name="closed">The problem to report, which takes the error.</param>
-public sealed class RetriedListener(string name, ProblemType closed, ILoggingAdapter log, TimeSpan interval) : IAsyncDisposable
+public sealed class RetriedListener(string name, ProblemType<string> closed, ILoggingAdapter log, TimeSpan interval) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private Task _repeating = Task.CompletedTask;

@@ -9,9 +9,11 @@ public sealed record Diagnosis(string Matter, string Seen, ImmutableArray<Findin
 {
     [JsonPropertyName("IsWell")]
     public bool IsHealthy => Findings.All(finding => finding.IsHarmless);
+
+    public static Diagnosis Of(string matter, string seen, params IEnumerable<Problem> problems) => new(matter, seen, [.. problems.Select(Finding.Of)]);
 }
 
-/// <summary>Something that <c>meshnet doctor</c> saw.</summary>
+/// <summary>A problem as <c>meshnet doctor</c> and <c>meshnet trace</c> print it.</summary>
 /// <param name="What">What is wrong, and the consequence.</param>
 /// <param name="Repair">The command that fixes it, or what to do where no command can.</param>
 /// <param name="IsHarmless">It breaks nothing and does not change the exit code.</param>
@@ -20,9 +22,16 @@ public sealed record Finding(string What, [property: JsonPropertyName("Mend")] s
     /// <summary>A shell command with its values escaped, fit to be copied and run; empty if the repair is prose.</summary>
     public string Command { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The code of the problem that the daemon reports for the same cause; empty if there is none.</summary>
+    /// <summary>The problem's code, which the reference explains. Earlier versions omit most.</summary>
     public string Code { get; init => field = value ?? ""; } = "";
 
-    /// <summary>A finding whose repair is one command and nothing else.</summary>
-    public static Finding Fix(string what, string command) => new(what, command) { Command = command };
+    /// <summary>The command only shows more, and repairs nothing. Earlier versions omit it.</summary>
+    public bool Inspects { get; init; }
+
+    public static Finding Of(Problem problem) => new(problem.Message, problem.Advice.Length > 0 ? problem.Advice : problem.Remedy, problem.Type.Severity == Severity.Notice)
+    {
+        Command = problem.Remedy,
+        Code = problem.Type.Code,
+        Inspects = problem.Type.Remedy.Inspects,
+    };
 }

@@ -75,8 +75,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         }
         catch (Exception refusal) when (refusal is IOException or TimeoutException)
         {
-            Finding untested = new($"the firewall cannot be tested: {refusal.Message}", "install iptables and libnftables, and run the doctor as root");
-            return (new("firewall", "", [untested]), InputFilter.Open);
+            return (Diagnosis.Of("firewall", "", DoctorProblems.FirewallUntested.Raise("", refusal.Message)), InputFilter.Open);
         }
     }
 

@@ -18,25 +18,23 @@ public static class FirewallCheck
         string inbound = isOutboundOnly ? "other sites need no inbound port here"
             : tested.Length + tunnels.Length == 0 ? "ports not tested: no other host answers"
             : "ports tested under paths";
-        IEnumerable<Finding> closed = isOutboundOnly ? [] : Input(input, peers.FirstOrDefault()?.Address.Address, tested, tunnels, ports);
-        return new("firewall", $"{egress}; {inbound}", [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed]);
+        IEnumerable<Problem> closed = isOutboundOnly ? [] : Input(input, peers.FirstOrDefault()?.Address.Address, tested, tunnels, ports);
+        return Diagnosis.Of("firewall", $"{egress}; {inbound}", [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed]);
     }
 
-    /// <summary>A finding with the command that allows the traffic. No program stores a rule of iptables or nft, and a shell comment says so.</summary>
-    /// <param name="source">One of the senders, if any is known.</param>
-    internal static Finding Allow(string what, InputFilter input, IPAddress? source, params InboundTraffic[] traffic)
-    {
-        string command = input.Allow(source, traffic);
-        return new(what, input.Rules.Program.Length > 0 ? command : $"{command} # lasts until a reboot: add it to your saved rules too") { Command = command };
-    }
+    /// <summary>For a remedy that allows traffic. No program stores a rule of iptables or nft, and a shell comment says so.</summary>
+    internal static Problem Lasting(Problem problem, InputFilter input) =>
+        input.Rules.Program.Length > 0 ? problem : problem with { Advice = $"{problem.Remedy} # lasts until a reboot: add it to your saved rules too" };
 
-    private static IEnumerable<Finding> Of(Problem problem, FirewallState state, InputFilter input) => problem.Type == FirewallProblems.IngressBlocked
-        ? state.BlockedIngress.Where(port => FirewallState.PlaceOf(port) == problem.Subject)
-            .Select(port => Allow(FirewallState.Blocked([port]).Message, input, null, port) with { Code = problem.Type.Code })
-        : [Finding.Fix(problem.Message, problem.Remedy) with { Code = problem.Type.Code, IsHarmless = problem.Type.Severity == Severity.Notice }];
+    private static IEnumerable<Problem> Of(Problem problem, FirewallState state, InputFilter input) => problem.Type != FirewallProblems.IngressBlocked
+        ? [problem]
+        : from port in state.BlockedIngress
+          where FirewallState.PlaceOf(port) == problem.Subject
+          let blocked = FirewallState.Blocked([port])
+          select Lasting(blocked with { Type = blocked.Type with { Remedy = Remedy.Fix("{command}") }, Remedy = input.Allow(null, port) }, input);
 
     /// <summary>A port is closed here only if no host's packet arrives. The check of the paths reports each single loss.</summary>
-    private static IEnumerable<Finding> Input(InputFilter input, IPAddress? source, PathRow[] tested, PathSummary[] tunnels, Ports ports)
+    private static IEnumerable<Problem> Input(InputFilter input, IPAddress? source, PathRow[] tested, PathSummary[] tunnels, Ports ports)
     {
         if (input.Cause is not { } cause)
         {
@@ -46,7 +44,7 @@ public static class FirewallCheck
         if (tested.Length + tunnels.Length == 0)
         {
             InboundTraffic[] all = [new("tcp", ports.Gossip), new("udp", ports.Gossip), new("udp", ports.Vxlan), new("udp", ports.Tunnel)];
-            return [Allow($"{cause}, and no other host has tested whether {ports} are open", input, source, all) with { IsHarmless = true }];
+            return [Lasting(DoctorProblems.PortsUntested.Raise("", (cause, ports, command: input.Allow(source, all))), input)];
         }
 
         // The gossip of a live host behind NAT has arrived, and WireGuard has unless all its paths are relayed or missing.
@@ -56,6 +54,7 @@ public static class FirewallCheck
             (ports.Vxlan, tested.Length == 0 || tested.Any(path => path.VxlanIn)),
             (ports.Tunnel, tunnels.Length == 0 || tunnels.Any(path => path.Kind is not (PathSummary.None or PathSummary.Relayed))),
         ];
-        return udp.Where(one => !one.Arrives).Select(one => Allow($"{cause}, and UDP {one.Port} arrives from no other host", input, source, new InboundTraffic("udp", one.Port)));
+        return udp.Where(one => !one.Arrives).Select(one =>
+            Lasting(DoctorProblems.PortClosed.Raise("", (cause, port: one.Port, command: input.Allow(source, new InboundTraffic("udp", one.Port)))), input));
     }
 }

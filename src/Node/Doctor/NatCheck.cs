@@ -23,8 +23,8 @@ public static class NatCheck
         string shared = self.Inbound == "translated" && nodes.Any(node => node.IsOutboundOnly() && node.Path == "lan")
             ? "; hosts behind one router each need their own meshnet.overlay.wireguard-port"
             : "";
-        Finding note = new($"{seen}; traffic to {string.Join(", ", relayed)} needs a relay", Repair(self, ports) + shared, IsHarmless: true);
-        return [new("NAT", seen, relayed.Length == 0 ? [] : [note])];
+        Problem note = DoctorProblems.NeedsRelay.Raise("", (nat: seen, hosts: string.Join(", ", relayed), advice: Repair(self, ports) + shared));
+        return [Diagnosis.Of("NAT", seen, relayed.Length == 0 ? [] : [note])];
     }
 
     private static string Describe(NodeRow self)

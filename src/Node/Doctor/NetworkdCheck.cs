@@ -23,9 +23,8 @@ public static class NetworkdCheck
         }
 
         string[] on = [.. needed.Where(setting => !IsOff(configuration, setting))];
-        string what = $"systemd-networkd deletes MeshNet's routes whenever it configures a link, because it has {string.Join(" and ", on)} on: "
-            + "exported bridges, routed networks and narrow paths then lose packets until the daemon restores the routes";
-        return [new("systemd-networkd", "it leaves MeshNet's routes alone", on.Length == 0 ? [] : [Finding.Fix(what, Remedy)])];
+        Problem deletes = DoctorProblems.Networkd.Raise("", (settings: string.Join(" and ", on), command: Remedy));
+        return [Diagnosis.Of("systemd-networkd", "it leaves MeshNet's routes alone", on.Length == 0 ? [] : [deletes])];
     }
 
     private static bool IsOff(string configuration, string setting)

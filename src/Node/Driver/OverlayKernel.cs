@@ -41,7 +41,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
     public KernelResult Change(OverlayPlan plan, OverlayChange change) =>
         Try(KernelObject.Overlay, plan.Name, result => result.Add(Open(plan.Network).Change(WithSettings(plan), change)));
 
-    public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) => SegmentReader.Read(host.Netlink, self, hosts);
+    public Segment ReadSegment(NodeRecord self, ImmutableArray<NodeRecord> hosts) => SegmentReader.Read(host.Netlink, self, hosts);
 
     public OverlayState Inspect(NetworkId network)
     {
@@ -66,7 +66,8 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         else
         {
             _ = Ipv6Enabler.Run(processId, Attach, reason => warn(
-                DriverProblems.Ipv6Lost.Raise(plan.Name, $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name}", "IPv6", reason)));
+                DriverProblems.Ipv6Lost.Raise(
+                    plan.Name, (container: $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name}", what: "IPv6", reason))));
         }
 
         void Attach()

@@ -26,7 +26,7 @@ internal sealed class Exposures(MeshPresence presence, TimeSpan timeout)
         (MeshView view, ExposeStatus status) = await FollowAsync(cancellation).ConfigureAwait(false);
         if (view.Networks.GetValueOrDefault(bound.Network) is not { } network || network.Endpoints.GetValueOrDefault(bound.Endpoint) is not { } endpoint)
         {
-            throw ControlException.Conflict($"network {request.Network} was withdrawn or removed at the same time: try again");
+            throw ControlException.Conflict($"network {request.Network} was withdrawn or removed at the same time: try again", RefusalCode.Missing);
         }
 
         string name = network.Record.Name;
@@ -66,6 +66,7 @@ internal sealed class Exposures(MeshPresence presence, TimeSpan timeout)
     private async Task<(MeshView View, ExposeStatus Status)> FollowAsync(CancellationToken cancellation)
     {
         MeshView view = await presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
-        return (view, await presence.Mesh().Parts.Expose.AskAsync<ExposeStatus>("the expose actor", new AwaitExposures(view), timeout, cancellation).ConfigureAwait(false));
+        return (view,
+            await presence.Mesh().Parts.Of<ExposeActor>().AskAsync<ExposeStatus>("the expose actor", new AwaitExposures(view), timeout, cancellation).ConfigureAwait(false));
     }
 }

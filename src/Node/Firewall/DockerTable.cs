@@ -33,7 +33,7 @@ internal sealed class DockerTable(JsonNode[] rules)
         bool needsMark = forward.Any(rule => Has(rule, "drop") && !Matches(rule).Any()) && !forward.Any(rule => Has(rule, "accept") && Matches(rule).Any(IsOurMark));
         bool needsRouting = isRouted && RulesOf("raw-PREROUTING").Any(rule => Has(rule, "drop") && Matches(rule).Any(match => IsNotFrom(match, bridge)));
         string settings = string.Join(", ", new[] { needsMark ? AcceptMark : null, needsRouting ? DirectRouting : null }.OfType<string>());
-        return settings.Length == 0 ? null : FirewallProblems.DockerTableDrops.Raise(subject, what, settings);
+        return settings.Length == 0 ? null : FirewallProblems.DockerTableDrops.Raise(subject, (what, settings));
     }
 
     private static IEnumerable<JsonObject> Steps(JsonNode rule) => (rule["expr"] as JsonArray ?? []).OfType<JsonObject>();

@@ -47,7 +47,7 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
 
     /// <param name="same">One port, on one or both bridges.</param>
     internal static Problem Blocked(InboundTraffic[] same) =>
-        FirewallProblems.IngressBlocked.Raise(PlaceOf(same[0]), string.Join(" and ", same.Select(port => port.Link)), PlaceOf(same[0]));
+        FirewallProblems.IngressBlocked.Raise(PlaceOf(same[0]), (bridge: string.Join(" and ", same.Select(port => port.Link)), port: PlaceOf(same[0])));
 
     /// <summary>sysctl writes a dot in an interface's name as a slash.</summary>
     private Problem Forwarding(string link) => IsForwarding
@@ -59,7 +59,7 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
         EgressOutcome.Restricted => FirewallProblems.EgressRestricted.Raise(probe.Name, probe.Name),
         EgressOutcome.Dropped when HasFirewalld && (!probe.IsDockers || !HasDockerRules) => FirewallProblems.FirewalldBlocks.Raise(probe.Name, probe.Name),
         EgressOutcome.Dropped => FirewallProblems.EgressBlocked.Raise(probe.Name, probe.Name),
-        EgressOutcome.NotMasqueraded when probe.Masquerades => FirewallProblems.NoMasquerade.Raise(probe.Name, probe.Name, $"{probe.Subnet}"),
+        EgressOutcome.NotMasqueraded when probe.Masquerades => FirewallProblems.NoMasquerade.Raise(probe.Name, (bridge: probe.Name, subnet: $"{probe.Subnet}")),
         _ => null,
     };
 }

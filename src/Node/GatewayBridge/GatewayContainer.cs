@@ -56,7 +56,7 @@ internal static class GatewayContainer
             _ = Ipv6Enabler.Run(
                 lease.ProcessId,
                 () => ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName),
-                reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(ShortId(lease), $"container {ShortId(lease)}", "IPv6 egress", reason)));
+                reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(ShortId(lease), (container: $"container {ShortId(lease)}", what: "IPv6 egress", reason))));
         }
         else if (ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName))
         {

@@ -2,64 +2,64 @@ namespace MeshNet.Node.Health;
 
 public static class DaemonProblems
 {
-    public static readonly ProblemType TaskFailed = new(
-        "task-failed", Severity.Critical, "{task} has stopped because of a bug ({error})", "systemctl restart meshnet")
+    public static readonly ProblemType<(string task, string error)> TaskFailed = new(
+        "task-failed", Severity.Critical, "{task} has stopped because of a bug ({error})", Remedy.Fix("systemctl restart meshnet"))
     {
         Help = "A background loop of the daemon crashed. A restart does not affect containers. Please report the bug with the daemon's log.",
     };
 
-    public static readonly ProblemType Stuck = new(
+    public static readonly ProblemType<(string parts, string seconds)> Stuck = new(
         "daemon-stuck",
         Severity.Critical,
         "{parts} did not respond within {seconds} s: see the daemon's log; to restart it without disturbing any container, run 'systemctl restart meshnet'",
-        "systemctl restart meshnet")
+        Remedy.Fix("systemctl restart meshnet"))
     {
         MessageHasAdvice = true,
         Help = "The host is overloaded, its disk hangs, or this is a bug. Save the log before the restart.",
     };
 
-    public static readonly ProblemType ReloadFailed = new(
-        "settings-not-reloaded", Severity.Warning, "the settings were not reloaded, and the previous ones stay in effect: {error}", "meshnet config check")
+    public static readonly ProblemType<string> ReloadFailed = new(
+        "settings-not-reloaded", Severity.Warning, "the settings were not reloaded, and the previous ones stay in effect: {error}", Remedy.Inspect("meshnet config check"))
     {
         MessageHasAdvice = true,
         Help = "Correct the line named, and reload.",
     };
 
-    public static readonly ProblemType ApplyFailed = new(
-        "settings-not-applied", Severity.Warning, "some of the changed settings could not be applied ({error})", "systemctl restart meshnet")
+    public static readonly ProblemType<string> ApplyFailed = new(
+        "settings-not-applied", Severity.Warning, "some of the changed settings could not be applied ({error})", Remedy.Fix("systemctl restart meshnet"))
     {
         Help = "This is a bug. Save the log; the restart does not affect containers.",
     };
 
-    public static readonly ProblemType RestartNeeded = new(
+    public static readonly ProblemType<string> RestartNeeded = new(
         "settings-need-restart",
         Severity.Notice,
         "changed settings need a restart of the daemon: {settings}; run 'systemctl restart meshnet', which does not affect containers",
-        "systemctl restart meshnet")
+        Remedy.Fix("systemctl restart meshnet"))
     {
         MessageHasAdvice = true,
         Help = "A reload applies only some settings.",
     };
 
-    public static readonly ProblemType ApiClosed = new(
-        "api-not-listening", Severity.Warning, "{error}", "meshnet config check")
+    public static readonly ProblemType<string> ApiClosed = new(
+        "api-not-listening", Severity.Warning, "{error}", Remedy.Inspect("meshnet config check"))
     {
         MessageHasAdvice = true,
         Help = "The management API's port is taken, its address is wrong or its certificate is bad. Containers and the CLI are unaffected, and the daemon retries.",
     };
 
-    public static readonly ProblemType DockerApiClosed = new("docker-api-not-listening", Severity.Warning, "{error}", "meshnet config")
+    public static readonly ProblemType<string> DockerApiClosed = new("docker-api-not-listening", Severity.Warning, "{error}", Remedy.Inspect("meshnet config"))
     {
         MessageHasAdvice = true,
         Help = "Something else is at the path of the setting docker-api.socket, or it is unwritable. Proxies on this host learn of no changes. The daemon retries.",
     };
 
-    public static readonly ProblemType FewDescriptors = new(
+    public static readonly ProblemType<string> FewDescriptors = new(
         "file-descriptors-low",
         Severity.Warning,
         "the daemon uses over 90% of its {limit} file descriptors, and DNS and container starts fail when they run out: raise LimitNOFILE= in its systemd unit (--ulimit "
             + "nofile in a container) and restart it",
-        "systemctl edit meshnet")
+        Remedy.Fix("systemctl edit meshnet"))
     {
         MessageHasAdvice = true,
         Help = "See /usr/share/doc/meshnet/docs/reference/limits.md.",

@@ -35,7 +35,7 @@ internal sealed class HealthCheck(DaemonContext context)
     [
         answers.Missing.IsEmpty
             ? null
-            : DaemonProblems.Stuck.Raise("", Printable.List(answers.Missing), context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture)),
+            : DaemonProblems.Stuck.Raise("", (parts: Printable.List(answers.Missing), seconds: context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture))),
         .. answers.Gossip is { } gossip ? OfStore(gossip) : [],
         .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
         .. answers.View is { } view ? OfView(view) : [],

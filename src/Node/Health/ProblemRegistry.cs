@@ -10,6 +10,8 @@ using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Paths;
+using MeshNet.Node.Doctor;
+using MeshNet.Node.Trace;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Bootstrap;
 using MeshNet.Protocol.Epochs;
@@ -21,7 +23,7 @@ using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Health;
 
-/// <summary>Every kind of problem, by feature, and which of them explain others.</summary>
+/// <summary>Every kind of problem, and which of them explain others. Those of a <see cref="Lifecycle.Feature"/> are listed in its own folder.</summary>
 public static class ProblemRegistry
 {
     public static ImmutableArray<ProblemFeature> Features { get; } =
@@ -50,46 +52,11 @@ public static class ProblemRegistry
         ]),
         new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
         new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
-        new("Docker",
-        [
-            DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
-            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference,
-            DockerProblems.Reconnected, DockerProblems.Revived, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
-            DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
-        ]),
         new("Network options", [OptionProblems.Unchecked]),
-        new("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.WireGuardBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
-        new("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath, PathProblems.EarlierVersion]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
-        new("Overlays", [DriverProblems.OverlayPending, DriverProblems.EndpointWithheld, DriverProblems.InterfaceMissing, DriverProblems.UnknownLink, DriverProblems.Ipv6Lost]),
-        new("Egress",
-        [
-            GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff,
-        ]),
-        new("Firewall",
-        [
-            FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
-            FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
-            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops,
-        ]),
-        new(
-            "Ingress",
-            [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat]),
-        new("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]),
-        new("Exposed networks", [ExposeProblems.Unreachable, ExposeProblems.DnsFailed, ExposeProblems.ResolvedFailed]),
-        new("DNS and virtual IPs", [DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.StateUnsaved]),
-        new(
-            "Labels",
-            [
-                LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
-                LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
-            ]),
-        new(
-            "Containers",
-            [
-                ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
-                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted,
-            ]),
+        .. Lifecycle.Features.All.SelectMany(feature => feature.Problems),
+        new("Doctor", DoctorProblems.All),
+        new("Trace", TraceProblems.All),
     ];
 
     public static ImmutableArray<ProblemCause> Causes { get; } =

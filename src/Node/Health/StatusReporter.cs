@@ -17,7 +17,7 @@ public static class StatusReporter
     public static StatusReport Report(RunningMesh mesh, ActorAnswers answers)
     {
         Member[] members = [.. answers.Members?.Members.Values ?? []];
-        return new StatusReport(
+        StatusReport report = new(
             ProductVersion.Text,
             State(answers.Gossip),
             mesh.Identity.Node.Name,
@@ -35,41 +35,8 @@ public static class StatusReporter
         {
             Underlay = Underlay(mesh.Underlay),
             Mtu = answers.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
-            NarrowPaths = answers.View is null ? [] : [.. NarrowPaths(answers.View)],
-            Paths =
-            [
-                .. from network in answers.Driver?.Networks ?? []
-                   from peer in network.Direct?.Peers ?? []
-                   orderby network.Name, peer.Name
-                   select new WayRow(network.Name, peer.Name, peer.IsReached ? "direct" : "vxlan", peer.Error),
-            ],
-            FastPath = FastPath(answers.Driver),
-            Published = [.. Published(answers)],
-            Exposed = answers.View is null ? [] : Exposures.Of(answers.View),
         };
-    }
-
-    private static IEnumerable<NarrowPathRow> NarrowPaths(MeshView view) =>
-        new MeshMtus(view).NarrowPeers().Select(path => new NarrowPathRow(view.Nodes[path.Key].Name, path.Value)).OrderBy(path => path.Host, StringComparer.Ordinal);
-
-    private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
-        from lease in answers.Gateway?.Leases ?? []
-        from port in lease.Ports
-        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Users.Min)?.Name).FirstOrDefault(name => name?.Length > 0)
-        orderby port.HostPort
-        select new PublishedRow(
-            name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");
-
-    private static string FastPath(DriverStatus? driver)
-    {
-        NetworkStatus[] networks = [.. (driver?.Networks ?? []).Where(network => network.FastPathError is not null)];
-        ILookup<string, string> slow = networks.Where(network => network.FastPathError!.Length > 0)
-            .OrderBy(network => network.Name, StringComparer.Ordinal)
-            .ToLookup(network => network.FastPathError!, network => network.Name);
-        return networks.Length == 0 ? ""
-            : slow.Count == 0 ? "on"
-            : slow.Count == 1 && slow.Single().Count() == networks.Length ? $"off, because {slow.Single().Key}"
-            : $"on, but {string.Join("; ", slow.Select(reason => $"not on {string.Join(", ", reason)}, because {reason.Key}"))}";
+        return Features.All.Aggregate(report, (known, feature) => feature.Status(known, answers));
     }
 
     private static string Underlay(UnderlayLink underlay) => string.Create(

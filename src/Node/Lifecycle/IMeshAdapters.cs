@@ -33,11 +33,14 @@ public interface IMeshAdapters
     /// <exception cref="IOException">A kernel call failed; the message says which.</exception>
     MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened);
 
+    IHostDiagnostics Diagnostics { get; }
+}
+
+/// <summary>What doctor, trace and the other commands test on this host on demand.</summary>
+public interface IHostDiagnostics
+{
     /// <summary>Probes the VXLAN port of other hosts.</summary>
     IPortProbe Probe(Func<IPAddress> own);
-
-    /// <summary>Opens the reader of the anti-spoofing filters, and registers it for disposal.</summary>
-    ISpoofingFilter OpenSpoofingFilter(DisposeStack opened);
 
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>

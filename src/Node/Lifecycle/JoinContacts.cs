@@ -30,7 +30,8 @@ internal static class JoinContacts
         string silent = $"no answer from {string.Join<IPEndPoint>(", ", all)}: check that one of them is in a mesh, and that its gossip port is open for UDP and TCP";
         return chosen.Length > 0 ? chosen
             : names.IsEmpty ? throw ControlException.BadRequest("no host is given: add the name or address of a member of the mesh")
-            : throw ControlException.Conflict(all.Length == 0 ? $"{resolved.Error}: give the name or address of a member" : $"{resolved.Error}; {silent}".TrimStart(';', ' '));
+            : throw ControlException.Conflict(
+                all.Length == 0 ? $"{resolved.Error}: give the name or address of a member" : $"{resolved.Error}; {silent}".TrimStart(';', ' '), RefusalCode.HostUnreachable);
     }
 
     /// <summary>Only a host that is in a mesh, or is joining one, listens on the TCP gossip port.</summary>
@@ -38,7 +39,7 @@ internal static class JoinContacts
     {
         foreach (IPEndPoint[] chunk in addresses.Chunk(ConnectionsAtOnce))
         {
-            bool[] answers = await Task.WhenAll(chunk.Select(address => adapters.AnswersAsync(address, cancellation))).ConfigureAwait(false);
+            bool[] answers = await Task.WhenAll(chunk.Select(address => adapters.Diagnostics.AnswersAsync(address, cancellation))).ConfigureAwait(false);
             if (answers.Contains(true))
             {
                 return [.. chunk.Where((_, index) => answers[index])];

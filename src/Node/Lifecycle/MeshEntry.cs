@@ -100,7 +100,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     {
         if (presence.Inside is { Identity.Node: { } node })
         {
-            throw ControlException.Conflict($"this host is already in mesh {node.Cluster} as {node.Name}: to take it out, run 'meshnet leave'");
+            throw ControlException.Conflict($"this host is already in mesh {node.Cluster} as {node.Name}: to take it out, run 'meshnet leave'", RefusalCode.AlreadyInMesh);
         }
     }
 
@@ -143,7 +143,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             await presence.UndoAsync().ConfigureAwait(false);
             if (error is PortException)
             {
-                throw ControlException.Conflict(error.Message);
+                throw ControlException.Conflict(error.Message, RefusalCode.InUse);
             }
 
             if (error is IOException)
@@ -174,7 +174,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             MembershipEvent outcome = await presence.AskMembershipAsync(new JoinCluster(contact), interrupted).ConfigureAwait(false);
             if (outcome is MembershipEvent.JoinFailed failed)
             {
-                throw ControlException.Conflict(failed.Reason);
+                throw ControlException.Conflict(failed.Reason, RefusalCode.JoinFailed);
             }
 
             await WaitUntilSyncedAsync(interrupted).ConfigureAwait(false);
@@ -216,7 +216,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         RunningMesh mesh = presence.Mesh();
         try
         {
-            await mesh.Parts.Actors.Mesh.AskAsync<Acknowledged>(
+            await mesh.Parts.Mesh.AskAsync<Acknowledged>(
                 "the mesh state", LeaveMesh.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
             await mesh.Parts.Membership.AskAsync<MembershipEvent>(
                 "the membership actor", LeaveCluster.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
@@ -239,7 +239,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         }
         catch (FormatException unusable)
         {
-            throw ControlException.Conflict($"{unusable.Message}; correct it, or remove the bootstrap settings and restart the daemon");
+            throw ControlException.Conflict($"{unusable.Message}; correct it, or remove the bootstrap settings and restart the daemon", RefusalCode.BadArgument);
         }
     }
 

@@ -32,7 +32,8 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
 
     /// <exception cref="ControlException">This host is in no mesh, or takes no part in mesh-wide commands.</exception>
     public AdminSystem Admin() => Mesh().Admin
-        ?? throw ControlException.Conflict("the admin cluster is off on this host, so it cannot query other hosts: set meshnet.admin.enabled to on, and restart the daemon");
+        ?? throw ControlException.Conflict(
+            "the admin cluster is off on this host, so it cannot query other hosts: set meshnet.admin.enabled to on, and restart the daemon", RefusalCode.Unsupported);
 
     /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
     public async Task ResumeAsync(CancellationToken cancellation)
@@ -106,7 +107,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     {
         try
         {
-            return await Mesh().Parts.Actors.Mesh.AskAsync<T>("the mesh state", request, Times.Answer, cancellation)
+            return await Mesh().Parts.Mesh.AskAsync<T>("the mesh state", request, Times.Answer, cancellation)
                 .ConfigureAwait(false);
         }
         catch (ControlException late) when (late.InnerException is AskTimeoutException && request is LeaveMesh)
@@ -134,12 +135,12 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
     /// <exception cref="ControlException">This host is in no mesh.</exception>
     public IDisposable WatchViews(Action<MeshView?> changed)
     {
-        IActorRef mesh = Mesh().Parts.Actors.Mesh;
+        IActorRef mesh = Mesh().Parts.Mesh;
         return new Watched(context.System.ActorOf(PropsFactory.Create(() => new ViewWatch(mesh, changed))));
     }
 
     public Task<GossipStatus> GossipAsync(CancellationToken cancellation) =>
-        Mesh().Parts.Actors.Mesh.AskAsync<GossipStatus>("the mesh state", new GetGossipStatus(), Times.Answer, cancellation);
+        Mesh().Parts.Mesh.AskAsync<GossipStatus>("the mesh state", new GetGossipStatus(), Times.Answer, cancellation);
 
     /// <summary>Stops the actors. Containers are unaffected, and a restart resumes.</summary>
     public async ValueTask DisposeAsync()

@@ -84,7 +84,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         }
         else
         {
-            report = StatusReporter.ReportOutside(await _context.Adapters.DescribeEngineAsync(cancellation).ConfigureAwait(false));
+            report = StatusReporter.ReportOutside(await _context.Adapters.Diagnostics.DescribeEngineAsync(cancellation).ConfigureAwait(false));
         }
 
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
@@ -186,10 +186,11 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         if (report.Hosts.FirstOrDefault(host => !host.Reachable) is { } away)
         {
             throw ControlException.Conflict(
-                $"{away.Name} is unreachable, and its containers would be cut off from those here until it receives the new key: wait for it, or remove it");
+                $"{away.Name} is unreachable, and its containers would be cut off from those here until it receives the new key: wait for it, or remove it",
+                RefusalCode.HostUnreachable);
         }
 
-        WireGuardKey key = await _presence.Mesh().Parts.Paths
+        WireGuardKey key = await _presence.Mesh().Parts.Of<PathsActor>()
             .AskAsync<WireGuardKey>("the WireGuard tunnel actor", new RotateTunnelKey(), _context.Times.Answer, cancellation).ConfigureAwait(false);
         return $"this host's tunnel has the new public key {key}";
     }
@@ -218,7 +219,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
-        TraceHalf half = await _context.Adapters.TraceAsync(path, cancellation).ConfigureAwait(false);
+        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, cancellation).ConfigureAwait(false);
         if (half.Underlay is not { } underlay)
         {
             return half;
@@ -239,7 +240,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     }
 
     public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
-        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _context.Settings.Driver.IsPolicyDryRun, _context.Adapters.ReadRefusals)];
+        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _context.Settings.Driver.IsPolicyDryRun, _context.Adapters.Diagnostics.ReadRefusals)];
 
     public async Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation)
     {
@@ -262,7 +263,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         return [.. IngressRows.Of(
-            await _presence.Mesh().Parts.Ingress
+            await _presence.Mesh().Parts.Of<IngressActor>()
                 .AskAsync<IngressStatus>("the ingress actor", new GetIngressStatus(), _context.Times.Answer, cancellation).ConfigureAwait(false),
             view,
             ProblemBoard.Of(_context.System).Reported)];
@@ -290,7 +291,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     }
 
     public async Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>
-        [.. await _context.Adapters.ExamineAsync(cancellation).ConfigureAwait(false)];
+        [.. await _context.Adapters.Diagnostics.ExamineAsync(cancellation).ConfigureAwait(false)];
 
     public TimeSpan? LastSeen(NodeId host) => _presence.Mesh().LastSeen.Since(host);
 
@@ -371,7 +372,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         {
             if (!await _changing.WaitAsync(_context.Times.Answer, either.Token).ConfigureAwait(false))
             {
-                throw ControlException.Conflict("another init, join or leave is running on this host: wait until it is done");
+                throw ControlException.Conflict("another init, join or leave is running on this host: wait until it is done", RefusalCode.Busy);
             }
 
             try

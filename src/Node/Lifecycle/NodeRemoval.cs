@@ -69,9 +69,9 @@ internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence presence)
             bool canDial = !member.IsOutboundOnly && !members.Members[members.Self].IsOutboundOnly;
             bool isFormer = member.Address.Equals(own) && (canDial || (isReplacing && nodes.Contains(member.Id.ToString())));
             bool isLively = member.Status is MemberStatus.Alive or MemberStatus.Suspect && !isFormer;
-            if (isLively && (!canDial || await adapters.AnswersAsync(member.Address, cancellation).ConfigureAwait(false)))
+            if (isLively && (!canDial || await adapters.Diagnostics.AnswersAsync(member.Address, cancellation).ConfigureAwait(false)))
             {
-                throw ControlException.Conflict(Ambiguity(members, member, nodes) ?? refusal($"{member.Name} ({member.Address})"));
+                throw ControlException.Conflict(Ambiguity(members, member, nodes) ?? refusal($"{member.Name} ({member.Address})"), RefusalCode.HostReachable);
             }
         }
     }

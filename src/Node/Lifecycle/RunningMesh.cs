@@ -174,9 +174,8 @@ public sealed class RunningMesh : IAsyncDisposable
         Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
         LastSeen lastSeen = new();
         Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, lastSeen.See)), $"last-seen-{life}", opened);
-        IPortProbe probe = context.Adapters.Probe(() => watch.Current.Own);
-        Start(context, SpoofingActor.Props(parts.Actors.Mesh, context.Adapters.OpenSpoofingFilter(opened)), $"spoofing-{life}", opened);
-        IActorRef portTests = Start(context, PortTestActor.Props(parts.Transport, probe, parts.Paths, parts.Actors.Mesh), $"port-tests-{life}", opened);
+        IPortProbe probe = context.Adapters.Diagnostics.Probe(() => watch.Current.Own);
+        IActorRef portTests = Start(context, PortTestActor.Props(parts.Transport, probe, parts.Of<PathsActor>(), parts.Mesh), $"port-tests-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {

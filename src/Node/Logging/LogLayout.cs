@@ -22,6 +22,8 @@ internal sealed record LogLayout(LogFormat Format, bool IsJournal)
 {
     private const string User = "/user/";
 
+    private static readonly string s_host = System.Net.Dns.GetHostName();
+
     /// <summary>The layout for standard error; JOURNAL_STREAM shows whether that is the journal (systemd.exec(5)).</summary>
     public static LogLayout OfStandardError(LogFormat format) => new(
         format, IsJournalOf(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget));
@@ -47,8 +49,13 @@ internal sealed record LogLayout(LogFormat Format, bool IsJournal)
             : Text(logged, message, cause).Replace("\n", $"\n{priority}", StringComparison.Ordinal));
     }
 
-    private static string Json(LogEvent logged, string message, Exception? cause) => JsonSerializer.Serialize(
-        new LogObject(TimeOf(logged), LogLevels.NameOf(LogLevels.Of(logged)), PartOf(logged.LogSource), message, cause?.ToString()), LogJson.Lines.LogObject);
+    private static string Json(LogEvent logged, string message, Exception? cause)
+    {
+        About about = logged.GetParameters().OfType<IAbout>().Aggregate(default(About), (known, argument) => known.Or(argument.About));
+        LogObject line = new(
+            TimeOf(logged), LogLevels.NameOf(LogLevels.Of(logged)), PartOf(logged.LogSource), message, cause?.ToString(), about.Host ?? s_host, about.Network, about.Container);
+        return JsonSerializer.Serialize(line, LogJson.Lines.LogObject);
+    }
 
     /// <summary>Only an exception spans several lines, and those are indented, so that no argument can forge a log line.</summary>
     private string Text(LogEvent logged, string message, Exception? cause)
@@ -82,7 +89,8 @@ internal sealed record LogLayout(LogFormat Format, bool IsJournal)
 /// <param name="Level">"debug", "info", "warning" or "error", as in the settings.</param>
 /// <param name="Part">The logging actor, or "daemon".</param>
 /// <param name="Cause">The exception with its stack.</param>
-internal sealed record LogObject(string Time, string Level, string Part, string Message, string? Cause);
+/// <param name="Host">The host that the line is about: the one that it names, or else this one.</param>
+internal sealed record LogObject(string Time, string Level, string Part, string Message, string? Cause, string Host, string? Network, string? Container);
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(LogObject))]

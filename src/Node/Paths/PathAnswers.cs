@@ -1,4 +1,5 @@
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Contracts;
 
@@ -12,7 +13,7 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
     public static async Task<PathAnswers> GatherAsync(MeshNodeParts parts, TimeSpan timeout, CancellationToken cancellation)
     {
         Inquiry inquiry = new(timeout, cancellation);
-        Task<PathsStatus?> status = inquiry.AskAsync<PathsStatus>("the paths actor", parts.Paths, new GetPaths());
+        Task<PathsStatus?> status = inquiry.AskAsync<PathsStatus>("the paths actor", parts.Of<PathsActor>(), new GetPaths());
         Task<RoundTrips?> gossip = inquiry.AskAsync<RoundTrips>("the failure detector", parts.Membership, new GetRoundTrips());
         await Task.WhenAll(status, gossip).ConfigureAwait(false);
         return new(await status.ConfigureAwait(false), await gossip.ConfigureAwait(false));

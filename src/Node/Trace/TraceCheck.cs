@@ -24,11 +24,11 @@ public static class TraceCheck
             yield break;
         }
 
-        yield return new(half.Node, half.Own.Name, Describe(half.Container), EndpointCheck.Container(half) ?? EndpointCheck.Port(half));
-        yield return new(half.Node, $"network {half.Network.Name}", DescribeNetwork(half), EndpointCheck.Peer(half, to.Half));
+        yield return TraceStep.Of(half.Node, half.Own.Name, Describe(half.Container), EndpointCheck.Container(half) ?? EndpointCheck.Port(half));
+        yield return TraceStep.Of(half.Node, $"network {half.Network.Name}", DescribeNetwork(half), EndpointCheck.Peer(half, to.Half));
         if (half.Underlay is { } underlay)
         {
-            yield return new(half.Node, $"path to {half.Peer.Node}", UnderlayCheck.Describe(underlay, half.Peer), UnderlayCheck.Leave(half, to.Half));
+            yield return TraceStep.Of(half.Node, $"path to {half.Peer.Node}", UnderlayCheck.Describe(underlay, half.Peer), UnderlayCheck.Leave(half, to.Half));
         }
     }
 
@@ -39,10 +39,10 @@ public static class TraceCheck
             yield break;
         }
 
-        Finding? fault = UnderlayCheck.Arrive(from.Half, to.Half);
+        Problem? fault = UnderlayCheck.Arrive(from.Half, to.Half);
         if (to.Half is not null || fault is not null)
         {
-            yield return new(to.Node, $"path from {from.Node}", $"{(underlay.Tunnel is null ? "VXLAN" : "WireGuard")} packets are accepted", fault);
+            yield return TraceStep.Of(to.Node, $"path from {from.Node}", $"{(underlay.Tunnel is null ? "VXLAN" : "WireGuard")} packets are accepted", fault);
         }
     }
 
@@ -71,13 +71,11 @@ public static class TraceCheck
     /// </summary>
     private static IEnumerable<TraceStep> Missing(params TraceAnswer[] answers)
     {
-        string prefix = answers.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
+        string outcome = answers.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
         bool isTunnelled = answers.Any(answer => answer.Half?.Underlay?.IsTunnelled == true);
         return from answer in answers.Where(answer => answer.Half is null).DistinctBy(answer => answer.Node)
-               let what = $"{prefix}{answer.Node} did not report its state: {answer.Error}"
-               select new TraceStep(answer.Node, "its own view", "", isTunnelled
-                   ? new(what, "check that its daemon runs, and that of an open host, which relays gossip between sites")
-                   : Finding.Fix(what, EndpointCheck.Restart));
+               let silent = isTunnelled ? TraceProblems.SiteSilent : TraceProblems.HostSilent
+               select TraceStep.Of(answer.Node, "its own view", "", silent.Raise(answer.Node, (outcome, host: answer.Node, error: answer.Error)));
     }
 }
 
@@ -91,4 +89,7 @@ public sealed record TraceAnswer(string Node, TraceHalf? Half, string Error = ""
 /// <param name="Matter">Such as "path to web".</param>
 /// <param name="Seen">What was observed.</param>
 /// <param name="Fault">Null if the step is healthy.</param>
-public sealed record TraceStep(string Node, string Matter, string Seen, Finding? Fault);
+public sealed record TraceStep(string Node, string Matter, string Seen, Finding? Fault)
+{
+    public static TraceStep Of(string node, string matter, string seen, Problem? fault) => new(node, matter, seen, fault is null ? null : Finding.Of(fault));
+}

@@ -39,7 +39,7 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
         string name = TracePair.NameOf(from);
         if (from.Owner != view.Self)
         {
-            throw ControlException.Conflict($"{name} is not on this host: ask {TracePair.NameOf(view, from.Owner)}");
+            throw ControlException.Conflict($"{name} is not on this host: ask {TracePair.NameOf(view, from.Owner)}", RefusalCode.WrongHost);
         }
 
         if (from.IsHost || to.IsHost)
@@ -49,11 +49,12 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
 
         if (from.Record.ContainerId.Length == 0)
         {
-            throw ControlException.Conflict($"Docker has not yet reported which container has endpoint {name}: try again in a moment, or see 'meshnet status'");
+            throw ControlException.Conflict(
+                $"Docker has not yet reported which container has endpoint {name}: try again in a moment, or see 'meshnet status'", RefusalCode.NotReady);
         }
 
         OverlayPlan plan = new NetworkPlanner().Plan(view, network, [from.Id])
-            ?? throw ControlException.Conflict("this host has not announced its underlay address yet: try again in a moment");
+            ?? throw ControlException.Conflict("this host has not announced its underlay address yet: try again in a moment", RefusalCode.NotReady);
         NetworkNames names = new(network);
         NetworkPolicy policy = new(network);
         HostPaths paths = new(view);

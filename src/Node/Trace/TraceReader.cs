@@ -154,8 +154,9 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
         {
             // Nothing is sent to the other host's own address, which may be that of some other machine at this site.
             TraceTunnel state = new(tunnel?.LastHandshake, await answers.ConfigureAwait(false));
-            return new(own.ToString(), port, TunnelEnd.Device, "", "", LetsPeerIn: true, mtu + OverlayPlan.TunnelOverhead, null, Paths: null, Tunnel: state)
+            return new(own.ToString(), port, TunnelEnd.Device, "", "", LetsPeerIn: true, mtu + OverlayPlan.TunnelOverhead, null, Paths: null)
             {
+                Tunnel = state,
                 PeerVtep = other,
                 IsTunnelled = true,
             };
@@ -169,23 +170,16 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
             ? null
             : await EchoMtu.MeasureAsync(new(host.Namespace), vtep, wanted, cancellation).ConfigureAwait(false);
         return new(
-            own.ToString(),
-            port,
-            routeView.Interface,
-            routeView.Path?.Source.ToString() ?? "",
-            routeView.Path?.Gateway?.ToString() ?? "",
-            guard.Accepts(vtep),
-            wanted,
-            passing,
-            Paths: null,
-            LetsOut: LetsOut(new IPEndPoint(vtep, port)),
-            Detour: routeView.Detour,
-            FixedNeighbour: routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
-            Rules: InputFilter.Read(host.Namespace, [new IptablesCommand()], routeView.Interface).For(vtep),
-            DownInterface: DownInterface(own),
-            Heard: watch.Heard,
-            Tunnel: path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null)
+            own.ToString(), port, routeView.Interface, routeView.Path?.Source.ToString() ?? "", routeView.Path?.Gateway?.ToString()
+                ?? "", guard.Accepts(vtep), wanted, passing, null)
         {
+            LetsOut = LetsOut(new IPEndPoint(vtep, port)),
+            Detour = routeView.Detour,
+            FixedNeighbour = routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
+            Rules = InputFilter.Read(host.Namespace, [new IptablesCommand()], routeView.Interface).For(vtep),
+            DownInterface = DownInterface(own),
+            Heard = watch.Heard,
+            Tunnel = path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null,
             PeerVtep = other,
         };
     }

@@ -34,7 +34,7 @@ public static class TraceRun
             steps.AddRange(TraceCheck.Evaluate(answers[0], answers[1]));
             halves.AddRange(answers.Select(answer => answer.Half).Skip(index == 0 ? 0 : 1).OfType<TraceHalf>());
             fault = steps.Where(step => step.Fault is not null)
-                .Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair, step.Fault.Command))
+                .Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair, step.Fault.Command, step.Fault.Code, step.Fault.Inspects))
                 .FirstOrDefault();
         }
 
@@ -45,10 +45,10 @@ public static class TraceRun
     {
         bool isMissing = client.Container.VirtualIps?.Any(rule => rule.Address == vip.Address && rule.Backends.Contains(client.Peer.Address)) == false;
         string limit = vip.Backends.Length > BackendsMax ? $"; the first {BackendsMax} are traced" : "";
-        return new(
+        return TraceStep.Of(
             client.Node,
             $"virtual IP {vip.Address}",
             $"DNAT to {client.Peer.Name} ({client.Peer.Address}), backend {index + 1} of {vip.Backends.Length}{limit}",
-            isMissing ? Finding.Fix($"{client.Own.Name} has no NAT rule that leads from {vip.Address} to {client.Peer.Name}", EndpointCheck.Restart) : null);
+            isMissing ? TraceProblems.VirtualIpRule.Raise(client.Own.Name, (container: client.Own.Name, address: vip.Address, backend: client.Peer.Name)) : null);
     }
 }

@@ -44,7 +44,8 @@ public static class TraceSearch
             ? pairs[0] with { VirtualIp = new(address, [.. pairs.Select(pair => pair.To)]) }
             : throw ControlException.Conflict(
                 $"{address} is reserved as the virtual IP of {vip.Name}, but no {(addresses.IsEmpty ? "" : "other ")}running container has that name. "
-                + ShellCommand.Of($"Start one with: --network {vip.Network.Record.Name} --network-alias {vip.Name}"));
+                + ShellCommand.Of($"Start one with: --network {vip.Network.Record.Name} --network-alias {vip.Name}"),
+                RefusalCode.Missing);
     }
 
     /// <exception cref="ControlException">No pair matches, or several do; the message lists candidates.</exception>
@@ -64,7 +65,8 @@ public static class TraceSearch
             [var pair] => new(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint),
             [] => throw NoPair(view, (from, starts), (to, ends)),
             _ => throw ControlException.Conflict(
-                $"'{from}' and '{to}' match several containers: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address"),
+                $"'{from}' and '{to}' match several containers: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address",
+                RefusalCode.Ambiguous),
         };
     }
 
@@ -98,7 +100,8 @@ public static class TraceSearch
             ? ControlException.BadRequest($"'{from.Text}' and '{to.Text}' are the same container: name two")
             : ControlException.Conflict(
                 $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
-                + ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}"));
+                + ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}"),
+                RefusalCode.BadArgument);
     }
 
     /// <summary>A stopped container has no endpoint, but its host still reports its use of the network.</summary>
@@ -114,7 +117,8 @@ public static class TraceSearch
                     // The replica does not say whether that host's Docker runs.
                     return ControlException.Conflict(
                         $"{stopped} on {node} belongs to network {network.Record.Name}, but is not running. If Docker is down there, start that first. "
-                        + $"To fix it, on {node}: docker start {ShellCommand.Word(stopped)}");
+                        + $"To fix it, on {node}: docker start {ShellCommand.Word(stopped)}",
+                        RefusalCode.Missing);
                 }
             }
         }

@@ -26,35 +26,28 @@ internal static class UnderlayCheck
     /// <summary>Finds a fault on the sending host.</summary>
     /// <param name="half">The sending host's report.</param>
     /// <param name="other">Null if the other host did not respond.</param>
-    public static Finding? Leave(TraceHalf half, TraceHalf? other)
+    public static Problem? Leave(TraceHalf half, TraceHalf? other)
     {
         TraceUnderlay underlay = half.Underlay!;
-        string host = underlay.IsTunnelled ? half.Peer.Node : $"{half.Peer.Node} ({underlay.VtepOf(half.Peer)})";
+        string host = half.Node, peer = underlay.IsTunnelled ? half.Peer.Node : $"{half.Peer.Node} ({underlay.VtepOf(half.Peer)})";
         return underlay switch
         {
-            { Path: { Kind: PathSummary.None } path } when half.Probe?.Small.Milliseconds is null => new($"{half.Node} has no path to {host}", path.Error),
-            { DownInterface.Length: > 0 } => Finding.Fix(
-                $"{underlay.DownInterface} of {half.Node}, which has its address {underlay.Vtep}, is down", $"ip link set {underlay.DownInterface} up"),
-            { Interface: "", Detour.Length: > 0 } => Finding.Fix($"{half.Node} has a route that rejects packets for {host}", $"ip route del {underlay.Detour}"),
-            { Interface: "" } => new($"{half.Node} has no route to {host}", "see 'ip route', and add the route to that host"),
-            { Tunnel.Answers: null } => new(
-                $"{half.Node} has no tunnel to {host}: WireGuard is missing on one of the two, or could not be set up",
-                $"see 'meshnet status', and the same on {half.Peer.Node}"),
-            { LetsOut: false } => Finding.Fix(
-                $"firewall rules on {half.Node} drop UDP {underlay.VxlanPort} to {host}, which carries the containers' packets: 'nft list ruleset' shows them",
-                FirewallRemedy.ForLeaving(underlay.Rules, "", underlay.VtepOf(half.Peer), underlay.VxlanPort)),
+            { Path: { Kind: PathSummary.None } path } when half.Probe?.Small.Milliseconds is null => TraceProblems.NoPath.Raise(host, (host, peer, advice: path.Error)),
+            { DownInterface.Length: > 0 } => TraceProblems.UnderlayDown.Raise(host, (link: underlay.DownInterface, host, address: underlay.Vtep)),
+            { Interface: "", Detour.Length: > 0 } => TraceProblems.RouteRejects.Raise(host, (host, peer, command: ShellCommand.Words(underlay.Detour))),
+            { Interface: "" } => TraceProblems.NoHostRoute.Raise(host, (host, peer)),
+            { Tunnel.Answers: null } => TraceProblems.NoTunnel.Raise(host, (host, peer, other: half.Peer.Node)),
+            { LetsOut: false } => TraceProblems.HostFirewallOutbound.Raise(
+                host, (host, port: underlay.VxlanPort, peer, command: FirewallRemedy.ForLeaving(underlay.Rules, "", underlay.VtepOf(half.Peer), underlay.VxlanPort))),
             // Arrive reports this, at the receiving host.
             _ when DropsAll(half) || DropsAll(other) => null,
-            { PacketBytesMax: null, Paths.Stream: false, Detour.Length: > 0 } => Finding.Fix(
-                $"{host} cannot be reached from {half.Node}, where a route overrides the link that they share", $"ip route del {underlay.Detour}"),
-            { PacketBytesMax: null, Paths.Stream: false, FixedNeighbour.Length: > 0 } => Finding.Fix(
-                $"{host} cannot be reached from {half.Node}, which has a static neighbour entry for the next hop", $"ip neigh del {underlay.FixedNeighbour}"),
-            { PacketBytesMax: null, Paths.Stream: false } => new(
-                $"{host} cannot be reached from {half.Node}: it answers neither pings nor connections",
-                $"check that {half.Peer.Node} is up, and the network between the two; the same 'meshnet trace' there checks its own firewall"),
-            { PacketBytesMax: { } bytes } when bytes < underlay.PacketBytesWanted => new(
-                $"packets of {underlay.PacketBytesWanted} bytes do not reach {host}, but packets of {bytes} do: containers' large packets are dropped in transit",
-                PathProblems.NarrowPathRemedy($"{bytes}")),
+            { PacketBytesMax: null, Paths.Stream: false, Detour.Length: > 0 } =>
+                TraceProblems.RouteOverrides.Raise(host, (peer, host, command: ShellCommand.Words(underlay.Detour))),
+            { PacketBytesMax: null, Paths.Stream: false, FixedNeighbour.Length: > 0 } =>
+                TraceProblems.StaticNextHop.Raise(host, (peer, host, command: ShellCommand.Words(underlay.FixedNeighbour))),
+            { PacketBytesMax: null, Paths.Stream: false } => TraceProblems.HostUnreachable.Raise(host, (peer, host, other: half.Peer.Node)),
+            { PacketBytesMax: { } bytes } when bytes < underlay.PacketBytesWanted =>
+                DoctorProblems.NarrowPath.Raise(host, (wanted: underlay.PacketBytesWanted, host: peer, bytes, advice: PathProblems.NarrowPathRemedy($"{bytes}"))),
             _ => null,
         };
     }
@@ -62,49 +55,34 @@ internal static class UnderlayCheck
     /// <summary>Finds a fault on the receiving host, from either host's report.</summary>
     /// <param name="from">The sender's report; null if it did not respond.</param>
     /// <param name="to">The receiver's report, or null.</param>
-    public static Finding? Arrive(TraceHalf? from, TraceHalf? to)
+    public static Problem? Arrive(TraceHalf? from, TraceHalf? to)
     {
-        (string sender, string address) = from is null ? (to!.Peer.Node, to.Underlay!.VtepOf(to.Peer)) : (from.Node, from.Underlay!.Vtep);
+        (string peer, string address) = from is null ? (to!.Peer.Node, to.Underlay!.VtepOf(to.Peer)) : (from.Node, from.Underlay!.Vtep);
+        string host = to?.Node ?? from!.Peer.Node;
         if (to?.Underlay is { LetsPeerIn: false, Tunnel: null })
         {
-            return Finding.Fix(
-                $"{to.Node} refuses VXLAN packets from {sender}: its rules do not have {address} among the members' addresses", EndpointCheck.Restart);
+            return TraceProblems.SenderRefused.Raise(host, (host, peer, address));
         }
 
         if (DropsAll(to))
         {
-            return Finding.Fix(
-                $"firewall rules on {to!.Node} drop all packets from {sender} ({address}): 'nft list ruleset' shows them",
-                FirewallRemedy.ForArriving(to.Underlay!.Rules, "", address));
+            return TraceProblems.HostFirewallInbound.Raise(host, (host, peer, address, command: FirewallRemedy.ForArriving(to!.Underlay!.Rules, "", address)));
         }
 
         TraceHalf report = from ?? to!;
         int port = report.Underlay!.VxlanPort;
+        bool isTunnelSilent = report is { Underlay.Tunnel.Answers: false, Probe.Small.Milliseconds: null };
         if (report.Underlay.IsTunnelled)
         {
-            return report is { Underlay.Tunnel.Answers: false, Probe.Small.Milliseconds: null }
-                ? new($"{report.Peer.Node} does not answer {report.Node} inside WireGuard", "run 'meshnet doctor' on both hosts, and on their relay if they have one")
-                : null;
+            return isTunnelSilent ? TraceProblems.TunnelSilent.Raise(host, (peer: report.Peer.Node, host: report.Node)) : null;
         }
 
-        if (report.Underlay.Tunnel is { } tunnel)
-        {
-            // A ping needs both directions, so which of them is closed is not known.
-            return tunnel.Answers == false && report.Probe is { Small.Milliseconds: null }
-                ? Finding.Fix(
-                    $"UDP {port} from {sender}, by which WireGuard carries the containers' packets, is lost in transit to {to?.Node ?? report.Peer.Node}, or its answers "
-                    + "are: 'nft list ruleset' on both hosts shows their rules; if none drops it, check the network between them",
-                    FirewallRemedy.ForArriving(to?.Underlay?.Rules, "", address, port))
-                : null;
-        }
-
-        bool isLost = from?.Underlay?.Paths is { VxlanOut: false } || to?.Underlay?.Paths is { Stream: true, VxlanIn: false };
-        return isLost
-            ? Finding.Fix(
-                $"UDP {port} from {sender}, which carries the containers' packets, does not arrive at {to?.Node ?? from!.Peer.Node}: "
-                + "'nft list ruleset' there shows its rules; if none drops it, check the network between the hosts",
-                FirewallRemedy.ForArriving(to?.Underlay?.Rules, "", address, port))
-            : null;
+        // A ping through WireGuard needs both directions, so which of them is closed is not known.
+        bool isEncrypted = report.Underlay.Tunnel is not null;
+        bool isLost = isEncrypted ? isTunnelSilent : from?.Underlay?.Paths is { VxlanOut: false } || to?.Underlay?.Paths is { Stream: true, VxlanIn: false };
+        return !isLost ? null
+            : (isEncrypted ? TraceProblems.WireGuardLost : TraceProblems.VxlanLost)
+                .Raise(host, (port, peer, host, command: FirewallRemedy.ForArriving(to?.Underlay?.Rules, "", address, port)));
     }
 
     /// <summary>Echo replies reach the host's interface but not its sockets.</summary>

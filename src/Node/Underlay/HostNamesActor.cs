@@ -26,7 +26,7 @@ internal sealed class HostNamesActor : CoalescingActor
         group member by member.Name into hosts
         where hosts.Count() > 1
         let listed = hosts.Take(ListedMax).Select(member => $"{member.Id.ToShortString()} at {member.Address.Address}")
-        select UnderlayProblems.SameHostName.Raise(hosts.Key, hosts.Count().ToString(CultureInfo.InvariantCulture), hosts.Key, string.Join(", ", listed));
+        select UnderlayProblems.SameHostName.Raise(hosts.Key, (count: hosts.Count().ToString(CultureInfo.InvariantCulture), host: hosts.Key, hosts: string.Join(", ", listed)));
 
     protected override void PreStart()
     {

@@ -131,7 +131,8 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         {
             Joined = chosen.Address.Equals(joined) || chosen.Address.AddressFamily != joined?.AddressFamily ? null : joined,
             Secondaries = choice.Secondaries(chosen),
-            Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", settings.AdvertisePattern?.Text ?? $"{settings.Advertise}", $"{chosen.Address}") : null,
+            Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", (configured: settings.AdvertisePattern?.Text ?? $"{settings.Advertise}", address: $"{chosen.Address}"))
+                : null,
         };
     }
 

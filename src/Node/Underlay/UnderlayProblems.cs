@@ -2,52 +2,52 @@ namespace MeshNet.Node.Underlay;
 
 public static class UnderlayProblems
 {
-    public static readonly ProblemType AddressLost = new(
+    public static readonly ProblemType<(string address, string @interface)> AddressLost = new(
         "underlay-address-lost",
         Severity.Critical,
         "this host no longer has the address {address} that the others reach it at, and no new one has replaced it on {interface}. It resumes when the address is "
         + "back; to move to another, set meshnet.advertise and reload the daemon",
-        "ip address")
+        Remedy.Inspect("ip address"))
     {
         Help = "The interface is down or has lost its DHCP lease. MeshNet never moves to another interface or to a floating IP by itself.",
     };
 
-    public static readonly ProblemType AdvertiseMissing = new(
+    public static readonly ProblemType<(string configured, string address)> AdvertiseMissing = new(
         "advertise-missing",
         Severity.Warning,
         "meshnet.advertise is {configured}, which is not an address of this host, so the others reach it at {address}. Set it to one that this host has, or leave it "
         + "empty, and reload the daemon",
-        "ip address")
+        Remedy.Inspect("ip address"))
     {
         Help = "The settings were copied from another host, or the address has changed. Behind 1:1 NAT, the public address belongs in `advertise-external`.",
     };
 
-    public static readonly ProblemType Unreadable = new(
-        "underlay-unreadable", Severity.Warning, "this host's addresses could not be read ({error})", "systemctl restart meshnet")
+    public static readonly ProblemType<string> Unreadable = new(
+        "underlay-unreadable", Severity.Warning, "this host's addresses could not be read ({error})", Remedy.Fix("systemctl restart meshnet"))
     {
         Help = "A change of address goes unnoticed meanwhile. The usual cause is too many open files.",
     };
 
-    public static readonly ProblemType NotStored = new(
+    public static readonly ProblemType<(string address, string @interface, string error)> NotStored = new(
         "underlay-not-stored",
         Severity.Warning,
         "this host's address {address} on {interface} was announced, but will not survive a restart, because it could not be written: {error}",
-        "df -h")
+        Remedy.Inspect("df -h"))
     {
         Help = "The state database is not writable. Free space or remount; the daemon retries by itself.",
     };
 
-    public static readonly ProblemType Unwatched = new(
+    public static readonly ProblemType<(string seconds, string error)> Unwatched = new(
         "underlay-unwatched",
         Severity.Warning,
         "a change of this host's addresses takes up to {seconds} s to be noticed, because the kernel does not report it: {error}",
-        "systemctl restart meshnet")
+        Remedy.Fix("systemctl restart meshnet"))
     {
         Help = "The netlink subscription failed, usually because of too many open files. The daemon polls, and subscribes again by itself.",
     };
 
-    public static readonly ProblemType SameHostName = new(
-        "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", "meshnet node ls")
+    public static readonly ProblemType<(string count, string host, string hosts)> SameHostName = new(
+        "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", Remedy.Inspect("meshnet node ls"))
     {
         Help = "The hosts come from one template. A host keeps the name that it joined with: change its hostname, then let it leave and join again.",
     };

@@ -116,12 +116,12 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            _problems.Set(UnderlayConcern.Events, UnderlayProblems.Unwatched.Raise("", $"{Interval.TotalSeconds:0}", failure.Message));
+            _problems.Set(UnderlayConcern.Events, UnderlayProblems.Unwatched.Raise("", (seconds: $"{Interval.TotalSeconds:0}", error: failure.Message)));
             return null;
         }
     }
 
-    private void TellPaths() => _parts.Paths.Tell(new ChangeUnderlay(_current.Own, _vxlanPort, _current.IsMtuGiven ? null : _current.LinkMtu, _measured, OnMeasured));
+    private void TellPaths() => _parts.Of<PathsActor>().Tell(new ChangeUnderlay(_current.Own, _vxlanPort, _current.IsMtuGiven ? null : _current.LinkMtu, _measured, OnMeasured));
 
     private void OnMeasured(MeasuredMtus paths, MembershipView members)
     {
@@ -148,7 +148,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
             UnderlayLink? now = _adapters.ResumeUnderlay(_advertise, _current.Last);
             if (now is null)
             {
-                _problems.Set(UnderlayConcern.Address, UnderlayProblems.AddressLost.Raise("", $"{_current.Own}", _current.LinkName));
+                _problems.Set(UnderlayConcern.Address, UnderlayProblems.AddressLost.Raise("", (address: $"{_current.Own}", @interface: _current.LinkName)));
                 return;
             }
 
@@ -208,7 +208,8 @@ public sealed class UnderlayWatch : IAsyncDisposable
         }
         catch (StoreException refused)
         {
-            _problems.Set(UnderlayConcern.Row, UnderlayProblems.NotStored.Raise("", $"{_current.Address.Address}", _current.LinkName, refused.Message));
+            _problems.Set(
+                UnderlayConcern.Row, UnderlayProblems.NotStored.Raise("", (address: $"{_current.Address.Address}", @interface: _current.LinkName, error: refused.Message)));
         }
     }
 }

@@ -2,94 +2,98 @@ namespace MeshNet.Protocol.Bootstrap;
 
 public static class BootstrapProblems
 {
-    public static readonly ProblemType SeedsSilent = new(
+    public static readonly ProblemType<string> SeedsSilent = new(
         "bootstrap-seeds-silent", Severity.Critical,
-        "this host waits for the seeds {seeds}, which do not answer: start their daemons, open the gossip port, and compare the secret files", "meshnet config show")
+        "this host waits for the seeds {seeds}, which do not answer: start their daemons, open the gossip port, and compare the secret files",
+        Remedy.Inspect("meshnet config show"))
     {
         MessageHasAdvice = true,
         Help = "A mesh is founded only when all seeds answer. If one is gone for good and no mesh exists, run `meshnet init` on one host.",
     };
 
-    public static readonly ProblemType SeedsUnknown = new("bootstrap-seeds-unknown", Severity.Critical, "the seed list is incomplete: {error}", "meshnet config show")
+    public static readonly ProblemType<string> SeedsUnknown = new(
+        "bootstrap-seeds-unknown", Severity.Critical, "the seed list is incomplete: {error}", Remedy.Inspect("meshnet config show"))
     {
         Help = "A name does not resolve, or `bootstrap.seed-command` fails. The host can join through other seeds, but does not found a mesh.",
     };
 
-    public static readonly ProblemType TooFewSeeds = new(
+    public static readonly ProblemType<(string found, string needed)> TooFewSeeds = new(
         "bootstrap-too-few-seeds", Severity.Critical, "this host waits for more seeds: the list leads to {found}, and meshnet.bootstrap.min-seeds asks for {needed}",
-        "meshnet config show")
+        Remedy.Inspect("meshnet config show"))
     {
         Help = "Addresses and names of the same host count once.",
     };
 
-    public static readonly ProblemType Founding = new(
+    public static readonly ProblemType<string> Founding = new(
         "bootstrap-founding", Severity.Critical, "this host waits for {founder} to found the mesh: if that takes more than a minute, run 'meshnet status' there",
-        "meshnet status")
+        Remedy.Inspect("meshnet status"))
     {
         MessageHasAdvice = true,
         Help = "It takes `bootstrap.stable-margin` and a few seconds. If it lasts, the founder's own status says why, or a seed's list keeps changing.",
     };
 
-    public static readonly ProblemType MembersSilent = new(
+    public static readonly ProblemType<string> MembersSilent = new(
         "bootstrap-members-silent", Severity.Critical, "a mesh exists, but its members {members} no longer answer: start one of them, or found another mesh with 'meshnet init'",
-        "meshnet status")
+        Remedy.Inspect("meshnet status"))
     {
         MessageHasAdvice = true,
         Help = "A host that has heard of a mesh does not found one by itself.",
     };
 
-    public static readonly ProblemType TwoMeshes = new(
+    public static readonly ProblemType<(string one, string other)> TwoMeshes = new(
         "bootstrap-two-meshes", Severity.Critical,
-        "{one} and {other} share the bootstrap secret, but are in different meshes: on each host of one of them, run 'meshnet leave' and join the other", "meshnet node ls")
+        "{one} and {other} share the bootstrap secret, but are in different meshes: on each host of one of them, run 'meshnet leave' and join the other",
+        Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         Help = "Meshes never merge, and new hosts join neither.",
     };
 
-    public static readonly ProblemType NoSeedInMesh = new(
-        "bootstrap-no-seed", Severity.Warning, "no seed is a live member of this mesh, so new hosts cannot find it", "meshnet config show")
+    public static readonly ProblemType<NoValues> NoSeedInMesh = new(
+        "bootstrap-no-seed", Severity.Warning, "no seed is a live member of this mesh, so new hosts cannot find it", Remedy.Inspect("meshnet config show"))
     {
         Delay = TimeSpan.FromSeconds(30),
         Help = "Start a seed, or list other hosts in `bootstrap.seeds`.",
     };
 
-    public static readonly ProblemType SecretDiffers = new(
+    public static readonly ProblemType<string> SecretDiffers = new(
         "bootstrap-secret-differs", Severity.Critical,
-        "this host waits for the seeds {seeds}, which have another bootstrap secret or none: give all hosts the same secret file", "meshnet config show")
+        "this host waits for the seeds {seeds}, which have another bootstrap secret or none: give all hosts the same secret file", Remedy.Inspect("meshnet config show"))
     {
         MessageHasAdvice = true,
         Help = "To join a mesh that was made without a secret file, or whose key was rotated, put its token into the file.",
     };
 
-    public static readonly ProblemType SecretOutdated = new(
+    public static readonly ProblemType<string> SecretOutdated = new(
         "bootstrap-secret-outdated", Severity.Warning,
         "the bootstrap secret is not the key of mesh {mesh}, so no host can join with it: put the token that 'meshnet token' prints on a member into the secret file",
-        "meshnet token --json")
+        Remedy.Fix("meshnet token --json"))
     {
         MessageHasAdvice = true,
         Help = "A key rotation revokes the secret. Replace the file on all hosts; no restart is needed.",
     };
 
-    public static readonly ProblemType SecretUnusable = new("bootstrap-secret-unusable", Severity.Warning, "{error}", "meshnet token generate")
+    public static readonly ProblemType<string> SecretUnusable = new("bootstrap-secret-unusable", Severity.Warning, "{error}", Remedy.Fix("meshnet token generate"))
     {
         MessageHasAdvice = true,
         Help = "The secret file is missing, unreadable or invalid. Give it the same content as on the other hosts; it is read again every few seconds.",
     };
 
-    public static readonly ProblemType SecretExposed = new(
-        "bootstrap-secret-exposed", Severity.Warning, "every user of this host can read the bootstrap secret in {file}", "chmod 600 {file}")
+    public static readonly ProblemType<string> SecretExposed = new(
+        "bootstrap-secret-exposed", Severity.Warning, "every user of this host can read the bootstrap secret in {file}", Remedy.Fix("chmod 600 {file}"))
     {
         Help = "The secret gives full access to the mesh. Rotate the key if someone may have read it.",
     };
 
-    public static readonly ProblemType Failed = new("bootstrap-failed", Severity.Critical, "this host could not enter a mesh, and keeps trying ({error})", "meshnet doctor")
+    public static readonly ProblemType<string> Failed = new(
+        "bootstrap-failed", Severity.Critical, "this host could not enter a mesh, and keeps trying ({error})", Remedy.Inspect("meshnet doctor"))
     {
         Help = "The message has the error that `meshnet init` or `meshnet join` would print.",
     };
 
-    public static readonly ProblemType Left = new(
+    public static readonly ProblemType<NoValues> Left = new(
         "bootstrap-left", Severity.Critical,
-        "this host left its mesh, so it ignores its seeds: to join again, paste the line that 'meshnet token' prints on a member", "meshnet token")
+        "this host left its mesh, so it ignores its seeds: to join again, paste the line that 'meshnet token' prints on a member", Remedy.Fix("meshnet token"))
     {
         MessageHasAdvice = true,
         Help = "`meshnet reset` also makes the host bootstrap again.",

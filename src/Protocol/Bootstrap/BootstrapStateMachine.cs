@@ -125,7 +125,7 @@ public sealed class BootstrapStateMachine(BootstrapOptions options, IRandomSourc
     {
         if (members.FirstOrDefault(member => member.Mesh != members[0].Mesh) is { } other)
         {
-            return new BootstrapEffect.Wait(BootstrapProblems.TwoMeshes.Raise("", $"{members[0].Target}", $"{other.Target}"));
+            return new BootstrapEffect.Wait(BootstrapProblems.TwoMeshes.Raise("", (one: $"{members[0].Target}", other: $"{other.Target}")));
         }
 
         SeedAnswer[] open = [.. members.Where(member => member.Role == SeedRole.Member)];
@@ -144,7 +144,7 @@ public sealed class BootstrapStateMachine(BootstrapOptions options, IRandomSourc
             : strangers.Length > 0 ? BootstrapProblems.SecretDiffers.Raise("", Named(strangers))
             : silent.Length > 0 && options.Sabotage != BootstrapSabotage.IgnoreSilentSeeds ? BootstrapProblems.SeedsSilent.Raise("", Named(silent))
             : _members.Count > 0 ? BootstrapProblems.MembersSilent.Raise("", Named([.. _members]))
-            : hosts < options.SeedsMin ? BootstrapProblems.TooFewSeeds.Raise("", $"{hosts}", $"{options.SeedsMin}")
+            : hosts < options.SeedsMin ? BootstrapProblems.TooFewSeeds.Raise("", (found: $"{hosts}", needed: $"{options.SeedsMin}"))
             : null;
     }
 

@@ -24,7 +24,7 @@ public sealed class SeedWatch(ClusterId mesh, IRandomSource random)
     public bool HasSeed => _hasLiveSeed || Members.Any(answer => answer.Mesh == mesh);
 
     public IEnumerable<Problem> Problems =>
-        Members.FirstOrDefault(answer => answer.Mesh != mesh) is { } other ? [BootstrapProblems.TwoMeshes.Raise("", $"{_self}", $"{other.Target}")]
+        Members.FirstOrDefault(answer => answer.Mesh != mesh) is { } other ? [BootstrapProblems.TwoMeshes.Raise("", (one: $"{_self}", other: $"{other.Target}"))]
         : HasSeed ? []
         : [BootstrapProblems.NoSeedInMesh.Raise("")];
 

@@ -9,7 +9,7 @@ public sealed class BridgeService(MeshContext context)
     {
         if (Error(asked) is { } error)
         {
-            context.Outbox.Refuse(request, error);
+            context.Outbox.Refuse(request, error, RefusalCode.BadArgument);
             return;
         }
 
@@ -21,7 +21,7 @@ public sealed class BridgeService(MeshContext context)
     {
         if (Own.All(bridge => bridge.Name != asked.Name))
         {
-            context.Outbox.Refuse(request, $"this host does not export {asked.Name}: see 'meshnet bridge ls'");
+            context.Outbox.Refuse(request, $"this host does not export {asked.Name}: see 'meshnet bridge ls'", RefusalCode.Missing);
             return;
         }
 

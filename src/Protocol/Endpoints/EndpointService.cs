@@ -35,26 +35,26 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
         else if (networks.Find(asked.EngineNetworkId) is not { } binding || context.Allocators.Find(binding.Network) is not { } allocator)
         {
-            context.Outbox.Refuse(request, "this network was removed from the mesh: remove it here too with 'docker network rm', then create it again");
+            context.Outbox.Refuse(request, "this network was removed from the mesh: remove it here too with 'docker network rm', then create it again", RefusalCode.Missing);
         }
         else if (context.Table.Network(binding.Network) is { Closing: true } closing)
         {
-            context.Outbox.Refuse(request, $"network {closing.Record.Name} is being removed: use another");
+            context.Outbox.Refuse(request, $"network {closing.Record.Name} is being removed: use another", RefusalCode.Missing);
         }
         else if ((asked.Address ?? PlaceOf(binding.Network, asked.Ipv6)) is not { } address)
         {
-            context.Outbox.Refuse(request, $"'{asked.Ipv6}' is not an address of this network: leave out --ip6");
+            context.Outbox.Refuse(request, $"'{asked.Ipv6}' is not an address of this network: leave out --ip6", RefusalCode.BadArgument);
         }
         else if (allocator.State(address) is not { Phase: AddressPhase.Reserved }
             && context.Settings.Sabotage != Sabotage.CreateWithoutReservation)
         {
             context.Outbox.Refuse(request, allocator.IsSpecial(address)
                 ? addresses.DescribeUse(binding.Network, address)
-                : $"the reservation of address {Ipv4.ToText(address)} on this host has expired: try again");
+                : $"the reservation of address {Ipv4.ToText(address)} on this host has expired: try again", RefusalCode.AddressUnavailable);
         }
         else if ((Ipv6Refusal(binding.Network, address, asked.Ipv6) ?? EndpointMacs.Refusal(context, binding.Network, asked.Mac)) is { } refusal)
         {
-            context.Outbox.Refuse(request, refusal);
+            context.Outbox.Refuse(request, refusal, RefusalCode.AddressUnavailable);
         }
         else
         {
@@ -69,11 +69,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     {
         if (Find(asked.Endpoint) is not { } endpoint)
         {
-            context.Outbox.Refuse(request, "meshnet does not know this endpoint, because it was created before meshnet's store was lost: try again");
+            context.Outbox.Refuse(request, "meshnet does not know this endpoint, because it was created before meshnet's store was lost: try again", RefusalCode.Expired);
         }
         else if (EndpointNames.Refusal(context, endpoint.Network, endpoint.Id, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) is { } refusal)
         {
-            context.Outbox.Refuse(request, refusal);
+            context.Outbox.Refuse(request, refusal, RefusalCode.NameTaken);
         }
         else
         {
@@ -202,14 +202,15 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             context.Outbox.Refuse(
                 request,
                 ShellCommand.Of($"network {asked.NetworkName} not found: see 'meshnet network ls', or make it with 'docker network create -d meshnet --ipam-driver meshnet ")
-                    + $"{(asked.NetworkName.StartsWith('-') ? "-- " : "")}{ShellCommand.Word(asked.NetworkName)}'");
+                    + $"{(asked.NetworkName.StartsWith('-') ? "-- " : "")}{ShellCommand.Word(asked.NetworkName)}'",
+                RefusalCode.Missing);
             return;
         }
 
         EndpointKind kind = KindOf(network.Id, asked.IsNameGenerated);
         if ((EndpointNames.Refusal(context, network.Id, asked.Endpoint, asked.Name, kind) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
         {
-            context.Outbox.Refuse(request, refusal);
+            context.Outbox.Refuse(request, refusal, RefusalCode.NameTaken);
             return;
         }
 
@@ -218,7 +219,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         {
             if (address is not { } granted)
             {
-                context.Outbox.Refuse(request, reason);
+                context.Outbox.Refuse(request, reason, RefusalCode.AddressUnavailable);
                 return;
             }
 
@@ -368,6 +369,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Outbox.Reply(request, new EndpointBound(endpoint.Network, endpoint.Id, endpoint.Record.Address, endpoint.Record.Mac)
         {
             Ipv6 = context.Table.Network(endpoint.Network)?.Record.Ipv6TextOf(endpoint.Record.Address) ?? "",
+            NetworkName = context.Table.Network(endpoint.Network)?.Record.Name,
         });
 
     private EndpointKind KindOf(NetworkId network, bool isNameGenerated) => EndpointNames.KindOf(context.Table.Network(network), isNameGenerated);

@@ -2,34 +2,34 @@ namespace MeshNet.Protocol.Epochs;
 
 public static class EpochProblems
 {
-    public static readonly ProblemType RemovalPending = new(
-        "removal-pending", Severity.Warning, "{progress}", "meshnet node ls")
+    public static readonly ProblemType<string> RemovalPending = new(
+        "removal-pending", Severity.Warning, "{progress}", Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         HasOwnEvent = true,
         Help = "A removed host's addresses cannot be reused yet: the removal waits for the hosts named. See /usr/share/doc/meshnet/docs/operations/remove-a-host.md.",
     };
 
-    public static readonly ProblemType NoVoters = new(
+    public static readonly ProblemType<NoValues> NoVoters = new(
         "no-voters",
         Severity.Critical,
         "no host of the mesh is a voter, so no host can be removed or replaced. If the host that ran 'meshnet init' is off, start it; if it is gone, reset all hosts and "
             + "create the mesh again",
-        "meshnet node ls")
+        Remedy.Inspect("meshnet node ls"))
     {
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
         Help = "This host knows no voter among the members: it never received the state of the host that created the mesh, or all voters are gone.",
     };
 
-    public static readonly ProblemType HostRemoved = new(
-        "other-host-removed", Severity.Notice, "{host} ({id}) was removed from the mesh by {remover}, in epoch {epoch}", "")
+    public static readonly ProblemType<(string host, string id, string remover, string epoch)> HostRemoved = new(
+        "other-host-removed", Severity.Notice, "{host} ({id}) was removed from the mesh by {remover}, in epoch {epoch}", Remedy.None)
     {
         Help = "Somebody ran `meshnet node rm`.",
     };
 
-    public static readonly ProblemType AssertedOff = new(
-        "host-asserted-off", Severity.Notice, "an operator asserted on {self} that {host} ({id}) is off for good: its addresses may be used again", "")
+    public static readonly ProblemType<(string self, string host, string id)> AssertedOff = new(
+        "host-asserted-off", Severity.Notice, "an operator asserted on {self} that {host} ({id}) is off for good: its addresses may be used again", Remedy.None)
     {
         Help = "Somebody ran `meshnet node rm --assert-off`. That host must not come back with its containers running.",
     };

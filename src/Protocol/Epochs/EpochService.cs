@@ -150,7 +150,8 @@ public sealed class EpochService
     {
         foreach (Removal removal in Note(epoch).Where(removal => removal.Node != _context.Self))
         {
-            _context.Outbox.Announce(EpochProblems.HostRemoved.Raise(removal.Name, removal.Name, removal.Node.ToShortString(), removal.By, $"{removal.Epoch}"));
+            _context.Outbox.Announce(
+                EpochProblems.HostRemoved.Raise(removal.Name, (host: removal.Name, id: removal.Node.ToShortString(), remover: removal.By, epoch: $"{removal.Epoch}")));
         }
     }
 

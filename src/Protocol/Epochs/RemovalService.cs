@@ -18,7 +18,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             (RemovalTarget? target, string reason) = _names.Find(text);
             if (target is null)
             {
-                context.Outbox.Refuse(request, reason);
+                context.Outbox.Refuse(request, reason, RefusalCode.BadArgument);
                 return;
             }
 
@@ -106,7 +106,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             foreach (RemovalTarget target in wanted.Targets.Where(target => !orphans.IsOut(target.Node)))
             {
                 string self = context.Table.NameOf(context.Self);
-                context.Outbox.Announce(EpochProblems.AssertedOff.Raise(target.Name, self, target.Name, $"{target.Node}"));
+                context.Outbox.Announce(EpochProblems.AssertedOff.Raise(target.Name, (self, host: target.Name, id: $"{target.Node}")));
                 context.Journal.Put(RecordKey.AssertedOff(target.Node), new AssertedOff(self).Encode());
             }
         }

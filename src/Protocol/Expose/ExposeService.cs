@@ -42,7 +42,7 @@ public sealed class ExposeService(MeshContext context, EndpointService endpoints
         }
         else if (Refusal(network) is { } refusal)
         {
-            context.Outbox.Refuse(request, refusal);
+            context.Outbox.Refuse(request, refusal, RefusalCode.Unsupported);
         }
         else
         {
@@ -91,7 +91,7 @@ public sealed class ExposeService(MeshContext context, EndpointService endpoints
         {
             if (address is not { } granted)
             {
-                context.Outbox.Refuse(request, reason);
+                context.Outbox.Refuse(request, reason, RefusalCode.AddressUnavailable);
             }
             else if (Find(network.Id) is { } faster)
             {
@@ -117,7 +117,8 @@ public sealed class ExposeService(MeshContext context, EndpointService endpoints
             context.Outbox.Refuse(
                 request,
                 $"this host already has the address {network.TextOf(known.Record.Address)} in network {network.Name}: "
-                    + $"to change it, first run 'meshnet network unexpose {ShellCommand.Word(network.Name)}'");
+                    + $"to change it, first run 'meshnet network unexpose {ShellCommand.Word(network.Name)}'",
+                RefusalCode.InUse);
             return;
         }
 

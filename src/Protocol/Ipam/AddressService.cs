@@ -17,7 +17,8 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         NetworkId id = PoolName.TryParse(asked.PoolId, out PoolName name) ? Resolve(name) : default;
         if (id == default || OpenAllocator(id) is not { } allocator)
         {
-            context.Outbox.Refuse(request, $"meshnet does not know the pool {asked.PoolId}: its network was removed, or this host has not received it yet; try again");
+            context.Outbox.Refuse(
+                request, $"meshnet does not know the pool {asked.PoolId}: its network was removed, or this host has not received it yet; try again", RefusalCode.Missing);
         }
         else if (asked.ForGateway)
         {
@@ -37,7 +38,7 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
                 }
                 else
                 {
-                    context.Outbox.Refuse(request, reason);
+                    context.Outbox.Refuse(request, reason, RefusalCode.AddressUnavailable);
                 }
             });
         }
@@ -216,7 +217,8 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         {
             if (pools.Find(id) is not { } pool || !subnet.Contains(gateway))
             {
-                context.Outbox.Refuse(request, $"the gateway of {subnet} is {Ipv4.ToText(known)} on all hosts, not {Ipv4.ToText(gateway)}: leave out --gateway");
+                context.Outbox.Refuse(
+                    request, $"the gateway of {subnet} is {Ipv4.ToText(known)} on all hosts, not {Ipv4.ToText(gateway)}: leave out --gateway", RefusalCode.DefinitionDiffers);
                 return;
             }
 

@@ -17,7 +17,8 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
         }
         else if (asked.Subnet.Start == 0)
         {
-            context.Outbox.Refuse(request, $"Docker before 29 does not report which subnet it got for {asked.Subnet}: create the network again with an explicit --subnet");
+            context.Outbox.Refuse(
+                request, $"Docker before 29 does not report which subnet it got for {asked.Subnet}: create the network again with an explicit --subnet", RefusalCode.Unsupported);
         }
         else if (context.Table.IpamOnly(asked.Subnet) is { } ipamOnlyNetwork)
         {
@@ -34,7 +35,7 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
             {
                 if (made is null)
                 {
-                    context.Outbox.Refuse(request, reason);
+                    context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
                 }
                 else
                 {

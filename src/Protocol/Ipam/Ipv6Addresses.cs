@@ -21,15 +21,16 @@ public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
         }
         else if (network is null)
         {
-            context.Outbox.Refuse(request, $"{asked.Subnet} is not the subnet of a meshnet network, and other drivers' networks get only IPv4 addresses from meshnet");
+            context.Outbox.Refuse(
+                request, $"{asked.Subnet} is not the subnet of a meshnet network, and other drivers' networks get only IPv4 addresses from meshnet", RefusalCode.Unsupported);
         }
         else if (LastReserved(network.Id) is not { } address)
         {
-            context.Outbox.Refuse(request, $"the reservation of the container's IPv4 address in {network.Title} has expired: try again");
+            context.Outbox.Refuse(request, $"the reservation of the container's IPv4 address in {network.Title} has expired: try again", RefusalCode.Expired);
         }
         else if (asked.Address is { } wanted && Mismatch(network.Record, address, wanted) is { } refusal)
         {
-            context.Outbox.Refuse(request, refusal);
+            context.Outbox.Refuse(request, refusal, RefusalCode.BadArgument);
         }
         else
         {

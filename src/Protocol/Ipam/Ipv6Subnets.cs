@@ -25,7 +25,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     {
         if (Choose(asked.Pool, out Ipv6Subnet subnet) is { } reason)
         {
-            context.Outbox.Refuse(request, reason);
+            context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
         }
         else
         {

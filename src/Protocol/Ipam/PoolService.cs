@@ -21,14 +21,15 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     {
         if (!asked.Options.IsEmpty)
         {
-            context.Outbox.Refuse(request, $"--ipam-opt {asked.Options.Keys.First()} is not possible: meshnet's IPAM driver has no options, leave it out");
+            context.Outbox.Refuse(request, $"--ipam-opt {asked.Options.Keys.First()} is not possible: meshnet's IPAM driver has no options, leave it out", RefusalCode.Unsupported);
             return;
         }
 
         if (asked.V6 && asked.SubPool.Length > 0)
         {
             context.Outbox.Refuse(
-                request, $"--ip-range {asked.SubPool} is not possible: IPv6 addresses are derived from IPv4 addresses, so give an IPv4 range, or leave it out");
+                request, $"--ip-range {asked.SubPool} is not possible: IPv6 addresses are derived from IPv4 addresses, so give an IPv4 range, or leave it out",
+                RefusalCode.Unsupported);
             return;
         }
 
@@ -40,14 +41,14 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
 
         if (FindRange(asked.Pool, asked.SubPool, out Block? range) is { } wrong)
         {
-            context.Outbox.Refuse(request, wrong);
+            context.Outbox.Refuse(request, wrong, RefusalCode.BadArgument);
             return;
         }
 
         if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Removed.FirstOrDefault(removed => removed.Record.Overlaps(wanted)) is { } former
             && NetworkDifferences.OfPool(former.Record, wanted, range) is [_, ..] differences)
         {
-            context.Outbox.Refuse(request, NetworkUsers.RefusalToRedefine(context, former, differences));
+            context.Outbox.Refuse(request, NetworkUsers.RefusalToRedefine(context, former, differences), RefusalCode.DefinitionDiffers);
             return;
         }
 
@@ -67,7 +68,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
         {
             if (pool is null)
             {
-                context.Outbox.Refuse(request, reason);
+                context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
             }
             else
             {

@@ -15,7 +15,7 @@ internal sealed class KeyError(MeshContext context)
 
     public void End() => _problem = null;
 
-    public void LeftOut() => Begin(KeyProblems.LeftOut.Raise("", $"{Keyring.KeysMax - 1}", ShellCommand.Word(context.Table.NameOf(context.Self))));
+    public void LeftOut() => Begin(KeyProblems.LeftOut.Raise("", (count: $"{Keyring.KeysMax - 1}", host: ShellCommand.Word(context.Table.NameOf(context.Self)))));
 
     public void UnknownMaker(NodeId by) => Begin(KeyProblems.UnknownMaker, by);
 
@@ -23,7 +23,7 @@ internal sealed class KeyError(MeshContext context)
 
     public void Stranger(NodeId by) => Begin(KeyProblems.Stranger, by);
 
-    private void Begin(ProblemType type, NodeId by) => Begin(type.Raise(context.Table.NameOf(by), context.Table.NameOf(by)));
+    private void Begin(ProblemType<string> type, NodeId by) => Begin(type.Raise(context.Table.NameOf(by), context.Table.NameOf(by)));
 
     /// <summary>A sender can cause many different errors, so only the first is logged until it expires.</summary>
     private void Begin(Problem problem)

@@ -2,96 +2,96 @@ namespace MeshNet.Protocol.Keys;
 
 public static class KeyProblems
 {
-    public static readonly ProblemType LeftOut = new(
+    public static readonly ProblemType<(string count, string host)> LeftOut = new(
         "key-missed",
         Severity.Critical,
         "the mesh's key was rotated without this host, because it had been removed, was offline for too long or for more than {count} rotations, or was joining with the old "
             + "token: to use it again, run 'meshnet reset --force', start the daemon, then join with what 'meshnet token' prints on another host, and --replace {host}",
-        "meshnet reset --force")
+        Remedy.Fix("meshnet reset --force"))
     {
         MessageHasAdvice = true,
         Help = "Rejoin with the new token. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType UnknownMaker = new(
+    public static readonly ProblemType<string> UnknownMaker = new(
         "key-maker-unknown",
         Severity.Critical,
         "the mesh has a new key, but {host}, which created it, is unknown here: run 'meshnet key rotate' once more, on a host that was already in the mesh when this one was "
             + "last connected",
-        "meshnet key status")
+        Remedy.Inspect("meshnet key status"))
     {
         MessageHasAdvice = true,
         Help = "A key is accepted only from a host whose public key is known.",
     };
 
-    public static readonly ProblemType Forged = new(
+    public static readonly ProblemType<string> Forged = new(
         "key-forged",
         Severity.Critical,
         "a new mesh key that claims to come from {host} failed authentication: it was forged, or one of the two hosts was restored from a backup. If this host stays cut off, "
             + "run 'meshnet reset --force', start the daemon, and join again",
-        "meshnet key status")
+        Remedy.Inspect("meshnet key status"))
     {
         MessageHasAdvice = true,
         Help = "The token may have leaked. See /usr/share/doc/meshnet/docs/operations/rotate-keys.md.",
     };
 
-    public static readonly ProblemType Stranger = new(
+    public static readonly ProblemType<string> Stranger = new(
         "key-from-stranger",
         Severity.Warning,
         "a new key created by {host} was sent under a retired mesh key and is ignored: either a leaked token is being used, or a part of the mesh was cut off during a key "
             + "rotation; in that case run 'meshnet key rotate' on a host that both parts know",
-        "meshnet key status")
+        Remedy.Inspect("meshnet key status"))
     {
         MessageHasAdvice = true,
         Help = "See /usr/share/doc/meshnet/docs/operations/rotate-keys.md.",
     };
 
-    public static readonly ProblemType RotationStuck = new(
-        "key-rotation-stuck", Severity.Warning, "{progress}: see their status; if a host is gone for good, remove it with 'meshnet node rm'", "meshnet key status")
+    public static readonly ProblemType<string> RotationStuck = new(
+        "key-rotation-stuck", Severity.Warning, "{progress}: see their status; if a host is gone for good, remove it with 'meshnet node rm'", Remedy.Inspect("meshnet key status"))
     {
         MessageHasAdvice = true,
         Help = "A key rotation has waited 30 s for the hosts named.",
     };
 
-    public static readonly ProblemType HostLockedOut = new(
+    public static readonly ProblemType<string> HostLockedOut = new(
         "key-locks-host-out",
         Severity.Warning,
         "{host} joined with an old token while the mesh's key was being rotated, and is locked out: run 'meshnet reset --force' there, start the daemon, and join with what "
             + "'meshnet token' prints here",
-        "meshnet token")
+        Remedy.Fix("meshnet token"))
     {
         MessageHasAdvice = true,
         Help = "See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType Rotating = new(
-        "key-rotating", Severity.Notice, "{progress}", "")
+    public static readonly ProblemType<string> Rotating = new(
+        "key-rotating", Severity.Notice, "{progress}", Remedy.None)
     {
         Help = "A key rotation is in progress. Among reachable hosts it takes seconds.",
     };
 
-    public static readonly ProblemType HostsAway = new(
+    public static readonly ProblemType<string> HostsAway = new(
         "key-not-delivered",
         Severity.Notice,
         "the mesh's key was rotated while {hosts} could not be reached: a host that comes back within seven days, and has missed no more than four rotations, gets it "
             + "automatically",
-        "")
+        Remedy.None)
     {
         Help = "A host that comes back later must rejoin.",
     };
 
-    public static readonly ProblemType PublicKeyChanged = new(
+    public static readonly ProblemType<string> PublicKeyChanged = new(
         "public-key-changed",
         Severity.Notice,
         "the log of {host} shows a changed public key, which is ignored: if that host was not restored from a backup, somebody who has the token forged it: see "
             + "/usr/share/doc/meshnet/docs/operations/rotate-keys.md",
-        "")
+        Remedy.None)
     {
         Help = "Each host's public key is pinned on first use.",
     };
 
-    public static readonly ProblemType PublicKeyInvalid = new(
-        "public-key-invalid", Severity.Notice, "the log of {host} shows an invalid public key: that host will not get new mesh keys", "")
+    public static readonly ProblemType<string> PublicKeyInvalid = new(
+        "public-key-invalid", Severity.Notice, "the log of {host} shows an invalid public key: that host will not get new mesh keys", Remedy.None)
     {
         Help = "Let that host leave and join again before the next key rotation.",
     };

@@ -72,7 +72,7 @@ public sealed class KeyService
             : "the mesh's key is already being rotated: try again a few seconds after 'meshnet key status' shows that all hosts use the new one";
         if (reason is not null)
         {
-            _context.Outbox.Refuse(request, reason);
+            _context.Outbox.Refuse(request, reason, RefusalCode.NotReady);
             return;
         }
 
@@ -92,7 +92,8 @@ public sealed class KeyService
         {
             _context.Outbox.Refuse(
                 request,
-                "the mesh's key is being rotated, and a host that joins now might be locked out: 'meshnet key status' shows what it waits for; then try again");
+                "the mesh's key is being rotated, and a host that joins now might be locked out: 'meshnet key status' shows what it waits for; then try again",
+                RefusalCode.NotReady);
         }
     }
 

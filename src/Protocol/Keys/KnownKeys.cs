@@ -39,7 +39,7 @@ internal sealed class KnownKeys(MeshContext context)
         }
     }
 
-    private void Announce(ProblemType type, NodeId node) => context.Outbox.Announce(type.Raise(context.Table.NameOf(node), context.Table.NameOf(node)));
+    private void Announce(ProblemType<string> type, NodeId node) => context.Outbox.Announce(type.Raise(context.Table.NameOf(node), context.Table.NameOf(node)));
 
     internal static StoreWrite ToRow(NodeId node, PublicKey key)
     {

@@ -2,35 +2,35 @@ namespace MeshNet.Protocol.Membership;
 
 public static class MemberProblems
 {
-    public static readonly ProblemType Unreachable = new(
-        "host-unreachable", Severity.Warning, "{host} ({address}) is unreachable. If only its daemon is down, its containers still work", "meshnet doctor")
+    public static readonly ProblemType<(string host, string address)> Unreachable = new(
+        "host-unreachable", Severity.Warning, "{host} ({address}) is unreachable. If only its daemon is down, its containers still work", Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(3),
         HasOwnEvent = true,
         Help = "The host answers no gossip: it is off, its daemon is down, or a firewall is in between. See /usr/share/doc/meshnet/docs/operations/troubleshooting.md.",
     };
 
-    public static readonly ProblemType NoOpenHost = new(
+    public static readonly ProblemType<(string hosts, string open)> NoOpenHost = new(
         "no-open-host",
         Severity.Critical,
         "this host reaches no open host, so it cannot gossip with {hosts}, which may well be running: bring back {open}, or allow UDP to its gossip port",
-        "meshnet doctor")
+        Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(3),
         MessageHasAdvice = true,
         Help = "Sites behind NAT gossip through open hosts. Direct and punched paths keep carrying packets. Do not remove the hosts that count as dead meanwhile.",
     };
 
-    public static readonly ProblemType Cloned = new(
-        "host-cloned", Severity.Critical, "{reason}", "meshnet node ls")
+    public static readonly ProblemType<string> Cloned = new(
+        "host-cloned", Severity.Critical, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         Help = "Two machines use one host id. Reset the copy, or switch it off. The host in quarantine may be the original. See "
             + "/usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType MeshFull = new(
-        "mesh-full", Severity.Warning, "{reason}", "meshnet node ls")
+    public static readonly ProblemType<string> MeshFull = new(
+        "mesh-full", Severity.Warning, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         Help = "A host is not accepted, because the mesh has reached its limit of members. Remove hosts that are gone.",
@@ -43,9 +43,9 @@ public static class MemberProblems
         bool isCutOff = silent.Any(member => member.IsOutboundOnly)
             && !view.Members.Values.Any(member => member is { Status: MemberStatus.Alive, Reach.Inbound: Inbound.Open });
         ILookup<bool, Member> byExcuse = silent.ToLookup(member => isCutOff && member.IsOutboundOnly);
-        IEnumerable<Problem> problems = byExcuse[false].Select(member => Unreachable.Raise(member.Name, member.Name, member.Address.ToString()));
+        IEnumerable<Problem> problems = byExcuse[false].Select(member => Unreachable.Raise(member.Name, (host: member.Name, address: member.Address.ToString())));
         return !isCutOff ? problems
-            : problems.Prepend(NoOpenHost.Raise("", Names(byExcuse[true]), byExcuse[false].Any() ? Names(byExcuse[false]) : "a host with a public address"));
+            : problems.Prepend(NoOpenHost.Raise("", (hosts: Names(byExcuse[true]), open: byExcuse[false].Any() ? Names(byExcuse[false]) : "a host with a public address")));
 
         static string Names(IEnumerable<Member> members) => Printable.List([.. members.Select(member => member.Name).Order(StringComparer.Ordinal)]);
     }

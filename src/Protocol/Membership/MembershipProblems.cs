@@ -10,7 +10,7 @@ internal sealed class MembershipProblems(SwimContext context)
 
     private readonly SortedDictionary<NodeId, (Problem Problem, TimeSpan Until)> _open = [];
 
-    public void Report(NodeId about, ProblemType type, MembershipEvent happened)
+    public void Report(NodeId about, ProblemType<string> type, MembershipEvent happened)
     {
         if (_open.TryGetValue(about, out (Problem Problem, TimeSpan Until) known))
         {

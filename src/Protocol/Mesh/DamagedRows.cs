@@ -39,7 +39,7 @@ internal sealed class DamagedRows(ReadBucket read, Outbox outbox)
             else if (_found.Add((bucket, Convert.ToHexString(key))))
             {
                 outbox.WriteLater(bucket, key, null);
-                outbox.Announce(MeshProblems.RowDropped.Raise(bucket, bucket, damage.Message));
+                outbox.Announce(MeshProblems.RowDropped.Raise(bucket, (bucket, error: damage.Message)));
             }
 
             return false;

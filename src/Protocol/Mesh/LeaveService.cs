@@ -24,7 +24,8 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             context.Outbox.Refuse(
                 request,
                 "this host has left the mesh, but no other host can confirm it, because the mesh's key has since been rotated: "
-                + $"run 'meshnet node rm {context.Self} --assert-off' on another host, and 'meshnet reset --force' here");
+                + $"run 'meshnet node rm {context.Self} --assert-off' on another host, and 'meshnet reset --force' here",
+                RefusalCode.HostUnreachable);
             return;
         }
 
@@ -37,7 +38,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
 
         if (NetworkUsers.RefusalToLeave(context) is { } inUse)
         {
-            context.Outbox.Refuse(request, inUse);
+            context.Outbox.Refuse(request, inUse, RefusalCode.InUse);
             return;
         }
 
@@ -52,7 +53,7 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
 
         if (context.Requester.Peers.Count > 0 && !IsLeaving && epochs.ReasonNotToLeave is { } reason)
         {
-            context.Outbox.Refuse(request, reason);
+            context.Outbox.Refuse(request, reason, RefusalCode.NotReady);
             return;
         }
 

@@ -2,49 +2,50 @@ namespace MeshNet.Protocol.Mesh;
 
 public static class MeshProblems
 {
-    public static readonly ProblemType NotInMesh = new(
-        "not-in-mesh", Severity.Critical, "this host is not in a mesh: run 'meshnet init' or 'meshnet join'", "meshnet init")
+    public static readonly ProblemType<NoValues> NotInMesh = new(
+        "not-in-mesh", Severity.Critical, "this host is not in a mesh: run 'meshnet init' or 'meshnet join'", Remedy.Fix("meshnet init"))
     {
         MessageHasAdvice = true,
         Help = "Create a mesh or join one. If the host has lost its state database, rejoin: see /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType Quarantined = new(
-        "host-quarantined", Severity.Critical, "{reason}", "meshnet reset --force")
+    public static readonly ProblemType<string> Quarantined = new(
+        "host-quarantined", Severity.Critical, "{reason}", Remedy.Fix("meshnet reset --force"))
     {
         MessageHasAdvice = true,
         Help = "The host allocates no addresses, because its state database is an old copy or has lost records, or because it is a clone or has one. The message says which, "
             + "and how to rejoin. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType Removed = new(
-        "host-removed", Severity.Critical, "{reason}", "meshnet join --help")
+    public static readonly ProblemType<string> Removed = new(
+        "host-removed", Severity.Critical, "{reason}", Remedy.Inspect("meshnet join --help"))
     {
         MessageHasAdvice = true,
         Help = "This host was removed from the mesh. Join again, then restart its containers.",
     };
 
-    public static readonly ProblemType StoreUnwritable = new(
-        "store-unwritable", Severity.Critical, "{error}", "journalctl -u meshnet -p warning")
+    public static readonly ProblemType<string> StoreUnwritable = new(
+        "store-unwritable", Severity.Critical, "{error}", Remedy.Inspect("journalctl -u meshnet -p warning"))
     {
         MessageHasAdvice = true,
         Help = "The state database cannot be written, so no container can start. If the disk is full or read-only, free space or remount it; no restart is needed. If it is "
             + "failing or the database is damaged, replace the disk and rejoin. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType RecordUnreadable = new(
+    public static readonly ProblemType<(string record, string host, string others, string error)> RecordUnreadable = new(
         "record-unreadable",
         Severity.Warning,
         "record {record} of {host}{others} cannot be read ({error}) and is ignored: run one version of MeshNet on all hosts; if that does not help, let {host} leave the mesh "
             + "and join again",
-        "meshnet node ls")
+        Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         Help = "A later version wrote the record, or it is damaged.",
     };
 
-    public static readonly ProblemType RowDropped = new(
-        "store-row-dropped", Severity.Notice, "a row of '{bucket}' in this host's store cannot be read ({error}) and was dropped: check the disk", "journalctl -k -p warning")
+    public static readonly ProblemType<(string bucket, string error)> RowDropped = new(
+        "store-row-dropped", Severity.Notice, "a row of '{bucket}' in this host's store cannot be read ({error}) and was dropped: check the disk",
+        Remedy.Inspect("journalctl -k -p warning"))
     {
         MessageHasAdvice = true,
         Help = "Its content is learnt again from the other hosts and from Docker.",

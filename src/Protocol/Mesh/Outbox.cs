@@ -40,7 +40,7 @@ public sealed class Outbox
 
     public void Reply(long request, object answer) => Effects.Add(new Effect.Reply(request, answer));
 
-    public void Refuse(long request, string reason, RefusalCode code = RefusalCode.Conflict) => Reply(request, new Refused(reason, code));
+    public void Refuse(long request, string reason, RefusalCode code) => Reply(request, new Refused(reason, code));
 
     public void Forget(NodeId node) => Effects.Add(new Effect.Forget(node));
 

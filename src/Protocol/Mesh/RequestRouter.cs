@@ -37,11 +37,11 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         }
         else if (StoreShortage is { } shortage && IsNewWork(asked))
         {
-            context.Outbox.Refuse(request, shortage, RefusalCode.Unavailable);
+            context.Outbox.Refuse(request, shortage, RefusalCode.StoreUnwritable);
         }
         else if (Redefinition(asked) is { } conflict)
         {
-            context.Outbox.Refuse(request, conflict);
+            context.Outbox.Refuse(request, conflict, RefusalCode.DefinitionDiffers);
         }
         else if (!isQuestion && MustWait(asked))
         {
@@ -65,7 +65,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             else if (Redefinition(waiting.Asked) is { } conflict)
             {
                 _deferred.Remove(waiting);
-                context.Outbox.Refuse(waiting.Request, conflict);
+                context.Outbox.Refuse(waiting.Request, conflict, RefusalCode.DefinitionDiffers);
             }
             else if (!MustWait(waiting.Asked) || (context.Now >= waiting.Deadline && WaitsForEncryption(waiting.Asked)))
             {
@@ -75,12 +75,16 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             else if (context.Now >= waiting.Deadline)
             {
                 _deferred.Remove(waiting);
-                context.Outbox.Refuse(waiting.Request, services.Join.IsPending ? "this host is still joining the mesh: try again when 'meshnet join' has finished"
-                    : waiting.Asked is RequestAddress address && services.Pools.IsProvisional(address.PoolId) ? "meshnet could not adopt this network: see 'meshnet status'"
-                    : "Docker has not told meshnet the name of this network: check in 'meshnet status' that Docker is reachable, then try again", RefusalCode.Unavailable);
+                context.Outbox.Reply(waiting.Request, TimedOut(waiting.Asked));
             }
         }
     }
+
+    private Refused TimedOut(IMeshRequest asked) =>
+        services.Join.IsPending ? new("this host is still joining the mesh: try again when 'meshnet join' has finished", RefusalCode.StillJoining)
+        : asked is RequestAddress address && services.Pools.IsProvisional(address.PoolId)
+            ? new("meshnet could not adopt this network: see 'meshnet status'", RefusalCode.Unavailable)
+        : new("Docker has not told meshnet the name of this network: check in 'meshnet status' that Docker is reachable, then try again", RefusalCode.Unavailable);
 
     /// <summary>Mirrors of other hosts' networks are not new, and neither are the labelled containers that a starting daemon attaches again.</summary>
     private bool IsNewWork(IMeshRequest asked) => asked switch

@@ -12,7 +12,8 @@ internal static class UnreadableRecords
            where !log.Unreadable.IsEmpty && !context.Epochs.IsRemoved(log.Owner)
            let first = log.Unreadable.First()
            let host = context.Table.NameOf(log.Owner)
-           select MeshProblems.RecordUnreadable.Raise(host, $"{first.Key}", host, log.Unreadable.Count > 1 ? $", like {log.Unreadable.Count - 1} more," : "", first.Value),
+           select MeshProblems.RecordUnreadable.Raise(
+               host, (record: $"{first.Key}", host, others: log.Unreadable.Count > 1 ? $", like {log.Unreadable.Count - 1} more," : "", error: first.Value)),
     ];
 
     /// <summary>

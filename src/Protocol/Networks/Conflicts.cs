@@ -12,14 +12,15 @@ public static class Conflicts
         {
             if (network.NameLoses)
             {
-                problems.Add(ConflictProblems.NetworkName.Raise(network.Record.Name, network.Record.Name, $"{network.Record.Subnets}", table.NameOf(network.Creator)));
+                problems.Add(ConflictProblems.NetworkName.Raise(
+                    network.Record.Name, (network: network.Record.Name, subnets: $"{network.Record.Subnets}", host: table.NameOf(network.Creator))));
             }
 
             foreach (EndpointView endpoint in table.Endpoints(network.Id).NameLosers.Values)
             {
                 EndpointRecord record = endpoint.Record;
                 problems.Add(ConflictProblems.ContainerName.Raise(
-                    record.Name, record.Name, network.Record.TextOf(record.Address), table.NameOf(endpoint.Owner), network.Record.Name));
+                    record.Name, (container: record.Name, address: network.Record.TextOf(record.Address), host: table.NameOf(endpoint.Owner), network: network.Record.Name)));
             }
         }
 
@@ -27,7 +28,7 @@ public static class Conflicts
         {
             if (table.SubnetWinner(network.Id) is { } winner)
             {
-                problems.Add(ConflictProblems.Subnet.Raise(network.Record.Name, network.Title, table.NameOf(network.Creator), winner.Title));
+                problems.Add(ConflictProblems.Subnet.Raise(network.Record.Name, (network: network.Title, host: table.NameOf(network.Creator), winner: winner.Title)));
             }
         }
 
@@ -40,7 +41,7 @@ public static class Conflicts
                 where !network.IsIpamOnly && !network.Closing
                 orderby network.Id
                 from overlap in Overlaps(network.Record, here)
-                select ConflictProblems.HostSubnet.Raise(network.Record.Name, network.Record.Name, overlap.Subnet, overlap.Other));
+                select ConflictProblems.HostSubnet.Raise(network.Record.Name, (network: network.Record.Name, subnet: overlap.Subnet, other: overlap.Other)));
         }
 
         return problems.ToImmutable();

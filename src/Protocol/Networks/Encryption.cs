@@ -38,7 +38,7 @@ public sealed class Encryption(MeshContext context)
         string[] networks = [.. view.Networks.Values.Where(network => network.IsEncrypted).Select(network => network.Record.Name).Order(StringComparer.Ordinal)];
         return from host in view.Nodes
                where networks.Length > 0 && !Encrypts(host.Value, view.Tunnels.GetValueOrDefault(host.Key))
-               select EncryptionProblems.HostSendsCleartext.Raise(host.Value.Name, host.Value.Name, Printable.List(networks));
+               select EncryptionProblems.HostSendsCleartext.Raise(host.Value.Name, (host: host.Value.Name, networks: Printable.List(networks)));
     }
 
     /// <summary>The first other host that is not known to encrypt.</summary>

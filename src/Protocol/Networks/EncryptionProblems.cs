@@ -2,22 +2,22 @@ namespace MeshNet.Protocol.Networks;
 
 public static class EncryptionProblems
 {
-    public static readonly ProblemType HostSendsCleartext = new(
+    public static readonly ProblemType<(string host, string networks)> HostSendsCleartext = new(
         "host-cannot-encrypt",
         Severity.Critical,
         "host {host} runs an earlier version of MeshNet without encryption, so what its containers send on encrypted networks ({networks}) is not encrypted: update it, or "
             + "remove it from the mesh",
-        "meshnet node ls")
+        Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         Help = "The host joined with an earlier version, or was downgraded.",
     };
 
-    public static readonly ProblemType NetworkUnencrypted = new(
+    public static readonly ProblemType<string> NetworkUnencrypted = new(
         "network-unencrypted",
         Severity.Notice,
         "network {network} is not encrypted: meshnet.overlay.encrypted = always was not set where it was created. Set it on every host, and recreate the network",
-        "")
+        Remedy.None)
     {
         Help = "The setting applies only to networks that are created on its own host.",
     };

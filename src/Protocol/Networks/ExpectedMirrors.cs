@@ -25,7 +25,7 @@ public sealed class ExpectedMirrors(MeshContext context)
     {
         if (context.Table.Network(asked.Network) is not { Closing: false })
         {
-            context.Outbox.Refuse(request, "the network was removed from the mesh a moment ago");
+            context.Outbox.Refuse(request, "the network was removed from the mesh a moment ago", RefusalCode.Missing);
             return;
         }
 

@@ -78,7 +78,8 @@ public sealed class NetworkService(
         {
             if (mirrors.Removed.Any(removed => removed.Id == mirrored.Id) && NetworkDifferences.Of(mirrored.Record, asked) is [_, ..] differences)
             {
-                context.Outbox.Refuse(request, NetworkUsers.RefusalToRedefine(context, mirrored with { Uses = mirrored.Uses.Remove(context.Self) }, differences));
+                context.Outbox.Refuse(
+                    request, NetworkUsers.RefusalToRedefine(context, mirrored with { Uses = mirrored.Uses.Remove(context.Self) }, differences), RefusalCode.DefinitionDiffers);
                 return;
             }
 
@@ -86,7 +87,7 @@ public sealed class NetworkService(
         }
         else if ((DriverOptionRules.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.DriverOptions)) is { } wrong)
         {
-            context.Outbox.Refuse(request, wrong);
+            context.Outbox.Refuse(request, wrong, RefusalCode.BadArgument);
         }
         else if (asked.Subnet is not { } subnet)
         {
@@ -94,16 +95,16 @@ public sealed class NetworkService(
         }
         else if (TooMany(asked.Further.Length + 1) is { } excess)
         {
-            context.Outbox.Refuse(request, excess);
+            context.Outbox.Refuse(request, excess, RefusalCode.LimitReached);
         }
         else if (pools.FindBySubnet(subnet) is not { } pool)
         {
-            context.Outbox.Refuse(request, Unpooled(subnet));
+            context.Outbox.Refuse(request, Unpooled(subnet), RefusalCode.Expired);
         }
         else if (asked.Further.Select(further => further.Subnet).FirstOrDefault(
             other => !pool.Subnets.All.Contains(other) && pools.FindBySubnet(other) is null) is { PrefixLength: > 0 } missing)
         {
-            context.Outbox.Refuse(request, Unpooled(missing));
+            context.Outbox.Refuse(request, Unpooled(missing), RefusalCode.Expired);
         }
         else
         {
@@ -122,7 +123,7 @@ public sealed class NetworkService(
     {
         if (Find(asked.EngineNetworkId) is not { } binding)
         {
-            context.Outbox.Refuse(request, $"network {asked.Name} in this host's engine is not a meshnet network");
+            context.Outbox.Refuse(request, $"network {asked.Name} in this host's engine is not a meshnet network", RefusalCode.Unsupported);
         }
         else if (binding.Draft is null)
         {
@@ -134,7 +135,7 @@ public sealed class NetworkService(
         }
         else if (NameTaken(asked.Name) is { } reason)
         {
-            context.Outbox.Refuse(request, reason);
+            context.Outbox.Refuse(request, reason, RefusalCode.NameTaken);
         }
         else
         {
@@ -153,11 +154,11 @@ public sealed class NetworkService(
         }
         else if (context.Table.Network(asked.Network) is not { Closing: false } network)
         {
-            context.Outbox.Refuse(request, "the network was removed from the mesh a moment ago");
+            context.Outbox.Refuse(request, "the network was removed from the mesh a moment ago", RefusalCode.Missing);
         }
         else if (Find(asked.EngineNetworkId) is { Draft: null } other)
         {
-            context.Outbox.Refuse(request, $"it is already bound to network {context.Table.Network(other.Network)?.Record.Name ?? other.Network.ToString()}");
+            context.Outbox.Refuse(request, $"it is already bound to network {context.Table.Network(other.Network)?.Record.Name ?? other.Network.ToString()}", RefusalCode.InUse);
         }
         else
         {
@@ -187,7 +188,7 @@ public sealed class NetworkService(
         }
 
         // A network that lost its name is removed from an engine without a user's request, and lives on where it has containers (R16).
-        context.Outbox.Reply(request, refusal is null || network!.NameLoses ? Acknowledged.Instance : new Refused(refusal));
+        context.Outbox.Reply(request, refusal is null || network!.NameLoses ? Acknowledged.Instance : new Refused(refusal, RefusalCode.InUse));
     }
 
     public void Create(long request, CreateNetwork asked)
@@ -195,7 +196,7 @@ public sealed class NetworkService(
         string? invalid = NetworkName.Check(asked.Name) ?? DriverOptionRules.Check(asked.Options, asked.Internal);
         if ((invalid ?? NameTaken(asked.Name) ?? encryption.Error(asked.DriverOptions)) is { } reason)
         {
-            context.Outbox.Refuse(request, reason, invalid is null ? RefusalCode.Conflict : RefusalCode.Invalid);
+            context.Outbox.Refuse(request, reason, invalid is null ? RefusalCode.NameTaken : RefusalCode.Invalid);
             return;
         }
 
@@ -222,7 +223,7 @@ public sealed class NetworkService(
     {
         if (pool is null)
         {
-            context.Outbox.Refuse(request, refusal);
+            context.Outbox.Refuse(request, refusal, RefusalCode.SubnetUnavailable);
             return;
         }
 
@@ -230,7 +231,7 @@ public sealed class NetworkService(
         if ((subnets.Error(pool.Subnets) ?? AuxiliaryAddresses.FindFault(pool, asked.Auxiliary) ?? ipv6Fault) is { } error)
         {
             pools.Drop(pool);
-            context.Outbox.Refuse(request, error);
+            context.Outbox.Refuse(request, error, RefusalCode.SubnetUnavailable);
             return;
         }
 
@@ -251,7 +252,7 @@ public sealed class NetworkService(
         }
 
         string? refusal = TryClose(network);
-        context.Outbox.Reply(request, refusal is null ? Acknowledged.Instance : new Refused(refusal));
+        context.Outbox.Reply(request, refusal is null ? Acknowledged.Instance : new Refused(refusal, RefusalCode.InUse));
     }
 
     /// <summary>Publishes which networks this engine's containers refer to, and deletes stale references (R13).</summary>
@@ -332,7 +333,7 @@ public sealed class NetworkService(
     {
         if (ipv6.FindIpv6Only(asked.Ipv6 ?? "", asked.Ipv6Gateway, out Ipv6Subnet subnet, out uint gateway) is { } reason)
         {
-            context.Outbox.Refuse(request, reason);
+            context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
             return;
         }
 
@@ -343,7 +344,7 @@ public sealed class NetworkService(
     {
         if (subnets.Error(pools.WithAll(pool, asked.Further).Subnets) is { } error)
         {
-            context.Outbox.Refuse(request, error);
+            context.Outbox.Refuse(request, error, RefusalCode.SubnetUnavailable);
             return;
         }
 
@@ -357,7 +358,7 @@ public sealed class NetworkService(
         string? ipv6Fault = ipv6.Find(asked.Ipv6, whole, asked.Ipv6Gateway, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet);
         if ((AuxiliaryAddresses.FindFault(whole, asked.Auxiliary) ?? ipv6Fault) is { } fault)
         {
-            context.Outbox.Refuse(request, fault);
+            context.Outbox.Refuse(request, fault, RefusalCode.BadArgument);
             return;
         }
 
@@ -384,7 +385,7 @@ public sealed class NetworkService(
         else
         {
             // A retry of this call may have finished first: dockerd resends a call when it misses the reply.
-            context.Outbox.Reply(request, IsBound(pool.Id) ? new NetworkBound(pool.Id) : new Refused(reason));
+            context.Outbox.Reply(request, IsBound(pool.Id) ? new NetworkBound(pool.Id) : new Refused(reason, RefusalCode.SubnetUnavailable));
         }
     });
 

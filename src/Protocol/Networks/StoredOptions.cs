@@ -8,7 +8,7 @@ public static class StoredOptions
         let record = network.Record
         where !network.Closing && record.Options.Any(option => IsDoubtful(record, option.Key, option.Value))
         select OptionProblems.Unchecked.Raise(
-            record.Name, record.Name, string.Join(' ', record.Options.Select(option => $"{option.Key}={option.Value}")), InForce(network));
+            record.Name, (network: record.Name, stored: string.Join(' ', record.Options.Select(option => $"{option.Key}={option.Value}")), effective: InForce(network)));
 
     private static bool IsDoubtful(NetworkRecord record, string name, string value) =>
         (record.HasUncheckedOptions && DriverOption.Find(name) is { } known && known != DriverOption.Multicast && (known != DriverOption.Mtu || value != $"{record.Mtu}"))
@@ -26,9 +26,9 @@ public static class StoredOptions
 
 public static class OptionProblems
 {
-    public static readonly ProblemType Unchecked = new(
+    public static readonly ProblemType<(string network, string stored, string effective)> Unchecked = new(
         "network-options-unchecked", Severity.Notice,
-        "network {network} has options that an earlier version stored without checking them ({stored}); in force: {effective}", "meshnet network inspect {network}")
+        "network {network} has options that an earlier version stored without checking them ({stored}); in force: {effective}", Remedy.Inspect("meshnet network inspect {network}"))
     {
         Help = "A network's options cannot be changed. If those in force are not what you want, remove the network and create it again.",
     };

@@ -2,26 +2,28 @@ namespace MeshNet.Protocol.Paths;
 
 public static class PathProblems
 {
-    public static readonly ProblemType NoPath = new("no-path", Severity.Critical, "containers cannot reach those on {host}: {reason}", "meshnet doctor")
+    public static readonly ProblemType<(string host, string reason)> NoPath = new(
+        "no-path", Severity.Critical, "containers cannot reach those on {host}: {reason}", Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
         Help = "One of the two hosts is behind NAT, and neither a direct tunnel nor a relay works. Nothing is sent in clear. See /usr/share/doc/meshnet/docs/guides/nat.md.",
     };
 
-    public static readonly ProblemType EarlierVersion = new(
-        "host-lacks-nat-traversal", Severity.Warning, "{host} runs an earlier version of MeshNet, which cannot reach {others} behind NAT: update it", "meshnet node ls")
+    public static readonly ProblemType<(string host, string others)> EarlierVersion = new(
+        "host-lacks-nat-traversal", Severity.Warning, "{host} runs an earlier version of MeshNet, which cannot reach {others} behind NAT: update it",
+        Remedy.Inspect("meshnet node ls"))
     {
         Delay = TimeSpan.FromSeconds(10),
         MessageHasAdvice = true,
         Help = "It keeps working with the hosts that it reaches directly.",
     };
 
-    public static readonly ProblemType PathMtuUnknown = new(
+    public static readonly ProblemType<string> PathMtuUnknown = new(
         "path-mtu-unknown",
         Severity.Warning,
         "the path MTU to the other hosts could not be measured, so large packets may get lost ({error})",
-        "systemctl restart meshnet")
+        Remedy.Fix("systemctl restart meshnet"))
     {
         Help = "If it persists, set `driver.underlay-mtu` to the path MTU, which turns probing off.",
     };
@@ -39,13 +41,13 @@ public static class PathProblems
             from peer in status.Peers
             where peer.Value.Kind == PathKind.None && paths.Traverses(peer.Key) && !silent.Contains(peer.Key)
             let name = view.Nodes[peer.Key].Name
-            select NoPath.Raise(name, name, peer.Value.Error);
+            select NoPath.Raise(name, (host: name, reason: peer.Value.Error));
         IEnumerable<Problem> earlier =
             from host in view.Nodes
             where !paths.Traverses(host.Key)
             let others = view.Nodes.Where(other => other.Key != host.Key && !paths.IsPlain(other.Key, host.Key)).Select(other => other.Value.Name).ToArray()
             where others.Length > 0
-            select EarlierVersion.Raise(host.Value.Name, host.Value.Name, Printable.List([.. others.Order(StringComparer.Ordinal)]));
+            select EarlierVersion.Raise(host.Value.Name, (host: host.Value.Name, others: Printable.List([.. others.Order(StringComparer.Ordinal)])));
         return missing.Concat(earlier);
     }
 }

@@ -112,7 +112,7 @@ public sealed class ConnectionTests : EngineTestKit
     [Fact]
     public void A_mesh_that_does_not_forget_a_container_is_no_reason_for_a_notice()
     {
-        Answers[typeof(ForgetContainer)] = _ => new Refused("this host has left the mesh");
+        Answers[typeof(ForgetContainer)] = _ => new Refused("this host has left the mesh", RefusalCode.StepFailed);
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerDestroyed, containerId: Web));
         Assert.Single(Questions<ForgetContainer>());
@@ -232,7 +232,7 @@ public sealed class ConnectionTests : EngineTestKit
     [Fact]
     public void What_the_mesh_refuses_to_compare_is_said()
     {
-        Answers[typeof(ReconcileEngine)] = _ => new Refused("the store takes nothing: no space left on device");
+        Answers[typeof(ReconcileEngine)] = _ => new Refused("the store takes nothing: no space left on device", RefusalCode.StepFailed);
         Start();
         Assert.Equal(
             "Docker's state could not be reconciled with the mesh: the store takes nothing: no space left on device",
@@ -245,7 +245,7 @@ public sealed class ConnectionTests : EngineTestKit
         Start();
         foreach (int number in Enumerable.Range(0, ProblemBoard.NoticesMax + 1).Append(2))
         {
-            Do(() => Events.Tell(new Notice(DockerProblems.CheckFailed.Raise("", "notice", $"{number}")), TestActor));
+            Do(() => Events.Tell(new Notice(DockerProblems.CheckFailed.Raise("", (what: "notice", error: $"{number}"))), TestActor));
         }
 
         Assert.Equal(Enumerable.Range(3, ProblemBoard.NoticesMax - 2).Prepend(1).Append(2).Select(number => $"notice: {number}"), Notices);

@@ -50,7 +50,7 @@ public sealed class LabelStartTests : EngineTestKit
     [InlineData(typeof(AttachLink))]
     public void What_is_refused_lets_it_go_on(Type refused)
     {
-        Answers[refused] = _ => new Refused("network demo is full");
+        Answers[refused] = _ => new Refused("network demo is full", RefusalCode.StepFailed);
         Start();
         Do(() => Engine.Begin(Web));
         Assert.Contains(Asked, question => question.GetType() == refused);
@@ -139,7 +139,7 @@ public sealed class LabelStartTests : EngineTestKit
     public void A_search_that_is_given_up_ends()
     {
         Engine.Hold($"process {Web[0]}");
-        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full");
+        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full", RefusalCode.StepFailed);
         Start();
 
         Do(() => Engine.Begin(Web));

@@ -93,7 +93,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     public void A_process_that_was_gone_again_is_replaced_by_the_engines()
     {
         Answers[typeof(AttachLink)] = question => ((AttachLink)question).ProcessId == 41
-            ? new Refused("the container's process 41 is gone")
+            ? new Refused("the container's process 41 is gone", RefusalCode.StepFailed)
             : new LinkReady(Endpoint, "mn1");
         Start();
         Starting(process: 41);
@@ -160,7 +160,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         View = View.With(Mesh.Network(other, "other", "10.60.0.0/24"));
         Answers[typeof(AttachContainer)] = question => ((AttachContainer)question) is { NetworkName: "other" } attach
             ? new EndpointBound(other, attach.Endpoint, attach.Address ?? 0, attach.Mac ?? MacAddress.Zero)
-            : new Refused("network demo has no free address");
+            : new Refused("network demo has no free address", RefusalCode.StepFailed);
         Start();
         Engine.Containers.Add(Mesh.Container('c', "web", labels: [
             ("meshnet.network", "demo,other"), ("meshnet.ip", "10.60.0.9"), ("meshnet.mac", "02:42:ac:11:00:02,02:42:ac:11:00:03")]));
@@ -180,7 +180,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     {
         Answers[typeof(ConnectGatewayBridge)] = question => ((ConnectGatewayBridge)question).Ports.IsEmpty
             ? Acknowledged.Instance
-            : new Refused("host port 8080/tcp is taken");
+            : new Refused("host port 8080/tcp is taken", RefusalCode.StepFailed);
         Start();
         Engine.Containers.Add(Mesh.Container('c', "web", labels: [("meshnet.network", "demo"), ("meshnet.publish", "8080:80")]));
         Engine.Details[Web] = Mesh.Details('c', "web", 77);
@@ -209,7 +209,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     public void A_network_that_comes_later_is_joined_when_it_comes()
     {
         View = Mesh.Empty;
-        Answers[typeof(AttachContainer)] = _ => new Refused("network demo not found: see 'meshnet network ls'");
+        Answers[typeof(AttachContainer)] = _ => new Refused("network demo not found: see 'meshnet network ls'", RefusalCode.StepFailed);
         Start();
         Starting(process: 41);
         Engine.Details[Web] = Mesh.Details('c', "web", 41);
@@ -225,7 +225,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     [Fact]
     public void What_is_refused_is_tried_again_more_and_more_rarely()
     {
-        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full");
+        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full", RefusalCode.StepFailed);
         Start(new() { Again = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)) });
         Starting(process: 41);
         Connect();
@@ -238,7 +238,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     [Fact]
     public void A_way_out_that_cannot_be_had_leaves_the_overlay_and_is_tried_again()
     {
-        Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken by container shop");
+        Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken by container shop", RefusalCode.StepFailed);
         Start();
         Starting(process: 41);
         Engine.Details[Web] = Mesh.Details('c', "web", 41);

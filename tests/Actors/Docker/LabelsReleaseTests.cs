@@ -21,7 +21,7 @@ public sealed class LabelsReleaseTests : LabelsTestKit
     {
         Attached();
         Asked.Clear();
-        Answers[typeof(DisconnectGatewayBridge)] = _ => new Refused("no such device");
+        Answers[typeof(DisconnectGatewayBridge)] = _ => new Refused("no such device", RefusalCode.StepFailed);
         Answers[typeof(ReleaseSandbox)] = _ => null;
         Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
         Advance(TimeSpan.FromSeconds(11));

@@ -78,7 +78,7 @@ public sealed class MirrorActorTests : EngineTestKit
     [Fact]
     public void The_loser_of_two_equal_names_gives_way_with_a_word_and_the_winner_appears()
     {
-        Answers[typeof(NameNetwork)] = _ => new Refused("network with name demo already exists in the mesh (created on node2)");
+        Answers[typeof(NameNetwork)] = _ => new Refused("network with name demo already exists in the mesh (created on node2)", RefusalCode.StepFailed);
         Engine.Refusals["create demo"] = "network with name demo already exists";
         Start();
         Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo"));
@@ -97,7 +97,7 @@ public sealed class MirrorActorTests : EngineTestKit
     [Fact]
     public void A_loser_in_use_stays_and_the_status_says_so()
     {
-        Answers[typeof(NameNetwork)] = _ => new Refused("network with name demo already exists in the mesh (created on node2)");
+        Answers[typeof(NameNetwork)] = _ => new Refused("network with name demo already exists in the mesh (created on node2)", RefusalCode.StepFailed);
         Engine.Refusals["create demo"] = "network with name demo already exists";
         Engine.Refusals[$"remove {EngineDemo[0]}"] = "network demo has active endpoints";
         Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo"));

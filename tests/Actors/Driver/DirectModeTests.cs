@@ -49,7 +49,7 @@ public sealed class DirectModeTests : ActorTestKit
     public void Nobody_is_sent_to_directly_before_the_others_know_by_which_mac()
     {
         OverlayPlan plan = new NetworkPlanner().Plan(
-            Direct.View(), Direct.Networks[Mesh.Demo], [], survey: (_, hosts) => new("eth0", Mesh.Mac(99), [.. hosts.Select(_ => "")]))!;
+            Direct.View(), Direct.Networks[Mesh.Demo], [], readSegment: (_, hosts) => new("eth0", Mesh.Mac(99), [.. hosts.Select(_ => "")]))!;
 
         Assert.All(plan.Direct!.Peers, peer => Assert.Contains("has not announced its MAC yet", peer.Error, StringComparison.Ordinal));
     }
@@ -86,11 +86,11 @@ public sealed class DirectModeTests : ActorTestKit
     {
         OverlayPlan without = Plan(Direct.WithoutEndpoint(2));
         OverlayPlan with = new NetworkPlanner().Plan(
-            Direct.View(), Direct.Networks[Mesh.Demo], [Mesh.Endpoint(2)], survey: _kernel.Survey)!;
+            Direct.View(), Direct.Networks[Mesh.Demo], [Mesh.Endpoint(2)], readSegment: _kernel.ReadSegment)!;
 
         Assert.True(OverlayChange.Between(without, with).IsDirectNew);
         Assert.False(OverlayChange.Between(with, with).IsDirectNew);
     }
 
-    private OverlayPlan Plan(Mesh mesh) => new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [], survey: _kernel.Survey)!;
+    private OverlayPlan Plan(Mesh mesh) => new NetworkPlanner().Plan(mesh.View(), mesh.Networks[Mesh.Demo], [], readSegment: _kernel.ReadSegment)!;
 }

@@ -245,7 +245,7 @@ public sealed class DriverActorTests : DriverTestKit
         _kernel.Groups = [new([1, 0, 0x5e, 1, 2, 3])];
         Advance(Settings.ReconcileInterval);
         Assert.Equal(_kernel.Groups.AsEnumerable(), mesh.ExpectMsg<DescribeListening>().Groups);
-        mesh.Reply(new Refused("the disk is full"));
+        mesh.Reply(new Refused("the disk is full", RefusalCode.StepFailed));
         Advance(Settings.ReconcileInterval);
         mesh.ExpectMsg<DescribeListening>();
         mesh.Reply(Acknowledged.Instance);

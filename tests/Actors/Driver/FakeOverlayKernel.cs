@@ -94,7 +94,7 @@ internal sealed class FakeOverlayKernel : IOverlayKernel
     /// <summary>By the VTEP of a host: what is between it and this one.</summary>
     public Dictionary<IPAddress, string> Detours { get; } = [];
 
-    public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) =>
+    public Segment ReadSegment(NodeRecord self, ImmutableArray<NodeRecord> hosts) =>
         new("eth0", self.Mac ?? MacAddress.Zero, [.. hosts.Select(host => Detours.GetValueOrDefault(host.Vtep, ""))]);
 
     public OverlayState Inspect(NetworkId network) => Overlays.TryGetValue(network, out FakeOverlay? overlay) ? new(PortsOf(overlay)) { Groups = Groups } : new([]);

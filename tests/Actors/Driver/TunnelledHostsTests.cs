@@ -51,7 +51,7 @@ public sealed class TunnelledHostsTests
     {
         MeshView view = With(View("mode=routed"), 3, s_translated);
         OverlayPlan plan = new NetworkPlanner().Plan(
-            view, view.Networks[Mesh.Demo], [], survey: (_, hosts) => new("eth0", Mesh.Mac(1), [.. hosts.Select(_ => "")]))!;
+            view, view.Networks[Mesh.Demo], [], readSegment: (_, hosts) => new("eth0", Mesh.Mac(1), [.. hosts.Select(_ => "")]))!;
         Assert.Equal([("node2", ""), ("node3", Segment.Tunnelled)], plan.Direct!.Peers.Select(peer => (peer.Name, peer.Error)));
         Assert.Equal([Mesh.Mac(2)], plan.Direct.PeerMacs().Values);
         Assert.Equal("node3", Assert.Single(BridgePlan.Of(view)!.Tunnelled).Name);

@@ -22,7 +22,7 @@ public sealed class ProblemBoardTests : ActorTestKit
     [Fact]
     public void A_remedy_takes_a_name_as_one_word()
     {
-        Problem problem = DockerProblems.CutOff.Raise("a", "a$(touch RAN)", "demo");
+        Problem problem = DockerProblems.CutOff.Raise("a", (container: "a$(touch RAN)", network: "demo"));
         Assert.Equal(@"docker restart a\$\(touch\ RAN\)", problem.Remedy);
     }
 
@@ -30,7 +30,7 @@ public sealed class ProblemBoardTests : ActorTestKit
     public void An_overlong_name_is_shortened_and_gives_no_command()
     {
         string name = new('a', 66_000);
-        Problem problem = DockerProblems.CutOff.Raise(name, name, "demo");
+        Problem problem = DockerProblems.CutOff.Raise(name, (container: name, network: "demo"));
 
         Assert.Equal("", problem.Remedy);
         Assert.InRange(problem.Subject.Length + problem.ToString().Length, 100, 400);

@@ -71,7 +71,7 @@ public sealed class HostSubnetsActorTests : ActorTestKit, IHostRoutes
     {
         Start();
         Told();
-        Do(() => LastSender.Tell(new Refused("the disk is full"), TestActor));
+        Do(() => LastSender.Tell(new Refused("the disk is full", RefusalCode.StepFailed), TestActor));
         Advance(TimeSpan.FromSeconds(31));
         Assert.Equal([Vpn, Bridge], Told());
     }

@@ -124,7 +124,7 @@ public sealed class PluginActorTests : PluginTestKit
     {
         Start();
         MakeInside();
-        Answers[typeof(UnbindNetwork)] = _ => new Refused("network demo has active endpoints: web on node2");
+        Answers[typeof(UnbindNetwork)] = _ => new Refused("network demo has active endpoints: web on node2", RefusalCode.StepFailed);
         Ask(new UnbindNetwork(EngineDemo));
         Assert.Equal("network demo has active endpoints: web on node2", ExpectMsg<Refused>().Reason);
         Assert.EndsWith(": network demo has active endpoints: web on node2", Assert.Single(Notices), StringComparison.Ordinal);
@@ -185,7 +185,7 @@ public sealed class PluginActorTests : PluginTestKit
     public void A_refused_endpoint_gets_no_veth()
     {
         MakeInside();
-        Answers[typeof(BindAddress)] = _ => new Refused("the reservation has expired");
+        Answers[typeof(BindAddress)] = _ => new Refused("the reservation has expired", RefusalCode.StepFailed);
         Ask(new BindAddress(EngineDemo, Endpoint, 0x0A320002, null));
         Assert.Equal("the reservation has expired", ExpectMsg<Refused>().Reason);
         RunUntilIdle();

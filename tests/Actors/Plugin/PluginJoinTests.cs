@@ -132,7 +132,7 @@ public sealed class PluginJoinTests : PluginTestKit
     {
         MakeInside();
         Attach(containerId: Web);
-        Answers[typeof(JoinEndpoint)] = _ => new Refused("endpoint with name web already exists in network demo");
+        Answers[typeof(JoinEndpoint)] = _ => new Refused("endpoint with name web already exists in network demo", RefusalCode.StepFailed);
         Ask(Join);
         Assert.Equal("endpoint with name web already exists in network demo", ExpectMsg<Refused>().Reason);
         Assert.Empty(Questions<PrepareLink>());
@@ -147,7 +147,7 @@ public sealed class PluginJoinTests : PluginTestKit
         MakeInside();
         Attach(containerId: Web);
         Answers[typeof(JoinEndpoint)] = _ => Questions<DeleteEndpoint>().Length == 0
-            ? new Refused("endpoint with name web already exists in network demo")
+            ? new Refused("endpoint with name web already exists in network demo", RefusalCode.StepFailed)
             : new EndpointBound(Demo, Endpoint, 0x0A320002, MacAddress.Zero);
         Ask(Join);
         ExpectMsg<SandboxJoined>();
@@ -166,7 +166,7 @@ public sealed class PluginJoinTests : PluginTestKit
             .WithEndpoint(Demo, living, Web, "web", far ? Mesh.Other : Mesh.Self);
         MakeInside();
         Attach(containerId: Web);
-        Answers[typeof(JoinEndpoint)] = _ => new Refused("endpoint with name web already exists in network demo");
+        Answers[typeof(JoinEndpoint)] = _ => new Refused("endpoint with name web already exists in network demo", RefusalCode.StepFailed);
         Ask(Join);
         ExpectMsg<Refused>();
         Assert.Empty(Questions<DeleteEndpoint>());
@@ -182,7 +182,7 @@ public sealed class PluginJoinTests : PluginTestKit
         {
             Attachments = [new(EngineEndpoint, Web, "web", "10.50.0.2"), new(Mesh.EngineId('d'), Web, "web", "10.50.0.3")],
         });
-        Answers[typeof(JoinEndpoint)] = _ => new Refused("endpoint with name web already exists in network demo");
+        Answers[typeof(JoinEndpoint)] = _ => new Refused("endpoint with name web already exists in network demo", RefusalCode.StepFailed);
         Ask(Join);
         ExpectMsg<Refused>();
         Assert.Empty(Questions<DeleteEndpoint>());
@@ -192,7 +192,7 @@ public sealed class PluginJoinTests : PluginTestKit
     public void A_veth_that_cannot_be_made_is_refused_in_the_drivers_words()
     {
         MakeInside();
-        Answers[typeof(PrepareLink)] = _ => new Refused("the endpoint's interface could not be created on this host: no buffer space");
+        Answers[typeof(PrepareLink)] = _ => new Refused("the endpoint's interface could not be created on this host: no buffer space", RefusalCode.StepFailed);
         Ask(Join);
         Assert.Contains("no buffer space", ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
     }
@@ -291,7 +291,7 @@ public sealed class PluginJoinTests : PluginTestKit
         MakeInside(new() { OwnGateway = true });
         Attach(containerId: Web);
         Engine.Processes[Web] = 41;
-        Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken");
+        Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken", RefusalCode.StepFailed);
         Sys.EventStream.Subscribe(TestActor, typeof(Notice));
         Ask(Join);
         ExpectMsg(new SandboxJoined("mn1", true));

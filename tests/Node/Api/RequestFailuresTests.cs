@@ -198,7 +198,7 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
         await begun.Task.WaitAsync(TimeSpan.FromSeconds(30));
         Task ending = _server!.DisposeAsync().AsTask();
 
-        init.SetException(ControlException.Conflict("the daemon is ending"));
+        init.SetException(ControlException.Conflict("the daemon is ending", RefusalCode.Busy));
 
         (HttpStatusCode status, string answer) = await asking;
         await ending;

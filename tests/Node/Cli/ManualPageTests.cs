@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Cli.Manual;
 
 namespace MeshNet.Node.Tests.Cli;
 

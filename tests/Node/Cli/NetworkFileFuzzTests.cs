@@ -1,5 +1,6 @@
 using System.Text;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Cli.Networks;
 using MeshNet.Node.Contracts;
 using MeshNet.Testing;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Cli.Networks;
 using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Tests.Cli;

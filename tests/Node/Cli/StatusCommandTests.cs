@@ -52,7 +52,7 @@ public sealed class StatusCommandTests : IDisposable
     public async Task Only_with_check_does_a_problem_change_the_exit_code()
     {
         string broken = JsonSerializer.Serialize(Report.With([MeshProblems.StoreUnwritable.Raise("", "the disk is full")]), ModelJson.Default.StatusReport);
-        string noticed = JsonSerializer.Serialize(Report.With([MeshProblems.RowDropped.Raise("", "log", "short")]), ModelJson.Default.StatusReport);
+        string noticed = JsonSerializer.Serialize(Report.With([MeshProblems.RowDropped.Raise("", (bucket: "log", error: "short"))]), ModelJson.Default.StatusReport);
         string earlier = JsonSerializer.Serialize(Report with { Problems = ["the disk is full"] }, ModelJson.Default.StatusReport);
 
         Assert.Contains("problem:    the disk is full [store-unwritable]\n", await Print(broken), StringComparison.Ordinal);

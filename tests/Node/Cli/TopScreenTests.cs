@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Cli.Top;
 using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Tests.Cli;

@@ -159,7 +159,7 @@ internal sealed class FakeDisk : IDurableStore
 }
 
 /// <summary>Edges that count what stands open, and fail where the test says.</summary>
-internal sealed class FakeEdges : IMeshAdapters, IPortProbe, ISpoofingFilter
+internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IPortProbe
 {
     public static readonly IPEndPoint Own = new(IPAddress.Parse("192.0.2.10"), 7946);
 
@@ -214,16 +214,12 @@ internal sealed class FakeEdges : IMeshAdapters, IPortProbe, ISpoofingFilter
             });
         }
 
-        return new(store, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!);
+        return new(store, null!, []);
     }
 
     public IPortProbe Probe(Func<IPAddress> own) => this;
 
-    public ISpoofingFilter OpenSpoofingFilter(DisposeStack opened) => this;
-
-    public ImmutableArray<NetworkId> Overlays() => [];
-
-    public ImmutableSortedSet<string> SpoofingPorts(NetworkId network) => [];
+    public IHostDiagnostics Diagnostics => this;
 
     /// <summary>The hosts that accept connections.</summary>
     public List<IPEndPoint> Answering { get; } = [];
@@ -276,7 +272,11 @@ internal sealed class NodeScript
 
     private object? Ordinary(object question, IActorRef self) => question switch
     {
-        GetMeshNodeParts => new MeshNodeParts(new MeshActors(self, Driver ?? self, self, self), self, self, self, self, self, Repairs),
+        GetMeshNodeParts => new MeshNodeParts(self, self, self, Repairs)
+        {
+            Features = typeof(DriverActor).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(ActorBase)))
+                .ToImmutableDictionary(actor => actor, actor => actor == typeof(DriverActor) ? Driver ?? self : self),
+        },
         JoinCluster join => new MembershipEvent.JoinSucceeded(join.Contact, 2),
         LeaveMesh => Acknowledged.Instance,
         LeaveCluster => new MembershipEvent.LeaveAnnounced(),
@@ -284,7 +284,8 @@ internal sealed class NodeScript
         GetMembershipView => Members(),
         GetMembershipStatus => new SwimStatus(0, 1, 0, 0, 0, 0, 0, 0, 0),
         GetMeshView => new MeshView(1, new NodeId(1), ImmutableSortedDictionary<NodeId, NodeRecord>.Empty,
-            ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty, [new(ConflictProblems.NetworkName, "demo", "two networks clash", "")]),
+            ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty,
+            [new(ConflictProblems.NetworkName, "demo", "two networks clash", "")]),
         GetGossipStatus => new GossipStatus(true, null, false, 0, 3, 4, null),
         GetEpoch => new EpochReport(1, [], []),
         GetKeyReport => new KeyReport(new KeyId(0, 5), "", TimeSpan.Zero, null, []),

@@ -55,7 +55,8 @@ public sealed class HostChecksTests
         Assert.Contains("UDP 7947 from node2 does not arrive here", What(AllOpen with { DatagramIn = false }), StringComparison.Ordinal);
         Assert.Contains("UDP 7947 from this host does not arrive at node2", What(AllOpen with { DatagramOut = false }), StringComparison.Ordinal);
         Assert.Contains("UDP 7948 from node2, which carries the containers' packets, does not arrive here", What(AllOpen with { VxlanIn = false }), StringComparison.Ordinal);
-        Assert.Contains("UDP 7948 from this host, which carries the containers' packets, does not arrive at node2", What(AllOpen with { VxlanOut = false }), StringComparison.Ordinal);
+        Assert.Contains(
+            "UDP 7948 from this host, which carries the containers' packets, does not arrive at node2", What(AllOpen with { VxlanOut = false }), StringComparison.Ordinal);
         Finding untested = Assert.Single(HostChecks.Paths([Good with { Paths = AllOpen with { Stream = false, VxlanIn = false } }], Ports).Findings);
         Assert.True(untested.IsHarmless);
         Assert.Contains("not fully tested", untested.What, StringComparison.Ordinal);
@@ -109,7 +110,7 @@ public sealed class HostChecksTests
     public void Only_a_remedy_that_the_daemon_sent_as_a_command_is_one()
     {
         Assert.Equal("", Only(HostChecks.Status("ready", [ProblemDetail.OfText("container a: run 'docker rm a'")], [])).Command);
-        Finding finding = Only(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", "node2", "192.0.2.2"))], []));
+        Finding finding = Only(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", (host: "node2", address: "192.0.2.2")))], []));
         Assert.Equal(("host-unreachable", MemberProblems.Unreachable.Help, ""), (finding.Code, finding.Repair, finding.Command));
     }
 
@@ -121,7 +122,7 @@ public sealed class HostChecksTests
         Finding finding = Only(paths);
         Assert.Contains("it is off or cut off", finding.What, StringComparison.Ordinal);
         Assert.DoesNotContain("firewall", finding.What + finding.Repair, StringComparison.Ordinal);
-        Assert.Empty(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", "node2", "192.0.2.2"))], paths.Findings).Findings);
+        Assert.Empty(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", (host: "node2", address: "192.0.2.2")))], paths.Findings).Findings);
     }
 
     private static Finding Only(Diagnosis diagnosis)

@@ -48,13 +48,13 @@ public sealed class NatCheckTests
         Diagnosis paths = HostChecks.Paths([office], Ports);
         Assert.Equal("office (relayed by cloud, inside WireGuard, round trip 25.0 ms)", paths.Seen);
         Assert.Empty(paths.Findings);
-        Assert.DoesNotContain("TCP", Assert.Single(PathCheck.Evaluate(office with { Status = "dead" }, Ports, InputFilter.Open)).What, StringComparison.Ordinal);
+        Assert.DoesNotContain("TCP", Assert.Single(PathCheck.Evaluate(office with { Status = "dead" }, Ports, InputFilter.Open)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_pair_without_a_path_is_an_error_with_its_reason() => Assert.Equal(
         new Finding("containers' packets have no path to office", "install it") { Code = "no-path" },
-        Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports, InputFilter.Open)));
+        Finding.Of(Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports, InputFilter.Open))));
 
     [Theory]
     [InlineData("relayed", true, null)]

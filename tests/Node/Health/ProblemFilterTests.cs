@@ -16,11 +16,11 @@ public sealed class ProblemFilterTests : IDisposable
 
     [Fact]
     public void A_problem_shows_only_after_its_delay() =>
-        Assert.Equal(["host-unreachable b"], Shown((MemberProblems.Unreachable with { Delay = TimeSpan.FromHours(1) }).Raise("a", "a", ""), Unreachable("b")));
+        Assert.Equal(["host-unreachable b"], Shown((MemberProblems.Unreachable with { Delay = TimeSpan.FromHours(1) }).Raise("a", (host: "a", address: "")), Unreachable("b")));
 
     [Fact]
     public void A_cause_hides_its_effects() =>
-        Assert.Equal(["host-quarantined "], Shown(DockerProblems.NetworkRefused.Raise("demo", "demo", "no"), MeshProblems.Quarantined.Raise("", "a clone")));
+        Assert.Equal(["host-quarantined "], Shown(DockerProblems.NetworkRefused.Raise("demo", (network: "demo", error: "no")), MeshProblems.Quarantined.Raise("", "a clone")));
 
     [Fact]
     public void A_cause_about_one_host_hides_nothing_about_another() =>
@@ -29,7 +29,7 @@ public sealed class ProblemFilterTests : IDisposable
     [Fact]
     public void An_announced_problem_is_a_notice_and_is_not_shown_beside_itself()
     {
-        Problem problem = DockerProblems.CutOff.Raise("web", "web", "demo");
+        Problem problem = DockerProblems.CutOff.Raise("web", (container: "web", network: "demo"));
         ProblemBoard board = ProblemBoard.Of(_system);
         board.Announce(problem);
         Assert.Equal(Severity.Notice, Assert.Single(ProblemFilter.Shown(board, [])).Type.Severity);
@@ -55,7 +55,7 @@ public sealed class ProblemFilterTests : IDisposable
         });
     }
 
-    private static Problem Unreachable(string host) => (MemberProblems.Unreachable with { Delay = TimeSpan.Zero }).Raise(host, host, "");
+    private static Problem Unreachable(string host) => (MemberProblems.Unreachable with { Delay = TimeSpan.Zero }).Raise(host, (host, address: ""));
 
     private IEnumerable<string> Shown(params Problem[] problems)
     {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using MeshNet.Actors.Health;
 using MeshNet.Node.Health;
 using MeshNet.Protocol.Membership;
@@ -7,15 +8,32 @@ namespace MeshNet.Node.Tests.Health;
 
 public sealed class ProblemRegistryTests
 {
+    private static IEnumerable<FieldInfo> Declarations =>
+        from layer in new[] { typeof(ProblemType), typeof(Swim), typeof(ProblemBoard), typeof(NetlinkCounters), typeof(ProblemRegistry) }
+        from type in layer.Assembly.GetTypes()
+        from member in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+        where member.FieldType.IsAssignableTo(typeof(ProblemType))
+        select member;
+
+    /// <summary>The compiler checks a call against the tuple, but cannot see into the message.</summary>
+    [Fact]
+    public void The_values_of_every_type_are_named_like_its_placeholders() => Assert.All(Declarations, field =>
+    {
+        string[] placeholders = [.. ((ProblemType)field.GetValue(null)!).Placeholders];
+        if (field.GetCustomAttribute<TupleElementNamesAttribute>() is { } tuple)
+        {
+            Assert.Equal(placeholders, tuple.TransformNames.OfType<string>());
+        }
+        else
+        {
+            Assert.Equal(field.FieldType == typeof(ProblemType<NoValues>) ? 0 : 1, placeholders.Length);
+        }
+    });
+
     [Fact]
     public void Every_declared_type_is_registered()
     {
-        const BindingFlags statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
-        Type[] layers = [typeof(ProblemType), typeof(Swim), typeof(ProblemBoard), typeof(NetlinkCounters), typeof(ProblemRegistry)];
-        IEnumerable<string> declared = layers.SelectMany(layer => layer.Assembly.GetTypes())
-            .SelectMany(type => type.GetFields(statics))
-            .Where(field => field.FieldType == typeof(ProblemType))
-            .Select(field => ((ProblemType)field.GetValue(null)!).Code);
+        IEnumerable<string> declared = Declarations.Select(field => ((ProblemType)field.GetValue(null)!).Code).Distinct();
 
         Assert.Equal(declared.Order(StringComparer.Ordinal), ProblemRegistry.Types.Select(type => type.Code).Order(StringComparer.Ordinal));
     }
@@ -27,7 +45,7 @@ public sealed class ProblemRegistryTests
     public void Every_type_has_a_code_a_remedy_and_help() => Assert.All(ProblemRegistry.Types, type =>
     {
         Assert.Matches("^[a-z][a-z0-9]*(-[a-z0-9]+)+$", type.Code);
-        Assert.True(type.Remedy.Length > 0 || type.Severity == Severity.Notice, $"{type.Code} has no remedy");
-        Assert.EndsWith(".", type.Help, StringComparison.Ordinal);
+        Assert.True(type.Remedy != Remedy.None || type.Severity == Severity.Notice, $"{type.Code} has no remedy");
+        Assert.True(type.Help.EndsWith('.') || !type.Remedy.Inspects || type.Remedy.Advice.Length > 0, $"{type.Code} does not say what to do");
     });
 }

@@ -160,7 +160,7 @@ public sealed class NodeDaemonTests : DaemonTest
     [Fact]
     public async Task A_refused_record_of_removals_is_no_trouble_of_its_own()
     {
-        _world.Node.Answers[typeof(GetEpoch)] = () => new Refused("the disk is full");
+        _world.Node.Answers[typeof(GetEpoch)] = () => new Refused("the disk is full", RefusalCode.StepFailed);
         NodeDaemon daemon = _world.Start();
         await daemon.InitAsync("", default);
 

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Cli.Daemon;
+using MeshNet.Node.Cli.Manual;
 
 namespace MeshNet.Node.Tests.Reference;
 

@@ -11,8 +11,10 @@ internal static partial class ProblemsReference
     private const string ContainerPage = "container-problems.md";
     private const string KernelPage = "data-path-problems.md";
     private const string NoticePage = "notices.md";
+    private const string DoctorPage = "doctor-problems.md";
+    private const string TracePage = "trace-problems.md";
 
-    public static readonly string[] Pages = [HostPage, ContainerPage, KernelPage, NoticePage];
+    public static readonly string[] Pages = [HostPage, ContainerPage, KernelPage, NoticePage, DoctorPage, TracePage];
 
     public static string Of(string page) => string.Join(
         "\n\n",
@@ -21,22 +23,28 @@ internal static partial class ProblemsReference
         where types.Length > 0
         select $"## {feature.Title}\n\n{string.Join("\n\n", types.Select(Entry))}");
 
-    private static string PageOf(ProblemFeature feature, ProblemType type) => type.Severity == Severity.Notice ? NoticePage : feature.Title switch
+    private static string PageOf(ProblemFeature feature, ProblemType type) => feature.Title switch
     {
+        "Doctor" => DoctorPage,
+        "Trace" => TracePage,
+        _ when type.Severity == Severity.Notice => NoticePage,
         "Host and mesh" or "Bootstrap" or "Keys" or "Daemon" => HostPage,
         "Conflicts" or "Docker" or "DNS and virtual IPs" or "Ingress" or "Labels" or "Containers" => ContainerPage,
         _ => KernelPage,
     };
 
-    /// <summary>Status prints the code beside the whole message, so its beginning is enough to recognise it by.</summary>
     private static string Entry(ProblemType type)
     {
-        string severity = type.Severity == Severity.Notice ? "" : $" ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})";
         string message = WithNames(type.Message);
-        string beginning = Beginning().Match(message).Value;
-        string quoted = !message.Any(char.IsLower) ? "" : $" `{beginning}{(beginning.Length < message.Length ? " …" : "")}`.";
-        string remedy = type.Remedy.Length == 0 ? "" : $" Command: `{WithNames(type.Remedy)}`";
-        return $"**{type.Code}**{severity}:{quoted} {InstalledPage().Replace(type.Help, page => $"[{page.Groups["name"].Value}](../{page.Groups["path"]})")}{remedy}";
+        string command = type.Remedy.Command.Length == 0 || type.Remedy.Command == "{command}" ? ""
+            : $"{(type.Remedy.Inspects ? "To see more" : "To fix it")}: `{WithNames(type.Remedy.Command)}`";
+        string advice = WithNames(type.Remedy.Advice) is var steps && steps.Any(char.IsLower) ? $"To fix it: {steps}." : "";
+        string help = InstalledPage().Replace($"{type.Help} {advice}".Trim(), page => $"[{page.Groups["name"].Value}](../{page.Groups["path"]})");
+        string[] parts =
+        [
+            $"**{type.Code}** ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})", message.Any(char.IsLower) ? $"> `{message}`" : "", $"{help} {command}".Trim(),
+        ];
+        return string.Join("\n\n", parts.Where(part => part.Length > 0));
     }
 
     /// <summary>A placeholder that directly follows a word or another placeholder stands for an optional clause.</summary>
@@ -48,9 +56,6 @@ internal static partial class ProblemsReference
 
     [GeneratedRegex(@"\{(?<name>\w+)\}")]
     private static partial Regex Placeholder();
-
-    [GeneratedRegex(@"^.{1,150}(?= |$)")]
-    private static partial Regex Beginning();
 
     [GeneratedRegex(@"/usr/share/doc/meshnet/docs/(?<path>\w+/(?<name>[\w-]+)\.md)")]
     private static partial Regex InstalledPage();

@@ -37,7 +37,8 @@ public sealed class ReferencePageTests
 
     [Fact]
     public void The_states_page_is_current() => ReferencePage.Check(
-        "host-states.md", ReferencePage.Table(["State", "Meaning"], typeof(HostState).GetFields().Select(state => Meaning($"{state.GetValue(null)}", typeof(HostState), state.Name))));
+        "host-states.md",
+        ReferencePage.Table(["State", "Meaning"], typeof(HostState).GetFields().Select(state => Meaning($"{state.GetValue(null)}", typeof(HostState), state.Name))));
 
     [Fact]
     public void The_network_options_page_is_current() => ReferencePage.Check(
@@ -75,11 +76,12 @@ public sealed class ReferencePageTests
         IEnumerable<string[]> routes = openApi.RootElement.GetProperty("paths").EnumerateObject().OrderBy(path => path.Name, StringComparer.Ordinal)
             .SelectMany(path => path.Value.EnumerateObject().Select(method => Route(method.Name.ToUpperInvariant(), path.Name, method.Value)));
 
-        IEnumerable<string[]> codes = Enum.GetValues<RefusalCode>().Select(code => Meaning(Failure.Of("", code).Code, typeof(RefusalCode), $"{code}"));
+        IEnumerable<string[]> codes = Enum.GetValues<RefusalCode>().OrderBy(code => code.Class())
+            .Select(code => (string[])[$"`{Failure.Of("", code).Code}`", .. Meaning(Failure.Of("", code).Reason, typeof(RefusalCode), $"{code}")]);
 
         ReferencePage.Check(
             "http-api.md",
-            $"## Routes\n\n{ReferencePage.Table(["Route", "Token", "Remote", "Purpose"], routes)}\n\n## Error codes\n\n{ReferencePage.Table(["Code", "Meaning"], codes)}");
+            $"## Routes\n\n{ReferencePage.Table(["Route", "Token", "Remote", "Purpose"], routes)}\n\n## Error codes\n\n{ReferencePage.Table(["Code", "Reason", "Meaning"], codes)}");
     }
 
     /// <summary>A row: the name that users see, and the summary of its field.</summary>

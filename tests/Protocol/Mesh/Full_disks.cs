@@ -11,7 +11,7 @@ public sealed class Full_disks
         uint neighbour = Assert.IsType<EndpointBound>(cluster.Run(0, demo, "demo", "db")).Address + 1;
         cluster.Machine(0).StoreShortage = "the disk is full";
 
-        Assert.Equal(new Refused("the disk is full", RefusalCode.Unavailable), cluster.Run(0, demo, "demo", "web"));
+        Assert.Equal(new Refused("the disk is full", RefusalCode.StoreUnwritable), cluster.Run(0, demo, "demo", "web"));
         Assert.IsType<EndpointBound>(cluster.Run(1, demo, "demo", "web", neighbour));
         cluster.MakeNetwork(1, "mirrored");
         cluster.Ask<Acknowledged>(0, new DeleteEndpoint(StateMachineCluster.EndpointOf("db", 0)));

@@ -61,7 +61,7 @@ internal sealed class OverlayKernel : IOverlayKernel
     }
 
     /// <summary>All simulated hosts are on one segment.</summary>
-    public Segment Survey(NodeRecord self, ImmutableArray<NodeRecord> hosts) =>
+    public Segment ReadSegment(NodeRecord self, ImmutableArray<NodeRecord> hosts) =>
         new("eth0", self.Mac ?? MacAddress.Zero, [.. hosts.Select(_ => "")]);
 
     public OverlayState Inspect(NetworkId network) => new(Overlays.TryGetValue(network, out Overlay? overlay) ? PortsOf(overlay) : []);

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Paths;
 using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Checks;
@@ -17,7 +18,7 @@ internal static class BestPaths
     public static IPAddress VtepOf(Host to, Host from) =>
         from.Network.SharesLanWith(to.Network) ? to.Network.LanAddress!
         : from.Network.Site is null && to.Network.Site is null ? to.Address.Address
-        : new HostPaths(from.Ask<MeshView>(from.Parts!.Actors.Mesh, GetMeshView.Instance)).AddressesOf(to.Id).Destination;
+        : new HostPaths(from.Ask<MeshView>(from.Parts!.Mesh, GetMeshView.Instance)).AddressesOf(to.Id).Destination;
 
     /// <summary>The first pair whose status names another path than the best, as a sentence.</summary>
     public static string? FindDetour(World world)
@@ -40,7 +41,7 @@ internal static class BestPaths
         return null;
     }
 
-    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Paths, new GetPaths());
+    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Of<PathsActor>(), new GetPaths());
 
     /// <summary>No kernel has an entry that would send a container's packet through a router without WireGuard.</summary>
     public static void CheckNonePlain(World world)

@@ -22,8 +22,8 @@ internal static class Report
 
             if (host.Parts is { } parts)
             {
-                Describe(text, host, host.Ask<MeshView>(parts.Actors.Mesh, GetMeshView.Instance));
-                EpochReport epoch = host.Ask<EpochReport>(parts.Actors.Mesh, GetEpoch.Instance);
+                Describe(text, host, host.Ask<MeshView>(parts.Mesh, GetMeshView.Instance));
+                EpochReport epoch = host.Ask<EpochReport>(parts.Mesh, GetEpoch.Instance);
                 text.AppendLine($"  epoch {epoch.Number}: {string.Join(' ', epoch.Voters.Select(voter => voter.ToShortString()))}");
                 foreach (RemovalReport removal in epoch.Removals)
                 {
@@ -31,7 +31,7 @@ internal static class Report
                 }
 
                 DescribePaths(text, world, host);
-                DockerStatus docker = host.Ask<DockerStatus>(parts.Docker, new GetDockerStatus());
+                DockerStatus docker = host.Ask<DockerStatus>(parts.Of<DockerActor>(), new GetDockerStatus());
                 text.AppendLine($"  docker {(docker.Reachable ? "reachable" : docker.Error)}");
                 foreach (Actors.Docker.Mirror.MirrorStatus mirror in docker.Networks.Where(mirror => mirror.Error.Length > 0))
                 {
@@ -72,7 +72,8 @@ internal static class Report
                     {
                         string holder = log.Entry(entry.Key)?.Version == entry.Version ? host.Name : first[log.Owner].Host;
                         string what = entry.Value is null ? "tombstone" : "record";
-                        text.AppendLine(CultureInfo.InvariantCulture, $"only {holder} has of {log.Owner.ToShortString()}: {what} {entry.Key} {entry.Version}, floor {log.Floor} {other.Floor}");
+                        text.AppendLine(
+                            CultureInfo.InvariantCulture, $"only {holder} has of {log.Owner.ToShortString()}: {what} {entry.Key} {entry.Version}, floor {log.Floor} {other.Floor}");
                     }
                 }
             }

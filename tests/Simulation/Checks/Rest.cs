@@ -51,7 +51,7 @@ internal sealed class Rest(World world)
             return;
         }
 
-        EpochReport report = other.Ask<EpochReport>(other.Parts!.Actors.Mesh, GetEpoch.Instance);
+        EpochReport report = other.Ask<EpochReport>(other.Parts!.Mesh, GetEpoch.Instance);
         foreach (Host host in removed.Where(host => report.Removals.Any(removal => removal.Node == host.Id && removal.Settled)))
         {
             host.Vanish();
@@ -70,7 +70,7 @@ internal sealed class Rest(World world)
                 return $"the replicas of {host.Name} and {First.Name} differ";
             }
 
-            KeyReport keys = host.Ask<KeyReport>(host.Parts!.Actors.Mesh, GetKeyReport.Instance);
+            KeyReport keys = host.Ask<KeyReport>(host.Parts!.Mesh, GetKeyReport.Instance);
             if (keys.Hosts.FirstOrDefault(other => _sound.Any(one => one.Id == other.Node) && other.Progress != KeyProgress.Switched) is { } late)
             {
                 return $"{host.Name} sees that {late.Name} does not use the mesh's newest key: {late.Progress}, {keys.Error}";
@@ -209,7 +209,7 @@ internal sealed class Rest(World world)
             bool isSurplus = named.Length > 1 && named.Any(engine => engine.Attachments.IsEmpty);
             if (isSurplus || (!isMirrored && !isInTheWay))
             {
-                DockerStatus told = host.Ask<DockerStatus>(host.Parts!.Docker, new GetDockerStatus());
+                DockerStatus told = host.Ask<DockerStatus>(host.Parts!.Of<DockerActor>(), new GetDockerStatus());
                 string there = string.Join(", ", named.Select(engine =>
                     $"{engine.Id[..6]} (bound: {view.Bindings.GetValueOrDefault(engine.Id) == network.Id}, attachments: {engine.Attachments.Length})"));
                 string why = string.Join("; ", told.Networks.Where(line => line.Name == network.Record.Name).Select(line => line.Error));
@@ -217,7 +217,7 @@ internal sealed class Rest(World world)
             }
         }
 
-        DockerStatus status = host.Ask<DockerStatus>(host.Parts!.Docker, new GetDockerStatus());
+        DockerStatus status = host.Ask<DockerStatus>(host.Parts!.Of<DockerActor>(), new GetDockerStatus());
         foreach (EngineNetwork engine in host.Engine.Networks.Values)
         {
             bool isKnown = view.Bindings.TryGetValue(engine.Id, out NetworkId id) && view.Networks.ContainsKey(id);
@@ -319,7 +319,7 @@ internal sealed class Rest(World world)
 
     private IPAddress VtepOf(LiveContainer live, Host from) => BestPaths.VtepOf(world.Hosts.First(host => host.Name == live.Host), from);
 
-    private static MeshView View(Host host) => host.Ask<MeshView>(host.Parts!.Actors.Mesh, GetMeshView.Instance);
+    private static MeshView View(Host host) => host.Ask<MeshView>(host.Parts!.Mesh, GetMeshView.Instance);
 
-    private static GossipStatus Status(Host host) => host.Ask<GossipStatus>(host.Parts!.Actors.Mesh, new GetGossipStatus());
+    private static GossipStatus Status(Host host) => host.Ask<GossipStatus>(host.Parts!.Mesh, new GetGossipStatus());
 }

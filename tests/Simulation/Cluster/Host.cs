@@ -1,9 +1,14 @@
 using Akka.Actor;
 using MeshNet.Actors;
+using MeshNet.Actors.Bridges;
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.HostSubnets;
 using MeshNet.Actors.Identity;
+using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Paths;
 using MeshNet.Actors.Plugin;
@@ -210,7 +215,7 @@ internal sealed class Host
         {
             parts.Transport.Tell(Network.Local, ActorRefs.NoSender);
             parts.Membership.Tell(new ChangeAddress(Address), ActorRefs.NoSender);
-            parts.Actors.Mesh.Tell(new DescribeHost(Record), ActorRefs.NoSender);
+            parts.Mesh.Tell(new DescribeHost(Record), ActorRefs.NoSender);
         }
     }
 
@@ -318,8 +323,12 @@ internal sealed class Host
             new GatewaySettings(),
             _world.Options.Docker,
             seeds.Child,
-            new MeshNodeAdapters(Disk, Network, Kernel, engine, gateway, gateway, Names, _sandboxes, engine, engine, Routes, new QuietIngress(), new QuietBridges(),
-                Network.Tunnel, Network.Tunnel));
+            new MeshNodeAdapters(Disk, Network,
+            [
+                DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names, _sandboxes), HostSubnetsActor.Feature(Routes),
+                DockerActor.Feature(engine, engine), IngressActor.Feature(new QuietIngress(), engine),
+                FeatureActor.Of("bridges", (_, parts) => new BridgesActor(new QuietBridges(), parts.Mesh)), PathsActor.Feature(Network.Tunnel, Network.Tunnel),
+            ]));
         System = _world.Loop.CreateSystem(Name, Processor);
         IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");
         IActorRef plugin = System.ActorOf(PluginActor.Props(engine, engine, new PluginOptions()), "plugin");
@@ -343,8 +352,8 @@ internal sealed class Host
         if (_world.Underlay.Sites.Count > 0)
         {
             // Without sites no path fails on its own, and the probes of plain paths would only slow large worlds down.
-            system.ActorOf(PortTestActor.Props(Parts.Transport, new QuietPortProbe(), Parts.Paths), "port-tests");
-            Parts.Paths.Tell(new ChangeUnderlay(Address.Address, VxlanPort: 7948, Record.UnderlayMtu, MeasuredMtus.Unlimited, (_, _) => { }), ActorRefs.NoSender);
+            system.ActorOf(PortTestActor.Props(Parts.Transport, new QuietPortProbe(), Parts.Of<PathsActor>()), "port-tests");
+            Parts.Of<PathsActor>().Tell(new ChangeUnderlay(Address.Address, VxlanPort: 7948, Record.UnderlayMtu, MeasuredMtus.Unlimited, (_, _) => { }), ActorRefs.NoSender);
         }
 
         if (HasMoved)

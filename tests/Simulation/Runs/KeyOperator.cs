@@ -30,9 +30,9 @@ internal sealed class KeyOperator(World world, Workload workload)
     }
 
     /// <summary>A real daemon undoes a join that ends before the mesh's state has arrived. A simulated host keeps its id, and is set up anew here.</summary>
-    private static bool NeverGotState(Host host) => host.Ask<EpochReport>(host.Parts!.Actors.Mesh, GetEpoch.Instance).Voters.IsEmpty;
+    private static bool NeverGotState(Host host) => host.Ask<EpochReport>(host.Parts!.Mesh, GetEpoch.Instance).Voters.IsEmpty;
 
-    private static KeyReport Report(Host host) => host.Ask<KeyReport>(host.Parts!.Actors.Mesh, GetKeyReport.Instance);
+    private static KeyReport Report(Host host) => host.Ask<KeyReport>(host.Parts!.Mesh, GetKeyReport.Instance);
 
     private Host? KnownToAll() => world.Members.FirstOrDefault(host => host.Parts is not null
         && world.Members.All(other => other == host || other.Disk.Rows(Buckets.Watermark).Any(row => LogRows.Owner(row.Key) == host.Id)));

@@ -73,7 +73,7 @@ internal sealed class SeedRun
         if (!_menu.Has(Fault.Rollbacks))
         {
             Host any = _world.Members.First();
-            workload.ResolveConflicts(any.Ask<MeshView>(any.Parts!.Actors.Mesh, GetMeshView.Instance));
+            workload.ResolveConflicts(any.Ask<MeshView>(any.Parts!.Mesh, GetMeshView.Instance));
             ComeToRest(workload);
             Serve(workload);
         }

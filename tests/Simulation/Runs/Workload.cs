@@ -124,7 +124,7 @@ internal sealed class Workload(World world, SplitMix64 random)
     {
         if (by.Parts is { } parts)
         {
-            Begin(AskAsync(parts.Actors.Mesh, new RemoveNodes([target.Id.ToString()], AssertOff: false)));
+            Begin(AskAsync(parts.Mesh, new RemoveNodes([target.Id.ToString()], AssertOff: false)));
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed class Workload(World world, SplitMix64 random)
     {
         if (by.Parts is { } parts)
         {
-            Begin(AskAsync(parts.Actors.Mesh, MeshNet.Messages.RotateKey.Instance));
+            Begin(AskAsync(parts.Mesh, MeshNet.Messages.RotateKey.Instance));
         }
     }
 
@@ -149,7 +149,7 @@ internal sealed class Workload(World world, SplitMix64 random)
         while (true)
         {
             Host by = world.Hosts[random.Next(world.Hosts.Count)];
-            object? answer = by.Parts is { } parts ? await AskAsync(parts.Actors.Mesh, new RemoveNodes([target.Id.ToString()], AssertOff: true)) : null;
+            object? answer = by.Parts is { } parts ? await AskAsync(parts.Mesh, new RemoveNodes([target.Id.ToString()], AssertOff: true)) : null;
             if (answer is NodesRemoved || (answer is Messages.Refused && IsKnownToNobody(target)))
             {
                 return;
@@ -173,7 +173,7 @@ internal sealed class Workload(World world, SplitMix64 random)
                 await Quietly(host.Engine.RemoveAsync(container));
             }
 
-            if (host.Parts is { } parts && await AskAsync(parts.Actors.Mesh, LeaveMesh.Instance) is Acknowledged)
+            if (host.Parts is { } parts && await AskAsync(parts.Mesh, LeaveMesh.Instance) is Acknowledged)
             {
                 host.Vanish();
             }

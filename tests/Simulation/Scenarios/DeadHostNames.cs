@@ -66,7 +66,7 @@ internal static class DeadHostNames
     {
         Container container = stage.Run(host, Network, name);
         stage.ComeToRest(60);
-        host.Parts!.Actors.Mesh.Tell(new DescribeEndpoint(container.Endpoint, name, container.Id, ["api"], EndpointHealth.None), ActorRefs.NoSender);
+        host.Parts!.Mesh.Tell(new DescribeEndpoint(container.Endpoint, name, container.Id, ["api"], EndpointHealth.None), ActorRefs.NoSender);
         return container;
     }
 

@@ -31,7 +31,7 @@ internal static class DeadPeerReturns
         stage.Part([recipient, dead]);
         output.WriteLine($"{dead.Name} granted a block with {Ipv4.ToText(granted.Address!.Value)} to {recipient.Name}, unheard by {rest.Length} others, and is dead");
 
-        rest[0].Parts!.Actors.Mesh.Tell(new RemoveNodes([dead.Id.ToString()], AssertOff: false), ActorRefs.NoSender);
+        rest[0].Parts!.Mesh.Tell(new RemoveNodes([dead.Id.ToString()], AssertOff: false), ActorRefs.NoSender);
         Watch(stage, 10);
         Stage.Require(Removal(rest[0], dead) is { Settled: false }, "R20", "the heir did not wait for those who had not been heard");
 

@@ -52,7 +52,7 @@ internal static class InteriorDeath
             missed <= pushes * MissedMax, "R23", $"of {pushes} times that a host was to hear of a change past a dead node it did not {missed} times");
     }
 
-    private static void Write(Host host, Container container, int round) => host.Parts!.Actors.Mesh.Tell(
+    private static void Write(Host host, Container container, int round) => host.Parts!.Mesh.Tell(
         new DescribeEndpoint(container.Endpoint, container.Name, container.Id, [$"round{round}"], EndpointHealth.None), ActorRefs.NoSender);
 
     /// <summary>How many endpoints a host knows as they are since this round.</summary>

@@ -159,7 +159,7 @@ internal sealed class Overload
             : null;
     }
 
-    private GossipStatus[] Statuses(IReadOnlyList<Host> hosts) => AskAll<GossipStatus>(hosts, host => host.Parts!.Actors.Mesh, new GetGossipStatus());
+    private GossipStatus[] Statuses(IReadOnlyList<Host> hosts) => AskAll<GossipStatus>(hosts, host => host.Parts!.Mesh, new GetGossipStatus());
 
     /// <summary>All at once, because each answer takes time.</summary>
     private T[] AskAll<T>(IReadOnlyList<Host> hosts, Func<Host, IActorRef> actor, object question)

@@ -58,8 +58,8 @@ internal static class RemovedTwice
         }
 
         RemoveNodes removal = new([target.Id.ToString()], AssertOff: true);
-        members[0].Parts!.Actors.Mesh.Tell(removal, ActorRefs.NoSender);
-        members[^1].Parts!.Actors.Mesh.Tell(removal, ActorRefs.NoSender);
+        members[0].Parts!.Mesh.Tell(removal, ActorRefs.NoSender);
+        members[^1].Parts!.Mesh.Tell(removal, ActorRefs.NoSender);
         if (cut)
         {
             for (int i = 0; i < 10; i++)

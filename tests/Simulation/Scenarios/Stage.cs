@@ -143,11 +143,11 @@ internal sealed class Stage
 
     public static T Ask<T>(Host host, IMeshRequest request)
     {
-        object answer = host.Ask<object>(host.Parts!.Actors.Mesh, request);
+        object answer = host.Ask<object>(host.Parts!.Mesh, request);
         return answer is T expected ? expected : throw new Violation("service", $"{host.Name} answers {request} with {answer}");
     }
 
-    public static GossipStatus Status(Host host) => host.Ask<GossipStatus>(host.Parts!.Actors.Mesh, new GetGossipStatus());
+    public static GossipStatus Status(Host host) => host.Ask<GossipStatus>(host.Parts!.Mesh, new GetGossipStatus());
 
     public static MembershipView Members(Host host) => host.Ask<MembershipView>(host.Parts!.Membership, new GetMembershipView());
 

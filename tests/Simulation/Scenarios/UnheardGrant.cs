@@ -23,7 +23,7 @@ internal static class UnheardGrant
         Container unheard = stage.Run(grantee, Network, "unheard");
         donor.Die();
         Host[] others = [.. stage.Hosts.Skip(2)];
-        others[0].Parts!.Actors.Mesh.Tell(new RemoveNodes([donor.Id.ToString()], AssertOff: true), ActorRefs.NoSender);
+        others[0].Parts!.Mesh.Tell(new RemoveNodes([donor.Id.ToString()], AssertOff: true), ActorRefs.NoSender);
         for (int seconds = 0; seconds < 30; seconds++)
         {
             stage.Pass(1000);

@@ -3,52 +3,53 @@ namespace MeshNet.Actors.Docker.Describe;
 /// <summary>Problems with syncing containers' names, ports and labels to the mesh.</summary>
 public static class ContainerProblems
 {
-    public static readonly ProblemType NamesOmitted = new(
-        "container-names-omitted", Severity.Notice, "container {container} is missing some of its DNS names: {reason}", "docker inspect {container}")
+    public static readonly ProblemType<(string container, string reason)> NamesOmitted = new(
+        "container-names-omitted", Severity.Notice, "container {container} is missing some of its DNS names: {reason}", Remedy.Inspect("docker inspect {container}"))
     {
         Help = "Its name or aliases exceed the size limits. Recreate it with shorter ones.",
     };
 
-    public static readonly ProblemType PortsOmitted = new(
-        "container-ports-omitted", Severity.Notice, "container {container} exposes {count} port ranges; only the first {limit} have SRV records", "docker inspect {container}")
+    public static readonly ProblemType<(string container, string count, string limit)> PortsOmitted = new(
+        "container-ports-omitted", Severity.Notice, "container {container} exposes {count} port ranges; only the first {limit} have SRV records",
+        Remedy.Inspect("docker inspect {container}"))
     {
         Help = "The other ports work, but SRV queries do not find them.",
     };
 
-    public static readonly ProblemType LabelsOmitted = new(
+    public static readonly ProblemType<(string container, string limit, string labels)> LabelsOmitted = new(
         "container-labels-omitted",
         Severity.Warning,
         "the replicated labels of container {container} exceed {limit} bytes, so the mesh's Docker API lacks {labels}: recreate it with shorter labels, or narrow "
             + "meshnet.docker-api.label-prefixes",
-        "docker inspect {container}")
+        Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
         Help = "The largest labels are left out first. A proxy may route to the container wrongly or not at all; its networks are unaffected.",
     };
 
-    public static readonly ProblemType HostsFileUnwritable = new(
-        "container-hosts-unwritable", Severity.Notice, "container {container} may be unable to resolve its own name: {reason}", "docker restart {container}")
+    public static readonly ProblemType<(string container, string reason)> HostsFileUnwritable = new(
+        "container-hosts-unwritable", Severity.Notice, "container {container} may be unable to resolve its own name: {reason}", Remedy.Fix("docker restart {container}"))
     {
         Help = "The daemon could not write the hosts file in Docker's data root, which may be full or read-only.",
     };
 
-    public static readonly ProblemType NotInspected = new(
-        "container-not-inspected", Severity.Notice, "container {container} could not be inspected: {reason}", "docker inspect {container}")
+    public static readonly ProblemType<(string container, string reason)> NotInspected = new(
+        "container-not-inspected", Severity.Notice, "container {container} could not be inspected: {reason}", Remedy.Inspect("docker inspect {container}"))
     {
         Help = "Docker did not answer in time, so the container's aliases and health may be out of date. The daemon tries again.",
     };
 
-    public static readonly ProblemType NotUpdated = new(
-        "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", "meshnet endpoint ls")
+    public static readonly ProblemType<string> NotUpdated = new(
+        "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", Remedy.Inspect("meshnet endpoint ls"))
     {
         Help = "The mesh refused the update. The container keeps its previous names until its next change.",
     };
 
-    public static readonly ProblemType StopsUnwatched = new(
+    public static readonly ProblemType<string> StopsUnwatched = new(
         "container-stops-unwatched",
         Severity.Notice,
         "stopping containers are removed from shared DNS names just after the stop signal instead of before it: {reason}",
-        "sysctl fs.inotify")
+        Remedy.Inspect("sysctl fs.inotify"))
     {
         Help = "Usually the host has run out of inotify watches or instances. Raise the limit and restart the daemon.",
     };

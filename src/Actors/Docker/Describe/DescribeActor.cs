@@ -166,8 +166,7 @@ internal sealed class DescribeActor : WorkQueueActor
         }
     }
 
-    private static void Notify(ProblemType type, string container, params ReadOnlySpan<string> details) =>
-        Context.Parent.Tell(new Notice(type.Raise(container, [container, .. details])));
+    private static void Notify(Problem problem) => Context.Parent.Tell(new Notice(problem));
 
     private void See(MeshView view)
     {
@@ -202,7 +201,8 @@ internal sealed class DescribeActor : WorkQueueActor
         }
         catch (IOException failure)
         {
-            Notify(ContainerProblems.HostsFileUnwritable, EndpointRecord.ShortId(containerId), failure.Message);
+            string container = EndpointRecord.ShortId(containerId);
+            Notify(ContainerProblems.HostsFileUnwritable.Raise(container, (container, reason: failure.Message)));
         }
     }
 
@@ -331,12 +331,12 @@ internal sealed class DescribeActor : WorkQueueActor
 
         if (changes.Length > 0 && ports.Length > ExposedPorts.RangesMax)
         {
-            Notify(ContainerProblems.PortsOmitted, details.Name, $"{ports.Length}", $"{ExposedPorts.RangesMax}");
+            Notify(ContainerProblems.PortsOmitted.Raise(details.Name, (container: details.Name, count: $"{ports.Length}", limit: $"{ExposedPorts.RangesMax}")));
         }
 
         if (changes.Length > 0 && EndpointDescription.FindExcess(details) is { } excess)
         {
-            Notify(ContainerProblems.NamesOmitted, EndpointRecord.ShortId(details.Id), excess);
+            Notify(ContainerProblems.NamesOmitted.Raise(EndpointRecord.ShortId(details.Id), (container: EndpointRecord.ShortId(details.Id), reason: excess)));
         }
 
         if (changes.Length > 0)
@@ -348,7 +348,7 @@ internal sealed class DescribeActor : WorkQueueActor
         ReportProblem(details, EngineNames.IngressLabel, ingress?.Problem);
         if (ingress is { Ports.IsEmpty: false } && !IsOnMesh(details))
         {
-            Notify(LabelProblems.IngressWithoutNetwork, details.Name);
+            Notify(LabelProblems.IngressWithoutNetwork.Raise(details.Name, details.Name));
         }
     }
 
@@ -359,7 +359,7 @@ internal sealed class DescribeActor : WorkQueueActor
     {
         if (problem is not null)
         {
-            Notify(LabelProblems.EntryIgnored, container.Name, label, problem);
+            Notify(LabelProblems.EntryIgnored.Raise(container.Name, (container: container.Name, label, reason: problem)));
         }
     }
 
@@ -371,7 +371,7 @@ internal sealed class DescribeActor : WorkQueueActor
         if (Queue.Failed(failed.Id, Now) >= AttemptsMax)
         {
             Queue.Remove(failed.Id);
-            Notify(ContainerProblems.NotInspected, failed.Id, failed.Reason);
+            Notify(ContainerProblems.NotInspected.Raise(failed.Id, (container: failed.Id, reason: failed.Reason)));
         }
 
         StartSteps();

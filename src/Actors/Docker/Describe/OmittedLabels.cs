@@ -17,7 +17,8 @@ internal sealed class OmittedLabels(ProblemReporter problems)
         }
 
         string others = keys.Length > 1 ? $" and {keys.Length - 1} more" : "";
-        _open[container.Id] = ContainerProblems.LabelsOmitted.Raise(container.Name, container.Name, $"{LabelSelection.BytesMax}", Printable.Of(keys[0]) + others);
+        _open[container.Id] = ContainerProblems.LabelsOmitted.Raise(
+            container.Name, (container: container.Name, limit: $"{LabelSelection.BytesMax}", labels: Printable.Of(keys[0]) + others));
         problems.Report(_open.Values);
     }
 

@@ -128,7 +128,7 @@ internal sealed class AttachRequestActor(
     }
 
     private void WarnRanEarly(string why) =>
-        Context.System.EventStream.Publish(new Notice(LabelProblems.RanEarly.Raise(_container.Name, _container.Name, why)));
+        Context.System.EventStream.Publish(new Notice(LabelProblems.RanEarly.Raise(_container.Name, (container: _container.Name, reason: why))));
 
     /// <summary>Releases the process first: the inspection waits for the start to finish, and the start waits for the held process.</summary>
     private void Inspect(Action then)
@@ -267,7 +267,7 @@ internal sealed class AttachRequestActor(
         }
         catch (IOException failure)
         {
-            Context.System.EventStream.Publish(new Notice(ContainerProblems.HostsFileUnwritable.Raise(_container.Name, _container.Name, failure.Message)));
+            Context.System.EventStream.Publish(new Notice(ContainerProblems.HostsFileUnwritable.Raise(_container.Name, (container: _container.Name, reason: failure.Message))));
         }
     }
 
@@ -302,7 +302,8 @@ internal sealed class AttachRequestActor(
         {
             _log.Info(
                 "endpoint {0}: container {1} has {2} in network {3}, by its label",
-                created.Endpoint.ToShortString(), _container.Name, created.AddressText, created.Network.ToShortString());
+                created.Endpoint.ToShortString(), new About(null, created.NetworkName, _container.Name).Says(_container.Name), created.AddressText,
+                created.Network.ToShortString());
         }
 
         Context.Parent.Tell(new AttachDone(_container.Id, string.Join(',', _created.Select(created => created.AddressText)), error)

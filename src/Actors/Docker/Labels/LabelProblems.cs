@@ -3,19 +3,20 @@ namespace MeshNet.Actors.Docker.Labels;
 /// <summary>Problems with containers' labels. Docker cannot change the labels of an existing container, so most remedies remove it.</summary>
 public static class LabelProblems
 {
-    public static readonly ProblemType Invalid = new(
-        "label-invalid", Severity.Critical, "container {container}: {reason} (it is not attached: recreate it with other labels)", "docker rm -f {container}")
+    public static readonly ProblemType<(string container, string reason)> Invalid = new(
+        "label-invalid", Severity.Critical, "container {container}: {reason} (it is not attached: recreate it with other labels)", Remedy.Fix("docker rm -f {container}"))
     {
         Help = "A label has an invalid value, or the container has no network namespace of its own. Remove the container and create it again.",
     };
 
-    public static readonly ProblemType Ignored = new(
-        "label-ignored", Severity.Warning, "container {container}: {reason} (recreate it with other labels)", "docker rm -f {container}")
+    public static readonly ProblemType<(string container, string reason)> Ignored = new(
+        "label-ignored", Severity.Warning, "container {container}: {reason} (recreate it with other labels)", Remedy.Fix("docker rm -f {container}"))
     {
         Help = "The container is attached, but a label is unknown or one of its entries is invalid. Remove the container and create it again.",
     };
 
-    public static readonly ProblemType AttachFailed = new("label-attach-failed", Severity.Critical, "container {container}: {reason}", "docker inspect {container}")
+    public static readonly ProblemType<(string container, string reason)> AttachFailed = new(
+        "label-attach-failed", Severity.Critical, "container {container}: {reason}", Remedy.Inspect("docker inspect {container}"))
     {
         // A container that exits at once can fail its first attempt.
         Delay = TimeSpan.FromSeconds(2),
@@ -23,32 +24,32 @@ public static class LabelProblems
             + "The daemon retries until the cause is gone.",
     };
 
-    public static readonly ProblemType EntryIgnored = new(
-        "label-entry-ignored", Severity.Notice, "container {container}: the label {label} {reason} (recreate it with another label)", "docker rm -f {container}")
+    public static readonly ProblemType<(string container, string label, string reason)> EntryIgnored = new(
+        "label-entry-ignored", Severity.Notice, "container {container}: the label {label} {reason} (recreate it with another label)", Remedy.Fix("docker rm -f {container}"))
     {
         Help = "An entry of `meshnet.allow` or `meshnet.ingress` is invalid and has no effect. Remove the container and create it again.",
     };
 
-    public static readonly ProblemType IngressWithoutNetwork = new(
+    public static readonly ProblemType<string> IngressWithoutNetwork = new(
         "label-ingress-without-network",
         Severity.Notice,
         "container {container}: the label meshnet.ingress does nothing, because the container is not on a meshnet network",
-        "docker network connect NETWORK {container}")
+        Remedy.Fix("docker network connect NETWORK {container}"))
     {
         Help = "Connect the container to a network from `meshnet network ls`.",
     };
 
-    public static readonly ProblemType RanEarly = new(
-        "label-attached-late", Severity.Notice, "container {container} may have run briefly without its network: {reason}", "docker logs {container}")
+    public static readonly ProblemType<(string container, string reason)> RanEarly = new(
+        "label-attached-late", Severity.Notice, "container {container} may have run briefly without its network: {reason}", Remedy.Inspect("docker logs {container}"))
     {
         Help = "Its process could not be held during the start. That needs `kernel.yama.ptrace_scope` below 3, and lasts `driver.start-timeout` at most.",
     };
 
-    public static readonly ProblemType StartsUnwatched = new(
+    public static readonly ProblemType<string> StartsUnwatched = new(
         "label-starts-unwatched",
         Severity.Notice,
         "container starts cannot be detected in time, so containers that attach by label may run briefly without their network: {reason}",
-        "sysctl fs.inotify")
+        Remedy.Inspect("sysctl fs.inotify"))
     {
         Help = "Usually the host has run out of inotify watches or instances. Raise the limit and restart the daemon.",
     };

@@ -39,13 +39,14 @@ internal sealed class LabelledContainer(LabelTarget target)
     public string Error { get; set; } = "";
 
     /// <summary>Null while it has none.</summary>
-    public Problem? Problem => Error.Length == 0 ? null : ErrorType.Raise(Name, Name, Error);
+    public Problem? Problem => Error.Length == 0 ? null : ErrorType.Raise(Name, (container: Name, reason: Error));
 
     public bool IsBusy => State is LabelState.Attaching or LabelState.Releasing;
 
     public LabelStatus Status => new(Name, Request.NetworkName, Address, StateName, Error);
 
-    private ProblemType ErrorType => Request.Error.Length > 0 ? LabelProblems.Invalid : HasFailed ? LabelProblems.AttachFailed : LabelProblems.Ignored;
+    private ProblemType<(string container, string reason)> ErrorType =>
+        Request.Error.Length > 0 ? LabelProblems.Invalid : HasFailed ? LabelProblems.AttachFailed : LabelProblems.Ignored;
 
     private string StateName => State switch
     {

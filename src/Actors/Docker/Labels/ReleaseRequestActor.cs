@@ -52,7 +52,7 @@ internal sealed class ReleaseRequestActor(MeshActors mesh, TimeSpan timeout, str
 
     private void Skip(string reason)
     {
-        _log.Warning("cleaning up after container {0}: {1}", containerId, reason);
+        _log.Warning("cleaning up after container {0}: {1}", new About(Container: containerId).Says(containerId), reason);
         Next();
     }
 }

@@ -166,11 +166,11 @@ internal sealed class MirrorActor : WorkQueueActor
 
         if (step is MirrorStep.Discard discard)
         {
-            Context.Parent.Tell(new Notice(DockerProblems.NetworkDiscarded.Raise(discard.Name, discard.Name, discard.Reason)));
+            Context.Parent.Tell(new Notice(DockerProblems.NetworkDiscarded.Raise(discard.Name, (network: discard.Name, reason: discard.Reason))));
         }
         if (step is MirrorStep.Evict evict)
         {
-            Context.Parent.Tell(new Notice(DockerProblems.NetworkEvicted.Raise(evict.Name, evict.Cause, evict.Outcome)));
+            Context.Parent.Tell(new Notice(DockerProblems.NetworkEvicted.Raise(evict.Name, (cause: evict.Cause, outcome: evict.Outcome))));
         }
 
         _mirror.Succeeded(step);

@@ -21,14 +21,15 @@ public abstract record MirrorStep
     /// <param name="foreign">A network of another driver with the same name.</param>
     internal Problem Failure(string reason, EngineNetwork? foreign) => this switch
     {
-        Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(Name, Name, other.Driver, ShortId(other), ShellCommand.Word(Name)),
-        Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, Name, reason, ShortId(engine)),
-        Evict(var engine, var cause, _) => DockerProblems.NetworkNotEvicted.Raise(Name, cause, reason, ShortId(engine)),
-        Discard(var engine, var conflict) => DockerProblems.NetworkStray.Raise(Name, Name, $"{conflict}. It cannot be removed, because it is in use: {reason}", ShortId(engine)),
-        RegisterIpamOnly(var engine) => DockerProblems.IpamRefused.Raise(Name, Name, reason, ShortId(engine)),
-        Announce(var engine) => DockerProblems.NetworkStray.Raise(Name, Name, reason, ShortId(engine)),
-        Rebind(var engine, _) => DockerProblems.NetworkStray.Raise(Name, Name, reason, ShortId(engine)),
-        _ => DockerProblems.NetworkRefused.Raise(Name, Name, reason),
+        Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(Name, (network: Name, driver: other.Driver, id: ShortId(other), word: ShellCommand.Word(Name))),
+        Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
+        Evict(var engine, var cause, _) => DockerProblems.NetworkNotEvicted.Raise(Name, (cause, error: reason, id: ShortId(engine))),
+        Discard(var engine, var conflict) =>
+            DockerProblems.NetworkStray.Raise(Name, (network: Name, error: $"{conflict}. It cannot be removed, because it is in use: {reason}", id: ShortId(engine))),
+        RegisterIpamOnly(var engine) => DockerProblems.IpamRefused.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
+        Announce(var engine) => DockerProblems.NetworkStray.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
+        Rebind(var engine, _) => DockerProblems.NetworkStray.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
+        _ => DockerProblems.NetworkRefused.Raise(Name, (network: Name, error: reason)),
     };
 
     private static string ShortId(EngineNetwork network) => EndpointRecord.ShortId(network.Id);

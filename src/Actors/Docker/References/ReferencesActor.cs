@@ -248,7 +248,8 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         Await(
             RepairAsync(container, broken),
             notice => new Repaired(container.Id, notice, Failure: null),
-            failure => new Repaired(container.Id, Notice: null, DockerProblems.StaleReference.Raise(container.Name, container.Name, names, failure.Message)));
+            failure => new Repaired(
+                container.Id, Notice: null, DockerProblems.StaleReference.Raise(container.Name, (container: container.Name, networks: names, error: failure.Message))));
     }
 
     /// <summary>Inspects again before changing anything, because the references may be stale.</summary>
@@ -278,11 +279,11 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
         if (details.NeverRan || details.RestartPolicy is not ("always" or "unless-stopped") || details.StartError.Length == 0)
         {
-            return DockerProblems.Reconnected.Raise(container.Name, container.Name, "");
+            return DockerProblems.Reconnected.Raise(container.Name, (container: container.Name, started: ""));
         }
 
         await _engine.StartContainerAsync(container.Id, CancellationToken.None);
-        return DockerProblems.Reconnected.Raise(container.Name, container.Name, ", and has been, because its restart policy asks for it");
+        return DockerProblems.Reconnected.Raise(container.Name, (container: container.Name, started: ", and has been, because its restart policy asks for it"));
     }
 
     private void OnRepaired(Repaired repaired)

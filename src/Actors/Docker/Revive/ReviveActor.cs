@@ -113,7 +113,7 @@ internal sealed class ReviveActor : WorkQueueActor
             Queue.Failed(id, Now);
         }
 
-        Context.Parent.Tell(new Notice(DockerProblems.CheckFailed.Raise("", "could not check for containers that Docker failed to restart", failed.Reason)));
+        Context.Parent.Tell(new Notice(DockerProblems.CheckFailed.Raise("", (what: "could not check for containers that Docker failed to restart", error: failed.Reason))));
         StartSteps();
     }
 
@@ -151,7 +151,7 @@ internal sealed class ReviveActor : WorkQueueActor
         try
         {
             await _engine.StartContainerAsync(container.Id, CancellationToken.None);
-            return new(container.Id, Failed: false, Seen: true, DockerProblems.Revived.Raise(container.Name, container.Name, container.StartError));
+            return new(container.Id, Failed: false, Seen: true, DockerProblems.Revived.Raise(container.Name, (container: container.Name, error: container.StartError)));
         }
         catch (EngineException failure)
         {
@@ -160,7 +160,7 @@ internal sealed class ReviveActor : WorkQueueActor
     }
 
     private static Outcome NotStarted(string id, string name, bool seen, EngineException failure) =>
-        new(id, Failed: true, seen, DockerProblems.NotRevived.Raise(name, name, failure.Message));
+        new(id, Failed: true, seen, DockerProblems.NotRevived.Raise(name, (container: name, error: failure.Message)));
 
     /// <summary>Docker keeps the error of the last failed start; a container that a user stopped, or that simply ended, has none.</summary>
     private static bool FailedForTheNetwork(EngineContainerDetails container) =>

@@ -97,7 +97,8 @@ public static class ClusterCommands
         operation == Down ? control.RemoveNodesAsync(new([member.Id.ToString()], AssertOff: false), cancellation)
         : member.Id == view.Self ? control.LeaveAsync(cancellation)
         : throw ControlException.Conflict(
-            $"only {member.Name} itself can leave: send the request to it, or run 'meshnet leave' there. Down removes a host that is gone for good");
+            $"only {member.Name} itself can leave: send the request to it, or run 'meshnet leave' there. Down removes a host that is gone for good",
+            RefusalCode.WrongHost);
 
     private static Task AnswerAsync(HttpContext context, string message) =>
         ClusterRoutes.WriteAsync(context, new ClusterMessage(message), ClusterJson.Default.ClusterMessage);

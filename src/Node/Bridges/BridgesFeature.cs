@@ -1,0 +1,17 @@
+using MeshNet.Actors.Bridges;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Node.Health;
+using MeshNet.Node.Lifecycle;
+
+namespace MeshNet.Node.Bridges;
+
+internal static class BridgesFeature
+{
+    public static readonly Feature Routes = new(Open, new ProblemFeature("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]));
+
+    private static FeatureActor Open(HostResources host)
+    {
+        BridgeKernel kernel = new(host.Gateway);
+        return FeatureActor.Of("bridges", (_, parts) => new BridgesActor(kernel, parts.Mesh));
+    }
+}

@@ -1,0 +1,118 @@
+using System.CommandLine;
+using MeshNet.Node.Contracts;
+
+namespace MeshNet.Node.Cli.Diagnostics;
+
+/// <summary><c>meshnet status</c>: this host's state, what is wrong, and what to do about it.</summary>
+public static class StatusCommand
+{
+    public static Command Create(CliContext context)
+    {
+        Option<bool> check = new("--check") { Description = "Exit with code 1 while there is a problem, as --all always does" };
+        Command command = new("status", "Show the state of this host, what is wrong, and how to fix it") { context.Json, check };
+        AllHosts hosts = AllHosts.AddTo(command);
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            if (hosts.AreAsked(parsed))
+            {
+                await ShowAllAsync(context, hosts, parsed, cancellation).ConfigureAwait(false);
+                return;
+            }
+
+            using DaemonClient daemon = context.Connect(parsed);
+            StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
+            context.Show(parsed, status, ModelJson.Default.StatusReport, output => Print(output, status));
+            if (parsed.GetValue(check) && !status.Problems.IsEmpty)
+            {
+                throw new CliException(status.Problems.Length == 1 ? "this host has a problem" : $"this host has {status.Problems.Length} problems");
+            }
+        }));
+        return command;
+    }
+
+    private static async Task ShowAllAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
+    {
+        ImmutableArray<HostReply<StatusReport>> replies = await hosts.ShowAsync(
+            context, parsed, "status", null, ModelJson.Default.StatusReport, PrintLine, cancellation).ConfigureAwait(false);
+        if (!parsed.GetValue(context.Json))
+        {
+            PrintProblems(parsed.InvocationConfiguration.Output, replies);
+        }
+
+        AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
+    }
+
+    private static void PrintLine(TextWriter output, string host, StatusReport status) => output.WriteLine(string.Create(
+        CultureInfo.InvariantCulture,
+        $"{host}: {status.State}; hosts alive: {status.NodesAlive} of {status.NodesKnown}, networks: {status.Networks}, endpoints: {status.Endpoints}, "
+        + $"docker: {status.Docker}"));
+
+    /// <summary>Prints each problem once, with all hosts that report it.</summary>
+    private static void PrintProblems(TextWriter output, ImmutableArray<HostReply<StatusReport>> replies)
+    {
+        foreach (IGrouping<string, string> problem in replies
+            .SelectMany(reply => (reply.Answer?.ListProblems() ?? []).Select(problem => (reply.Host, Problem: problem.ToString())))
+            .GroupBy(found => found.Problem, found => found.Host))
+        {
+            output.WriteLine($"problem on {string.Join(", ", problem.Order(StringComparer.Ordinal))}: {problem.Key}");
+        }
+    }
+
+    private static string Describe(ImmutableArray<NarrowPathRow> narrow) =>
+        narrow.IsEmpty ? "" : $"; narrower path to {KernelResult.Summary(", ", [.. narrow.Select(path => $"{path.Host} ({path.Mtu})")])}";
+
+    private static void Print(TextWriter output, StatusReport status)
+    {
+        void Line(string label, string value) => output.WriteLine($"{label + ":",-12}{value}");
+
+        Line("meshnet", status.Version);
+        Line("state", status.State);
+        if (status.NodeId.Length > 0)
+        {
+            Line("node", $"{status.Node} ({status.NodeId})");
+            Line("cluster", status.ClusterId);
+            Line("address", status.Address);
+            Line("underlay", status.Underlay);
+            Line("mtu", status.Mtu == 0 ? "not known" : string.Create(CultureInfo.InvariantCulture, $"{status.Mtu} in containers{Describe(status.NarrowPaths)}"));
+            Line("nodes", string.Create(CultureInfo.InvariantCulture, $"{status.NodesAlive} alive of {status.NodesKnown}"));
+            Line("networks", status.Networks.ToString(CultureInfo.InvariantCulture));
+            Line("endpoints", status.Endpoints.ToString(CultureInfo.InvariantCulture));
+        }
+
+        if (status.FastPath.Length > 0)
+        {
+            Line("fast path", status.FastPath);
+        }
+
+        foreach (WayRow path in status.Paths)
+        {
+            Line("way", $"{path.Network} to {path.Host}: {(path.Reason.Length == 0 ? "direct" : $"through VXLAN, because {path.Reason}")}");
+        }
+
+        foreach (PublishedRow port in status.Published)
+        {
+            Line("port", string.Create(CultureInfo.InvariantCulture, $"{port.Container} {port.Port}/{port.Protocol} -> {port.Host}"));
+        }
+
+        foreach (ExposureRow own in status.Exposed)
+        {
+            Line("exposed", $"{own.Network}: {Table.Both(own.Address, own.IPv6Address)} on {own.Interface}");
+        }
+
+        if (status.Admin is { } admin)
+        {
+            Line("admin", admin);
+        }
+
+        Line("docker", status.Docker);
+        foreach (ProblemDetail problem in status.ListProblems())
+        {
+            Line("problem", problem.ToString());
+        }
+
+        foreach (string notice in status.Notices)
+        {
+            Line("notice", notice);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.CommandLine;
+using MeshNet.Node.Bootstrap;
+using MeshNet.Node.Contracts;
+
+namespace MeshNet.Node.Cli.Keys;
+
+/// <summary><c>meshnet token</c>: what lets another host in.</summary>
+internal static class TokenCommands
+{
+    public static Command Create(CliContext context)
+    {
+        Command command = new("token", "Print the command that adds another host") { context.Json, Generate(), Invite(context), List(context), Revoke(context) };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            JoinLine line = LineOf(await daemon.GetAsync("/meshnet/token", ModelJson.Default.Answer, cancellation).ConfigureAwait(false));
+            context.Show(parsed, line, ModelJson.Default.JoinLine, output => output.WriteLine(line.Command));
+        }));
+        return command;
+    }
+
+    private static JoinLine LineOf(Answer answer) =>
+        JoinLine.Parse(answer.Message.Split('\n')[0])
+        ?? throw new CliException("the daemon's join command has another form than this meshnet expects: if it is another version, restart it");
+
+    private static Command Invite(CliContext context)
+    {
+        Option<string> ttl = new("--ttl") { Description = "How long it is valid, such as 10m, 2h or 7d", DefaultValueFactory = _ => "1h" };
+        Option<int> uses = new("--uses") { Description = "How many hosts may join with it", DefaultValueFactory = _ => 1 };
+        Command command = new("create", "Print a join command with an invitation, which expires and does not contain the mesh's key") { ttl, uses, context.Json };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            InvitationRequest request = new((int)CliDuration.Parse(ttl.Name, parsed.GetValue(ttl)!).TotalSeconds, parsed.GetValue(uses));
+            using DaemonClient daemon = context.Connect(parsed);
+            Answer answer = await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation).ConfigureAwait(false);
+            JoinLine line = LineOf(answer);
+            NewInvitation created = new(Invitation.Find(line.Token)!.Id, line.Token, line.Address, line.Command);
+            context.Show(parsed, created, ModelJson.Default.NewInvitation, output => output.WriteLine(line.Command));
+            Array.ForEach(answer.Message.Split('\n')[1..], parsed.InvocationConfiguration.Error.WriteLine);
+        }));
+        return command;
+    }
+
+    private static Command List(CliContext context)
+    {
+        Command command = new("ls", "List the valid invitations that this host has issued") { context.Json };
+        AllHosts hosts = AllHosts.AddTo(command);
+        command.SetAction(CliContext.Run((parsed, cancellation) => hosts.ListAsync(context, parsed, "invitations", ModelJson.Default.InvitationRowArray, Print, cancellation)));
+        return command;
+
+        static void Print(TextWriter output, InvitationRow[] rows) => Table.Print(
+            output,
+            ["ID", "EXPIRES", "USED"],
+            rows.Select(row => new[] { row.Id, row.Expires.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture), $"{row.Used} of {row.Uses}" }));
+    }
+
+    private static Command Revoke(CliContext context)
+    {
+        Argument<string> id = new("id") { Description = "From 'token ls', or the invitation itself" };
+        Command command = new("revoke", "Revoke an invitation that this host has issued") { id };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            Answer answer = await daemon.DeleteAsync($"/meshnet/invitations/{Uri.EscapeDataString(IdOf(parsed.GetValue(id)!))}", cancellation).ConfigureAwait(false);
+            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+        }));
+        return command;
+    }
+
+    /// <summary>Only an id goes to the daemon, which may log the request's path.</summary>
+    private static string IdOf(string text)
+    {
+        try
+        {
+            return Invitation.Find(text)?.Id ?? (text.Length > 0 && text.All(char.IsAsciiHexDigit)
+                ? text
+                : throw new CliException("this is neither an invitation nor its id: see 'meshnet token ls'. The mesh's token is revoked by 'meshnet key rotate'"));
+        }
+        catch (FormatException damaged)
+        {
+            throw new CliException(damaged.Message);
+        }
+    }
+
+    private static Command Generate()
+    {
+        Command command = new("generate", "Print a new secret for bootstrap.secret-file; needs no daemon and no mesh");
+        command.SetAction(CliContext.Run((parsed, _) => parsed.InvocationConfiguration.Output.WriteLineAsync(SecretFile.Generate())));
+        return command;
+    }
+}

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using MeshNet.Hocon;
+using MeshNet.Node.Contracts;
+
+namespace MeshNet.Node.Cli.Networks;
+
+/// <summary><c>meshnet network apply</c>. It only creates: a network cannot be changed, and removing one is left to the operator.</summary>
+internal static class NetworkApplyCommand
+{
+    public static Command Create(CliContext context)
+    {
+        Argument<string> file = new("file") { Description = "JSON as 'network ls --json' prints it, where only Name is required; '-' for standard input" };
+        Command command = new("apply", "Create the missing networks of a file; fails if an existing one differs") { file };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            string path = parsed.GetValue(file)!;
+
+            // On another thread, so that Ctrl-C ends the command while its input blocks.
+            NetworkSpec[] wanted = await Task.Run(() => Read(path), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+            using DaemonClient daemon = context.Connect(parsed);
+            await ApplyAsync(daemon, wanted, parsed.InvocationConfiguration.Output, cancellation).ConfigureAwait(false);
+        }));
+        return command;
+    }
+
+    /// <summary>Creates a network unless it exists. Another host may create it at the same moment, so a refusal counts only if it is still missing.</summary>
+    public static async Task<(NetworkRow Network, bool IsNew)> EnsureAsync(DaemonClient daemon, NetworkRequest request, NetworkRow[] known, CancellationToken cancellation)
+    {
+        if (NetworkFile.Find(known, request.Name) is { } existing)
+        {
+            return (existing, false);
+        }
+
+        CliException failure = new($"network {request.Name} was removed as soon as it was created: see 'meshnet events --since 1m'");
+        string id = "";
+        try
+        {
+            id = (await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation).ConfigureAwait(false)).Message;
+        }
+        catch (CliException refused)
+        {
+            failure = refused;
+        }
+
+        return NetworkFile.Find(await ListAsync(daemon, cancellation).ConfigureAwait(false), request.Name) is { } network ? (network, network.Id == id) : throw failure;
+    }
+
+    public static Task<NetworkRow[]> ListAsync(DaemonClient daemon, CancellationToken cancellation) =>
+        daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation);
+
+    private static async Task ApplyAsync(DaemonClient daemon, NetworkSpec[] wanted, TextWriter output, CancellationToken cancellation)
+    {
+        NetworkRow[] known = await ListAsync(daemon, cancellation).ConfigureAwait(false);
+        List<string> wrong = [];
+
+        // Given subnets first, or an automatic one could take their place.
+        foreach (NetworkSpec network in wanted.OrderBy(network => string.IsNullOrEmpty(network.Subnet)))
+        {
+            try
+            {
+                (NetworkRow actual, bool isNew) = await EnsureAsync(daemon, NetworkFile.Request(network), known, cancellation).ConfigureAwait(false);
+                string differences = string.Join("; ", NetworkFile.Differences(network, actual));
+                output.WriteLine(differences.Length == 0
+                    ? $"{network.Name}: {(isNew ? "created" : "unchanged")}"
+                    : $"{network.Name}: {(isNew ? "created, but " : "")}differs: {differences}");
+                wrong.AddRange(differences.Length == 0 ? [] : [network.Name]);
+            }
+            catch (CliException refused)
+            {
+                output.WriteLine($"{network.Name}: failed: {refused.Message}");
+                wrong.Add(network.Name);
+            }
+        }
+
+        foreach (NetworkRow other in known.Where(row => row.State == "open" && !wanted.Any(network => network.Name.Equals(row.Name, StringComparison.OrdinalIgnoreCase))))
+        {
+            output.WriteLine($"{other.Name}: not in the file, kept");
+        }
+
+        if (wrong.Count > 0)
+        {
+            throw new CliException($"not as in the file: {string.Join(", ", wrong)}. The lines above say why. To change a network that exists, remove it first");
+        }
+    }
+
+    private static NetworkSpec[] Read(string path)
+    {
+        string source = path == "-" ? "standard input" : path;
+        try
+        {
+            string text = path == "-" ? TextFile.Read(Console.OpenStandardInput(), NetworkFile.CharactersMax) : TextFile.Read(path, NetworkFile.CharactersMax);
+            return NetworkFile.Parse(text, source);
+        }
+        catch (FormatException unreadable)
+        {
+            throw new CliException($"{source}: {unreadable.Message}");
+        }
+    }
+}

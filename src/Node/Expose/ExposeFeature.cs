@@ -1,0 +1,21 @@
+using MeshNet.Actors.Expose;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Node.Health;
+using MeshNet.Node.Lifecycle;
+
+namespace MeshNet.Node.Expose;
+
+internal static class ExposeFeature
+{
+    public static readonly Feature Networks = new(
+        Open, new ProblemFeature("Exposed networks", [ExposeProblems.Unreachable, ExposeProblems.DnsFailed, ExposeProblems.ResolvedFailed]))
+    {
+        Status = (report, answers) => report with { Exposed = answers.View is { } view ? Exposures.Of(view) : [] },
+    };
+
+    private static FeatureActor Open(HostResources host)
+    {
+        ExposeKernel kernel = host.Opened.Add(new ExposeKernel(host.Overlays, host.NameServers, (ushort)host.Settings.VxlanPort, host.Settings.Dns.HostPort));
+        return FeatureActor.Of("expose", (_, parts) => new ExposeActor(kernel, parts.Mesh));
+    }
+}

@@ -1,0 +1,14 @@
+using MeshNet.Actors.Ingress;
+using MeshNet.Node.Health;
+using MeshNet.Node.Lifecycle;
+
+namespace MeshNet.Node.Ingress;
+
+internal static class IngressFeature
+{
+    public static readonly Feature Ports = new(
+        host => IngressActor.Feature(new ForwardingFallback(host.Opened.Add(new IngressKernel(host.Gateway)), host.Gateway.Namespace), host.Processes),
+        new ProblemFeature(
+            "Ingress",
+            [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat]));
+}

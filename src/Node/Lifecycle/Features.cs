@@ -1,0 +1,21 @@
+using MeshNet.Node.Bridges;
+using MeshNet.Node.Dns;
+using MeshNet.Node.Docker;
+using MeshNet.Node.Driver;
+using MeshNet.Node.Expose;
+using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.HostSubnets;
+using MeshNet.Node.Ingress;
+using MeshNet.Node.Paths;
+
+namespace MeshNet.Node.Lifecycle;
+
+internal static class Features
+{
+    /// <summary>In the order in which their actors start: a feature may use those before it.</summary>
+    public static ImmutableArray<Feature> All { get; } =
+    [
+        DriverFeature.Overlays, GatewayFeature.Egress, DnsFeature.Names, HostSubnetsFeature.Routes, DockerFeature.Events, IngressFeature.Ports, BridgesFeature.Routes,
+        PathsFeature.Paths, ExposeFeature.Networks, DriverFeature.Spoofing,
+    ];
+}

@@ -1,0 +1,126 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Paths;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Overlay;
+using MeshNet.Node.Api;
+using MeshNet.Node.Bridges;
+using MeshNet.Node.Cli;
+using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Daemon;
+using MeshNet.Node.Dns;
+using MeshNet.Node.Docker;
+using MeshNet.Node.Doctor;
+using MeshNet.Node.Driver;
+using MeshNet.Node.Expose;
+using MeshNet.Node.Firewall;
+using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.HostSubnets;
+using MeshNet.Node.Ingress;
+using MeshNet.Node.Paths;
+using MeshNet.Node.Trace;
+using MeshNet.Node.Transport;
+using MeshNet.Node.Underlay;
+
+namespace MeshNet.Node.Lifecycle;
+
+/// <param name="settings">Gives the settings that are in force now.</param>
+internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdapter engine) : IHostDiagnostics
+{
+    /// <summary>Timeout for connecting to another host's gossip port: allows one SYN retransmission after a second.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.5);
+
+    /// <summary>A short timeout, as a running container is found at once.</summary>
+    private static readonly CgroupProcessesOptions Running = new() { Limit = TimeSpan.FromMilliseconds(300) };
+
+    public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, settings().VxlanPort);
+
+    public async Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation)
+    {
+        try
+        {
+            using OverlayHost host = OverlayHosts.Open(settings());
+            Task<bool> paused = IsPausedAsync(path.ContainerId, cancellation);
+            int process = await new CgroupProcesses(Running, TimeProvider.System).FindAsync(path.ContainerId, cancellation).ConfigureAwait(false);
+            TraceReader reader = new(host, (ushort)settings().VxlanPort);
+            TraceHalf half = await reader.ReadAsync(path, process, cancellation).ConfigureAwait(false);
+            return half with { Container = half.Container with { IsPaused = await paused.ConfigureAwait(false) } };
+        }
+        catch (IOException refusal)
+        {
+            throw ControlException.Unavailable($"the path to {path.PeerTraceEndpoint.Name} cannot be inspected: {refusal.Message}", refusal);
+        }
+    }
+
+    /// <summary>False if the engine does not respond, so that the trace continues.</summary>
+    private async Task<bool> IsPausedAsync(string containerId, CancellationToken cancellation)
+    {
+        try
+        {
+            return await engine.InspectContainerAsync(containerId, cancellation).ConfigureAwait(false) is { Paused: true };
+        }
+        catch (EngineException)
+        {
+            return false;
+        }
+    }
+
+    public ImmutableArray<Refusal> ReadRefusals(NetworkId network)
+    {
+        try
+        {
+            using OverlayHost host = OverlayHosts.Open(settings());
+            using OverlayNetwork overlay = host.Open(network.ToString());
+            return overlay.Refusals();
+        }
+        catch (IOException refusal)
+        {
+            throw ControlException.Unavailable($"the counters of denied packets cannot be read from the kernel: {refusal.Message}", refusal);
+        }
+    }
+
+    public async Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellation)
+    {
+        using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(AnswerTimeout);
+        try
+        {
+            await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (SocketException)
+        {
+            // Refused or unreachable.
+            return false;
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The doctor queries the daemon over its socket, like the CLI, so that a stuck part shows up as a timeout.</summary>
+    public async Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation)
+    {
+        using DaemonClient daemon = new(Path.Combine(settings().RunDirectory, CliContext.SocketName));
+        return await new DoctorRun(settings(), daemon, engine).RunAsync(cancellation).ConfigureAwait(false);
+    }
+
+    public async Task<string> DescribeEngineAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return EngineDescription.Describe((await engine.DescribeAsync(cancellation).ConfigureAwait(false)).Version);
+        }
+        catch (EngineException error)
+        {
+            return error.Message;
+        }
+    }
+}
