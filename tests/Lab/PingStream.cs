@@ -106,7 +106,8 @@ public sealed partial class PingStream : IAsyncDisposable
             .. _unanswered.OrderBy(packet => packet.Key).Index().GroupBy(lost => lost.Item.Key - (ulong)lost.Index, lost => lost.Item)
                 .Select(gap => gap.ToArray()).OrderByDescending(gap => gap.Length),
         ];
-        return $"in {gaps.Length} gaps; the longest:\n{string.Concat(gaps.Take(GapsShownMax).Select(Describe))}{await KernelDrops.Between(gaps[0][0].Value.At, gaps[0][^1].Value.At)}";
+        string drops = await KernelDrops.Between(gaps[0][0].Value.At, gaps[0][^1].Value.At);
+        return $"in {gaps.Length} gaps; the longest:\n{string.Concat(gaps.Take(GapsShownMax).Select(Describe))}{drops}";
 
         static string Describe(KeyValuePair<ulong, SentPacket>[] gap) =>
             $"{gap.Length} from number {gap[0].Key} on, at {DateTime.UtcNow - (KernelDrops.Now - gap[0].Value.At):HH:mm:ss.fff} UTC, "

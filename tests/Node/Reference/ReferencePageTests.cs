@@ -81,7 +81,8 @@ public sealed class ReferencePageTests
 
         ReferencePage.Check(
             "http-api.md",
-            $"## Routes\n\n{ReferencePage.Table(["Route", "Token", "Remote", "Purpose"], routes)}\n\n## Error codes\n\n{ReferencePage.Table(["Code", "Reason", "Meaning"], codes)}");
+            $"## Routes\n\n{ReferencePage.Table(["Route", "Token", "Remote", "Purpose"], routes)}\n\n"
+            + $"## Error codes\n\n{ReferencePage.Table(["Code", "Reason", "Meaning"], codes)}");
     }
 
     /// <summary>A row: the name that users see, and the summary of its field.</summary>

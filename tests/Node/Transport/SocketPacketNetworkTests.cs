@@ -149,7 +149,12 @@ public sealed class SocketPacketNetworkTests : IDisposable
         await Eventually(() => poor.Status.ConnectionsCut >= 1);
         Assert.True(_inboxThere.IsEmpty);
 
-        _here.SendStream(poor.LocalEndPoint, Pattern(1000));
+        // A message may be lost with the connection that was cut, so the sender repeats it, as the protocols do.
+        await Eventually(() =>
+        {
+            _here.SendStream(poor.LocalEndPoint, Pattern(1000));
+            return !_inboxThere.IsEmpty;
+        });
         Assert.Equal(1000, _inboxThere.Next().Bytes.Length);
     }
 
