@@ -14,6 +14,8 @@ public sealed class Names
             .SelectMany(path => Regex.Matches(File.ReadAllText(path), TypeDeclaration, RegexOptions.Multiline)
                 .Where(match => !match.Value.Contains(" partial ", StringComparison.Ordinal))
                 .Select(match => (Name: match.Groups["name"].Value, Path: Repository.Show(path))))
+            // A generic type may stand in one file with its base of the same name.
+            .Distinct()
             .GroupBy(type => type.Name)
             .Where(types => types.Count() > 1)
             .Select(types => $"{types.Key}: {string.Join(", ", types.Select(type => type.Path))}"));

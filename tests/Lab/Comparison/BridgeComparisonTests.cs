@@ -46,7 +46,7 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
             Assert.Equal(Node2.Address, await web.Run("wget -qO- http://203.0.113.10/cgi-bin/address"));
 
             // A daemon that has just started knows the port before it knows the container's name.
-            await Eventually.Prints("status names the port's container", () => Node2.Meshnet("status"), status => status.Contains("web 80/tcp -> ", StringComparison.Ordinal));
+            await Eventually.Prints("status names the port's container", () => Node2.MeshNet("status"), status => status.Contains("web 80/tcp -> ", StringComparison.Ordinal));
 
             await Disconnect("second");
             await Eventually.Prints("no interface is left", () => Node2.In("web", "ls", "/sys/class/net"), names => names == "lo");

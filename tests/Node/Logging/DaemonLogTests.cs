@@ -44,6 +44,16 @@ public sealed class DaemonLogTests : IDisposable
         Assert.Contains("the sky fell\non us", line.RootElement.GetProperty("Cause").GetString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_json_line_about_a_problem_has_its_host_network_and_container_as_fields()
+    {
+        ProblemType<(string container, string network, string host)> type = new("cut-off", Severity.Warning, "{container} on {network} cannot reach {host}", Remedy.None);
+        Start(LogFormat.Json).Warning("{0}", type.Raise("web", (container: "web", network: "shop", host: "edge")));
+
+        using JsonDocument line = JsonDocument.Parse(Assert.Single(Lines));
+        Assert.Equal(["edge", "shop", "web"], new[] { "Host", "Network", "Container" }.Select(name => line.RootElement.GetProperty(name).GetString()));
+    }
+
     /// <summary>Whoever opens too many streams must not fill the log with places in the code.</summary>
     [Fact]
     public void A_request_that_failed_for_a_known_reason_takes_one_line()
