@@ -53,7 +53,7 @@ public sealed record GetMeshNodeParts;
 /// <param name="Mesh">Answers every <see cref="IMeshRequest"/>.</param>
 public sealed record MeshNodeParts(IActorRef Mesh, IActorRef Transport, IActorRef Membership, RepairCounters Repairs)
 {
-    public ImmutableDictionary<Type, IActorRef> Features { get; init; } = ImmutableDictionary<Type, IActorRef>.Empty;
+    public ImmutableDictionary<Type, IActorRef> Features { get; init; } = [];
 
     public MeshActors Actors => new(Mesh, Of<DriverActor>(), Of<DnsActor>(), Of<GatewayBridgeActor>());
 

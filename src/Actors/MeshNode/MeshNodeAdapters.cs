@@ -1,4 +1,3 @@
-using Akka.Actor;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
