@@ -1,7 +1,6 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.Health;
-using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Node.Doctor;
 

@@ -1,7 +1,5 @@
-using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Firewall;
-using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Doctor;

@@ -1,14 +1,8 @@
 using MeshNet.Actors;
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Driver;
-using MeshNet.Actors.Expose;
-using MeshNet.Actors.Firewall;
-using MeshNet.Actors.GatewayBridge;
-using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Paths;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Trace;

@@ -5,7 +5,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
-using MeshNet.Node.Expose;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Underlay;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Linux.Overlay;
-using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;

@@ -1,31 +1,16 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Driver;
-using MeshNet.Actors.Gossip;
-using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Paths;
 using MeshNet.Linux.Firewall;
-using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Api;
-using MeshNet.Node.Bridges;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
-using MeshNet.Node.Expose;
-using MeshNet.Node.Firewall;
-using MeshNet.Node.GatewayBridge;
-using MeshNet.Node.HostSubnets;
-using MeshNet.Node.Ingress;
 using MeshNet.Node.Paths;
 using MeshNet.Node.Trace;
-using MeshNet.Node.Transport;
-using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
 

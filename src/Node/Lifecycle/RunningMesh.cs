@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Membership;

@@ -1,5 +1,4 @@
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Doctor;
 
 namespace MeshNet.Node.Trace;
 

@@ -1,5 +1,4 @@
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Doctor;
 using MeshNet.Node.Firewall;
 using MeshNet.Protocol.Paths;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MeshNet.Node.Cli;
 using MeshNet.Node.Cli.Top;
 using MeshNet.Node.Contracts;
 

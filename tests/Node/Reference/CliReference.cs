@@ -1,5 +1,4 @@
 using System.CommandLine;
-using MeshNet.Node.Cli;
 using MeshNet.Node.Cli.Daemon;
 using MeshNet.Node.Cli.Manual;
 
