@@ -142,7 +142,7 @@ public sealed class DescribeTests : EngineTestKit
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Advance(TimeSpan.FromMinutes(5));
         Assert.Equal(6, Engine.Calls.Count(call => call == $"inspect {Web[0]}"));
-        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s: run 'docker inspect {Web}'", Assert.Single(Notices));
+        Assert.Equal($"container {Web} could not be inspected: Docker did not answer within 2 s: to see more, run 'docker inspect {Web}'", Assert.Single(Notices));
     }
 
     [Fact]
