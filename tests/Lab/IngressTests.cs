@@ -43,7 +43,7 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
         string outside = "203.0.113.10";
         Assert.Equal(outside, await Client(Node1));
         Assert.Equal(outside, await Client(Node2));
-        Assert.Equal(Node3.Address, await Client(Node3));
+        Assert.Equal(outside, await Client(Node3));
 
         // From the hosts themselves, with and without a container of the service, and from containers there.
         foreach (LabHost host in new[] { Node1, Node3 })

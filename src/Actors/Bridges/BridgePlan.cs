@@ -10,8 +10,11 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
     /// <summary>The networks in routed mode.</summary>
     public ImmutableArray<RoutedNetwork> Networks { get; init; } = [];
 
-    /// <summary>The hosts without a plain path. They get no route, even if their address is in this host's subnet: it may be another site's.</summary>
+    /// <summary>The hosts without a plain path. No route leads to their address, even if it is in this host's subnet: it may be another site's.</summary>
     public ImmutableArray<NodeRecord> Tunnelled { get; init; } = [];
+
+    /// <summary>Those of them that the tunnel's transit link leads to, with their address on it.</summary>
+    public ImmutableArray<(NodeRecord Host, IPAddress Address)> Transit { get; init; } = [];
 
     /// <returns>Null until this host has announced its address.</returns>
     public static BridgePlan? Of(MeshView view)
@@ -35,6 +38,12 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
             [.. byPlain[true].Select(host => host.Vtep)])
         {
             Tunnelled = [.. byPlain[false]],
+            Transit =
+            [
+                .. from host in view.Nodes
+                   where TransitPlan.VtepOf(host.Key, view, paths) is not null && !paths.IsPlain(view.Self, host.Key)
+                   select (host.Value, paths.AddressesOf(host.Key).Source),
+            ],
             Networks = [.. view.Networks.Values.SelectMany(network => RoutedNetwork.Of(view, network))],
         };
     }
@@ -51,7 +60,7 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
 
     public bool Equals(BridgePlan? other) =>
         other is not null && Self == other.Self && Own.SequenceEqual(other.Own) && Others.SequenceEqual(other.Others) && Hosts.SequenceEqual(other.Hosts)
-            && Networks.SequenceEqual(other.Networks) && Tunnelled.SequenceEqual(other.Tunnelled);
+            && Networks.SequenceEqual(other.Networks) && Tunnelled.SequenceEqual(other.Tunnelled) && Transit.SequenceEqual(other.Transit);
 
     public override int GetHashCode() => HashCode.Combine(Self, Own.Length, Others.Length, Hosts.Length);
 }

@@ -20,6 +20,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
     private readonly IActorRef _membership;
+    private readonly IngressLimits _limits;
     private readonly IngressServices _known = new();
 
     /// <summary>The addresses of local containers; null during a lookup.</summary>
@@ -33,10 +34,11 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeIngress"/>.</param>
     /// <param name="membership">Answers <see cref="GetMembershipView"/>.</param>
-    public IngressActor(IIngressKernel kernel, IContainerProcesses processes, IActorRef mesh, IActorRef membership)
+    public IngressActor(IIngressKernel kernel, IContainerProcesses processes, IActorRef mesh, IActorRef membership, IngressLimits? limits = null)
         : base(new("ingress", Interval) { Retry = new(Interval, Interval), FollowsFirewall = true }, mesh)
     {
         (_kernel, _processes, _mesh, _membership) = (kernel, processes, mesh, membership);
+        _limits = limits ?? IngressLimits.None;
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<Found>(OnFound);
         Receive<GetIngressStatus>(_ => Sender.Tell(new IngressStatus([.. Ports()])));
@@ -45,8 +47,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Receive<Refused>(_ => _announced = null);
     }
 
-    public static FeatureActor Feature(IIngressKernel kernel, IContainerProcesses processes) =>
-        FeatureActor.Of("ingress", (_, parts) => new IngressActor(kernel, processes, parts.Mesh, parts.Membership));
+    public static FeatureActor Feature(IIngressKernel kernel, IContainerProcesses processes, IngressLimits? limits = null) =>
+        FeatureActor.Of("ingress", (_, parts) => new IngressActor(kernel, processes, parts.Mesh, parts.Membership, limits));
 
     protected override string Title => "ingress ports";
 
@@ -67,7 +69,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             places[container] = place!.Address!.Value;
         }
 
-        return _services.IsEmpty ? null : [.. _services.Select(service => IngressRoute.Of(service, View!, _unreachable!, places))];
+        return _services.IsEmpty ? null
+            : [.. _services.Select(service => IngressRoute.Of(service, View!, _unreachable!, places) with { Exclusion = ExclusionOf(service) })];
     }
 
     protected override bool IsSame(IngressRoute[] applied, IngressRoute[] desired) => applied.SequenceEqual(desired);
@@ -123,7 +126,15 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             }
         }
 
-        if (IngressRoute.NetworkToExpose(service, View!) is { } network)
+        foreach (string name in service.Members.Any(member => member.Host == View!.Self) ? service.Hosts ?? [] : [])
+        {
+            if (!View!.Nodes.Values.Any(host => IngressService.IsNamed(host, name)))
+            {
+                yield return IngressProblems.UnknownHost.Raise($"{service.Place} {name}", (port: service.Place, service: service.Name, host: name));
+            }
+        }
+
+        if (ExclusionOf(service) is null && IngressRoute.NetworkToExpose(service, View!) is { } network)
         {
             yield return IngressProblems.AcrossNat.Raise(service.Place, (port: service.Place, service: service.Name, network: network.Record.Name));
         }
@@ -133,6 +144,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             yield return IngressProblems.PortConflict.Raise(loser.Endpoint.Name, (port: service.Place, container: loser.Endpoint.Name, service: service.Name));
         }
     }
+
+    private string? ExclusionOf(IngressService service) => View!.Nodes.GetValueOrDefault(View.Self) is { } self ? _limits.FindExclusion(service, self) : null;
 
     /// <summary>A suspect keeps its share: most suspicions are refuted, and under load each would have every host rewrite its rules twice.</summary>
     private void OnMembers(MembershipView members)
@@ -196,7 +209,12 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
         Reconcile(pass);
         _hasApplied = true;
-        ImmutableArray<PortRange> open = [.. Ports().Where(port => port.Error.Length == 0).Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port))];
+        bool isAtAdvertised = _limits.Addresses.IsEmpty || _limits.Addresses.Any(address => address.Equals(View!.Nodes.GetValueOrDefault(View.Self)?.Vtep));
+        ImmutableArray<PortRange> open =
+        [
+            .. Ports().Where(port => isAtAdvertised && port is { Error.Length: 0, Route.Exclusion: null })
+                .Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port)),
+        ];
 
         // A host that never had ingress ports has nothing to announce.
         if (_announced?.SequenceEqual(open) != true && (_announced is not null || !open.IsEmpty || View!.Ingress.ContainsKey(View.Self)))

@@ -34,7 +34,13 @@ public static class IngressProblems
         Remedy.Inspect("meshnet ingress ls"))
     {
         MessageHasAdvice = true,
-        Help = "A host reaches containers on tunnelled hosts only through their network. Once it exposes that network, its daemon proxies the connections.",
+        Help = "Those containers are on hosts of 0.2.0. Update them, or expose the network, and the daemon proxies the connections.",
+    };
+
+    public static readonly ProblemType<(string port, string service, string host)> UnknownHost = new(
+        "ingress-host-unknown", Severity.Warning, "port {port} of the service {service} is for {host}, but the mesh has no such host", Remedy.Inspect("meshnet node ls"))
+    {
+        Help = "Correct the name after the `@` in the label `meshnet.ingress`, or let that host join.",
     };
 
     public static readonly ProblemType<(string port, string container, string service)> PortConflict = new(

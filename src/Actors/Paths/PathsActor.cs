@@ -26,6 +26,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     private bool _hasOverlays;
     private TunnelRecord? _announced;
     private PathsRecord? _announcedPaths;
+    private ImmutableSortedDictionary<NodeId, EncryptionStage>? _repeatedFor;
 
     /// <summary>Why WireGuard is unavailable; empty if it is available, null before the first check.</summary>
     private string? _error;
@@ -39,7 +40,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         _prober = new(setup.FirstProbeId, _sender.HasArrived);
         _findings = new(_prober, Log);
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => (_announced, _announcedPaths) = (null, null));
+        Receive<Refused>(_ => (_announced, _announcedPaths, _repeatedFor) = (null, null, null));
         Receive<LinkView>(OnLinks);
         Receive<ChangeUnderlay>(OnUnderlay);
         Receive<MembershipView>(members => _members = members);
@@ -102,6 +103,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         Reconcile(pass);
         Announce();
         AnnouncePaths();
+        RepeatRequirement();
         ScheduleProbes();
     }
 
@@ -227,6 +229,16 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         else if (!paths.Equals(_announcedPaths))
         {
             _setup.Mesh.Tell(new DescribePaths(_announcedPaths = paths));
+        }
+    }
+
+    private void RepeatRequirement()
+    {
+        if (View is { } view && view.Nodes.ContainsKey(view.Self) && view.Encryption.GetValueOrDefault(view.Self) < EncryptionStage.Required
+            && view.Encryption.ContainsValue(EncryptionStage.Required) && !ReferenceEquals(_repeatedFor, view.Encryption))
+        {
+            _repeatedFor = view.Encryption;
+            _setup.Mesh.Tell(new DescribeEncryption(EncryptionStage.Required));
         }
     }
 

@@ -1,4 +1,5 @@
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
 using static Tmds.Linux.LibC;
 
@@ -16,7 +17,7 @@ public sealed class HostNetwork(RoutingNetlink netlink)
     /// </summary>
     public IReadOnlyList<HostAddress> ListAddresses()
     {
-        Dictionary<int, Link> links = netlink.Links.List().Where(link => link.IsUp).ToDictionary(link => link.Index);
+        Dictionary<int, Link> links = netlink.Links.List().Where(link => link.IsUp && !OverlayNames.IsOurs(link, OverlayNames.TransitPrefix)).ToDictionary(link => link.Index);
         bool hasBond = links.Values.Any(link => link.BondMode is not null);
         return
         [

@@ -1,5 +1,6 @@
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Transit;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -21,6 +22,7 @@ public static class OverlayCleanup
             });
         }
 
+        result.Add(new TransitLinks(host).Remove());
         result.TryEdit(KernelObject.Link, "tunnel", () => host.Tunnel.Delete() ? "removed the tunnel of encrypted overlays" : null);
         foreach (Link link in host.Netlink.Links.List().Where(link => OverlayNames.IsOurs(link, prefix)))
         {

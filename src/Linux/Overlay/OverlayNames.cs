@@ -42,6 +42,15 @@ public static class OverlayNames
     /// <summary>The name prefix of its peer in the host's namespace; digits of the network's id follow.</summary>
     public const string FlowCacheLinkPrefix = "mnx";
 
+    /// <summary>The name prefix of the transit links in the host's namespace.</summary>
+    public const string TransitPrefix = "mnt";
+
+    /// <summary>The transit link to plain hosts.</summary>
+    public const string PlainTransit = TransitPrefix + "0";
+
+    /// <summary>The transit link to tunnelled hosts, whose socket is in the tunnel's namespace.</summary>
+    public const string TunnelTransit = TransitPrefix + "1";
+
     /// <summary>The nftables tables of the direct path.</summary>
     public const string DirectTable = "meshnet_direct";
 
@@ -74,7 +83,8 @@ public static class OverlayNames
         ArgumentNullException.ThrowIfNull(route);
         ArgumentNullException.ThrowIfNull(links);
         return route.IsOurs
-            || (route.LinkIndex is { } index && links.TryGetValue(index, out Link? link) && (IsOurs(link, GatewayLinkPrefix) || IsOurs(link, OverlayLinks.HostPrefix)));
+            || (route.LinkIndex is { } index && links.TryGetValue(index, out Link? link)
+                && (IsOurs(link, GatewayLinkPrefix) || IsOurs(link, OverlayLinks.HostPrefix) || IsOurs(link, TransitPrefix)));
     }
 
     /// <summary>The names of the links that an overlay may have in the host's namespace.</summary>

@@ -1,9 +1,12 @@
 namespace MeshNet.Linux.Routes;
 
-/// <summary>A route of the main table.</summary>
+/// <summary>A route.</summary>
 /// <param name="Destination">0.0.0.0/0 or ::/0 for the default route.</param>
 public sealed record Route(IPNetwork Destination)
 {
+    /// <summary>Null for the main table.</summary>
+    public uint? Table { get; init; }
+
     /// <summary>The next hop; null when the destination is on the link itself.</summary>
     public IPAddress? Gateway { get; init; }
 

@@ -27,6 +27,11 @@ internal static class RouteCodec
                 request.Attribute(RTA_DST, route.Destination.BaseAddress);
             }
 
+            if (route.Table is { } table)
+            {
+                request.Attribute(RTA_TABLE, table);
+            }
+
             if (route.Gateway is { } gateway)
             {
                 request.Attribute(RTA_GATEWAY, gateway);
@@ -99,6 +104,7 @@ internal static class RouteCodec
         IPAddress any = header.Family == RoutingFamily.IPv6 ? IPAddress.IPv6Any : IPAddress.Any;
         route = new Route(new IPNetwork(attributes.Destination ?? any, header.DestinationLength))
         {
+            Table = attributes.Table == RT_TABLE_MAIN ? null : attributes.Table,
             Gateway = attributes.Gateway,
             LinkIndex = attributes.LinkIndex,
             PreferredSource = attributes.Source,

@@ -120,10 +120,21 @@ public sealed class RouteOperations(NetlinkSocket socket)
         socket.Execute(request, $"delete the route to {destination} in table {table}");
     }
 
-    public bool HasOwnRules() => ListRules().Count > 0;
+    public bool HasOwnRules() => ListRules().Count > 0 || ListMarkRules().Any(rule => TunnelAddresses.Sources.Contains(Ipv4.ToAddress(rule.Mark)));
 
-    /// <summary>MeshNet's rules; none on a kernel without policy routing.</summary>
-    internal IReadOnlyList<RoutingRule> ListRules()
+    internal IReadOnlyList<RoutingRule> ListRules() => ListRules<RoutingRule>(RoutingRule.TryRead);
+
+    internal IReadOnlyList<MarkRule> ListMarkRules() => ListRules<MarkRule>(MarkRule.TryRead);
+
+    internal void Set(MarkRule rule, bool isPresent)
+    {
+        NetlinkWriter request = new();
+        rule.Write(request, isPresent ? RTM_NEWRULE : RTM_DELRULE);
+        socket.Execute(request, $"{(isPresent ? "add" : "delete")} {rule}");
+    }
+
+    /// <summary>None on a kernel without policy routing.</summary>
+    private List<T> ListRules<T>(NetlinkParser<T> read)
     {
         NetlinkWriter request = new();
         using (request.Message(RTM_GETRULE, 0))
@@ -133,7 +144,7 @@ public sealed class RouteOperations(NetlinkSocket socket)
 
         try
         {
-            return socket.Dump<RoutingRule>(request, "list routing rules", RoutingRule.TryRead);
+            return socket.Dump(request, "list routing rules", read);
         }
         catch (NetlinkException refusal) when (refusal.Errno == EOPNOTSUPP || refusal.Errno == EAFNOSUPPORT)
         {

@@ -55,7 +55,7 @@ public sealed record DirectPeer(string Name, IPAddress Vtep, MacAddress? Mac, st
 public sealed record Segment(string? LinkName, MacAddress Mac, ImmutableArray<string> Detours)
 {
     /// <summary>The detour to a host that has no plain path.</summary>
-    public const string Tunnelled = "it is reached only through WireGuard, across NAT or a firewall";
+    public const string Tunnelled = "it is reached only through WireGuard";
 
     /// <summary>No host is directly reachable, all for the same reason.</summary>
     public static Segment None(string reason, int hosts) => new(null, MacAddress.Zero, [.. Enumerable.Repeat(reason, hosts)]);

@@ -86,7 +86,10 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     public IPAddress? TunnelSource { get; init; }
 
     /// <summary>The second device's UDP port, inside the tunnel only. The first device of an encrypted network has the same VNI there.</summary>
-    public ushort TunnelUdpPort => UdpPort == 4789 ? (ushort)4790 : (ushort)4789;
+    public ushort TunnelUdpPort => TunnelPortBeside(UdpPort);
+
+    /// <inheritdoc cref="TunnelUdpPort"/>
+    public static ushort TunnelPortBeside(ushort vxlanPort) => vxlanPort == 4789 ? (ushort)4790 : (ushort)4789;
 
     /// <summary>
     /// The VXLAN device's MTU, larger than the containers'. The kernel then answers packets that exceed the underlay's with ICMP "too big" from the destination,

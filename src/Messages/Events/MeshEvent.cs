@@ -83,4 +83,7 @@ public enum EventKind
 
     /// <summary>The host is reachable again and the gap has been filled. Not journaled.</summary>
     EventsComplete,
+
+    /// <summary>The path to a host changed from clear to WireGuard, or back.</summary>
+    PathEncryptionChanged,
 }

@@ -4,10 +4,14 @@ namespace MeshNet.Messages;
 public sealed class HostPaths(MeshView view)
 {
     private SortedDictionary<NodeId, TunnelAddresses>? _addresses;
+    private PathPrivacy? _privacy;
+
+    public PathPrivacy Privacy => _privacy ??= new(view, this);
 
     /// <summary>Some pair of hosts is tunnelled, so every host needs WireGuard, as an end or as a relay.</summary>
     public bool NeedsTunnel => view.Paths.Keys.Select(RecordOf).Any(record => record.Inbound != Inbound.Open || record.Links.Values.Any(link => !link.IsPlain))
-        || (HasEncrypted(view) && view.Paths.Keys.Any(host => RecordOf(host).Links.Any(link => !IsAdvertised(host, link.Key, link.Value))));
+        || (HasEncrypted(view) && view.Paths.Keys.Any(host => RecordOf(host).Links.Any(link => !IsAdvertised(host, link.Key, link.Value))))
+        || Privacy.NeedsTunnel;
 
     /// <summary>
     /// VXLAN's source address if that is not the advertised one: the address at which all plain paths start, or the wildcard if they differ, so that the routes choose.
@@ -30,7 +34,7 @@ public sealed class HostPaths(MeshView view)
     /// <summary>Whether two views give the same answers.</summary>
     public static bool AreSame(MeshView former, MeshView view) =>
         former.Self == view.Self && ReferenceEquals(former.Nodes, view.Nodes) && ReferenceEquals(former.Paths, view.Paths) && ReferenceEquals(former.Tunnels, view.Tunnels)
-        && (view.Paths.IsEmpty || HasEncrypted(former) == HasEncrypted(view));
+        && ReferenceEquals(former.Encryption, view.Encryption) && (view.Paths.IsEmpty || HasEncrypted(former) == HasEncrypted(view));
 
     /// <summary>False for a host of a version without NAT traversal.</summary>
     public bool Traverses(NodeId host) => view.Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.NatTraversal;
@@ -40,8 +44,11 @@ public sealed class HostPaths(MeshView view)
 
     public bool IsOpen(NodeId host) => RecordOf(host).Inbound == Inbound.Open;
 
-    /// <summary>Whether two hosts reach each other without WireGuard.</summary>
-    public bool IsPlain(NodeId from, NodeId to) => LinkBetween(from, to)?.IsPlain ?? (IsOpen(from) && IsOpen(to));
+    /// <summary>Whether two hosts exchange their containers' packets without WireGuard.</summary>
+    public bool IsPlain(NodeId from, NodeId to) => IsDirect(from, to) && !Privacy.Forbids(from, to);
+
+    /// <summary>Whether plain VXLAN would work between two hosts.</summary>
+    public bool IsDirect(NodeId from, NodeId to) => LinkBetween(from, to)?.IsPlain ?? (IsOpen(from) && IsOpen(to));
 
     /// <summary>The link as <paramref name="from"/> has verified it, else as <paramref name="to"/> has, so that a pair changes over with one record.</summary>
     public PeerLink? LinkBetween(NodeId from, NodeId to) =>
@@ -57,9 +64,15 @@ public sealed class HostPaths(MeshView view)
         bool isAdvertised = link is null || IsAdvertised(view.Self, peer, link);
         return IsPlain(view.Self, peer) && (isAdvertised || !isEncrypted) ? new VxlanRoute.Plain(link?.Remote.Address ?? host.Vtep)
             : !Traverses(peer) ? new VxlanRoute.None($"{host.Name} runs an earlier version of MeshNet, which cannot reach a host behind NAT: update it")
-            : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own ? new VxlanRoute.None($"the path to {host.Name} needs WireGuard: {own.Error}")
+            : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own
+                ? new VxlanRoute.None($"the path to {host.Name} needs WireGuard: {own.Error}{ClearTextAdvice(peer)}")
             : new VxlanRoute.Tunnelled(AddressesOf(peer).Destination);
     }
+
+    /// <summary>The end of a message about a tunnel that fails: the setting that would do without it. Empty if there is none.</summary>
+    public string ClearTextAdvice(NodeId peer) => !Privacy.Forbids(view.Self, peer) ? ""
+        : Privacy.PolicyOf(view.Self).EncryptsAll || Privacy.PolicyOf(peer).EncryptsAll ? "; to allow clear text instead, turn off meshnet.overlay.encrypt-all-paths on both hosts"
+        : "; to allow clear text instead, list both hosts' addresses in meshnet.overlay.trusted-subnets";
 
     /// <param name="host">A host that the view has a node record of.</param>
     public TunnelAddresses AddressesOf(NodeId host) => (_addresses ??= TunnelAddresses.Assign(view.Nodes.Keys))[host];

@@ -18,6 +18,8 @@ public sealed record LocalUnderlay
     /// <inheritdoc cref="PathsRecord.Punches"/>
     public bool Punches { get; init; } = true;
 
+    public ClearTextPolicy ClearText { get; init; } = ClearTextPolicy.Default;
+
     /// <summary>The internet does not route it (RFC 1918, RFC 6598, RFC 4193).</summary>
     public static bool IsPrivate(IPAddress address) => s_private.Any(range => range.Contains(address));
 
@@ -27,7 +29,8 @@ public sealed record LocalUnderlay
     public bool IsOnLink(IPAddress address) => Addresses.Any(own => own.Subnet.Contains(address));
 
     public bool Equals(LocalUnderlay? other) =>
-        other is not null && (Relays, Punches) == (other.Relays, other.Punches) && Addresses.SequenceEqual(other.Addresses) && Published.SequenceEqual(other.Published);
+        other is not null && (Relays, Punches, ClearText) == (other.Relays, other.Punches, other.ClearText)
+            && Addresses.SequenceEqual(other.Addresses) && Published.SequenceEqual(other.Published);
 
     public override int GetHashCode() => HashCode.Combine(Addresses.Length, Relays, Punches);
 }

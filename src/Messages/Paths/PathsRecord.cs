@@ -28,8 +28,10 @@ public sealed record PathsRecord(Inbound Inbound)
     /// <summary>What passes its tunnels without a relay, plus WireGuard's overhead, so that the values compare with those of plain paths.</summary>
     public MeasuredMtus TunnelMtus { get; init; } = MeasuredMtus.Unlimited;
 
+    public ClearTextPolicy ClearText { get; init; } = ClearTextPolicy.Default;
+
     public bool Equals(PathsRecord? other) =>
-        other is not null && (Inbound, Relays, Punches, TunnelMtus) == (other.Inbound, other.Relays, other.Punches, other.TunnelMtus)
+        other is not null && (Inbound, Relays, Punches, TunnelMtus, ClearText) == (other.Inbound, other.Relays, other.Punches, other.TunnelMtus, other.ClearText)
             && Addresses.SequenceEqual(other.Addresses) && Links.SequenceEqual(other.Links) && Tunnels.SequenceEqual(other.Tunnels);
 
     public override int GetHashCode() => HashCode.Combine(Inbound, Links.Count, Tunnels.Count);
@@ -63,6 +65,11 @@ public sealed record PathsRecord(Inbound Inbound)
         }
 
         TunnelMtus.Write(writer);
+        if (ClearText != ClearTextPolicy.Default)
+        {
+            ClearText.Write(writer);
+        }
+
         return writer.ToArray();
     }
 
@@ -89,6 +96,7 @@ public sealed record PathsRecord(Inbound Inbound)
         }
 
         MeasuredMtus mtus = reader.AtEnd ? MeasuredMtus.Unlimited : MeasuredMtus.Read(ref reader);
+        record = record with { ClearText = reader.AtEnd ? ClearTextPolicy.Default : ClearTextPolicy.Read(ref reader) };
         return record with { Addresses = [.. addresses], Links = links.ToImmutable(), Tunnels = tunnels.ToImmutable(), TunnelMtus = mtus };
     }
 }

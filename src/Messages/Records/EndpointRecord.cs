@@ -28,7 +28,7 @@ public sealed record EndpointRecord(
     /// <summary>Its allow rules; null if the container has no policy. Earlier versions allow everything.</summary>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
-    /// <summary>Its ingress ports, published on every host; an earlier version does not write them.</summary>
+    /// <summary>Its ingress ports. Those with <see cref="IngressPort.Hosts"/> come last, in a field that 0.2.0 does not read, since it would open them anywhere.</summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 
     /// <summary>Its container's labels that the mesh's Docker API serves. Written only if there are any; an earlier version relays them unread.</summary>
@@ -73,34 +73,15 @@ public sealed record EndpointRecord(
             }
         }
 
-        writer.Varint((ulong)Ingress.Length);
-        foreach (IngressPort port in Ingress)
-        {
-            port.Write(writer);
-        }
-
-        if (!Labels.IsEmpty || Kind != EndpointKind.Container || !Sharers.IsEmpty)
-        {
-            Labels.Write(writer);
-        }
-
-        if (Kind != EndpointKind.Container || !Sharers.IsEmpty)
-        {
-            writer.Byte((byte)Kind);
-        }
-
-        if (!Sharers.IsEmpty)
-        {
-            StackSharer.WriteAll(writer, Sharers);
-        }
-
+        WriteIngress(writer, hasHosts: false);
+        WriteOptional(writer);
         return writer.ToArray();
     }
 
     public static EndpointRecord Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
-        return new(
+        EndpointRecord record = new(
             reader.Text(),
             reader.Varint(),
             reader.UInt32(),
@@ -113,11 +94,12 @@ public sealed record EndpointRecord(
         {
             Ports = reader.AtEnd ? [] : PortRange.ReadAll(ref reader),
             Allow = !reader.AtEnd && reader.Boolean() ? ReadAllow(ref reader) : null,
-            Ingress = reader.AtEnd ? [] : ReadIngress(ref reader),
+            Ingress = reader.AtEnd ? [] : ReadIngress(ref reader, hasHosts: false),
             Labels = reader.AtEnd ? default : ContainerLabels.Read(ref reader),
             Kind = reader.AtEnd ? EndpointKind.Container : (EndpointKind)reader.Byte(),
             Sharers = reader.AtEnd ? [] : StackSharer.ReadAll(ref reader),
         };
+        return reader.AtEnd ? record : record with { Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)) };
     }
 
     /// <summary>Decodes only the name.</summary>
@@ -153,15 +135,54 @@ public sealed record EndpointRecord(
         return [.. rules];
     }
 
-    private static ImmutableArray<IngressPort> ReadIngress(ref WireReader reader)
+    private static ImmutableArray<IngressPort> ReadIngress(ref WireReader reader, bool hasHosts)
     {
         IngressPort[] ports = new IngressPort[reader.Count(IngressPort.BytesMin)];
         for (int i = 0; i < ports.Length; i++)
         {
-            ports[i] = IngressPort.Read(ref reader);
+            ports[i] = IngressPort.Read(ref reader) with { Hosts = hasHosts ? reader.Text() : null };
         }
 
         return [.. ports];
+    }
+
+    private void WriteIngress(WireWriter writer, bool hasHosts)
+    {
+        ImmutableArray<IngressPort> ports = Ingress.RemoveAll(port => (port.Hosts is null) == hasHosts);
+        writer.Varint((ulong)ports.Length);
+        foreach (IngressPort port in ports)
+        {
+            port.Write(writer);
+            if (port.Hosts is { } hosts)
+            {
+                writer.Text(hosts);
+            }
+        }
+    }
+
+    /// <summary>Ends after the last field that differs from its default.</summary>
+    private void WriteOptional(WireWriter writer)
+    {
+        int fields = Ingress.Any(port => port.Hosts is not null) ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
+        if (fields >= 1)
+        {
+            Labels.Write(writer);
+        }
+
+        if (fields >= 2)
+        {
+            writer.Byte((byte)Kind);
+        }
+
+        if (fields >= 3)
+        {
+            StackSharer.WriteAll(writer, Sharers);
+        }
+
+        if (fields >= 4)
+        {
+            WriteIngress(writer, hasHosts: true);
+        }
     }
 
     public bool Equals(EndpointRecord? other) => other is not null && Encode().AsSpan().SequenceEqual(other.Encode());

@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>A port that a container publishes on every host with its label <c>meshnet.ingress</c>.</summary>
+/// <summary>A port that a container publishes with its label <c>meshnet.ingress</c>.</summary>
 /// <param name="Protocol"><c>tcp</c> or <c>udp</c>.</param>
 /// <param name="Port">The port on the hosts.</param>
 /// <param name="ContainerPort">Where the container listens.</param>
@@ -12,6 +12,9 @@ public readonly record struct IngressPort(string Protocol, ushort Port, ushort C
 {
     /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 4;
+
+    /// <summary>The names of the hosts that open it, joined by '+'; null for every host.</summary>
+    public string? Hosts { get; init; }
 
     /// <summary>The port on the hosts as Docker writes it: "80/tcp".</summary>
     public string Place => string.Create(CultureInfo.InvariantCulture, $"{Port}/{Protocol}");

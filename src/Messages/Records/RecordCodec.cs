@@ -34,6 +34,7 @@ public static class RecordCodec
         RecordKind.Bridges => BridgesRecord.Decode(value),
         RecordKind.Tunnel => TunnelRecord.Decode(value),
         RecordKind.Paths => PathsRecord.Decode(value),
+        RecordKind.Encryption => EncryptionRecord.Decode(value),
         RecordKind.Epoch => EpochRecord.Decode(value),
         RecordKind.RemovalSeen => RemovalSeen.Decode(value),
         RecordKind.AssertedOff => AssertedOff.Decode(value),

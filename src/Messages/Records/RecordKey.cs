@@ -30,6 +30,8 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
 
     public static readonly RecordKey Paths = new(RecordKind.Paths, 0, 0);
 
+    public static readonly RecordKey Encryption = new(RecordKind.Encryption, 0, 0);
+
     public static RecordKey Network(NetworkId network) => new(RecordKind.Network, network.Value, 0);
 
     public static RecordKey NetworkClosing(NetworkId network) => new(RecordKind.NetworkClosing, network.Value, 0);
@@ -165,4 +167,7 @@ public enum RecordKind : byte
 
     /// <summary>The multicast groups of a network that containers of this host listen to.</summary>
     Listening = 25,
+
+    /// <summary>Whether the mesh encrypts the paths between public addresses.</summary>
+    Encryption = 30,
 }

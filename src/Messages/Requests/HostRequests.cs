@@ -28,3 +28,6 @@ public sealed record DescribeTunnel(TunnelRecord Tunnel) : IMeshRequest;
 
 /// <summary>What this host has found out about its paths. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribePaths(PathsRecord Paths) : IMeshRequest;
+
+/// <summary>This host's stage in the encryption of paths. Answer: <see cref="Acknowledged"/>.</summary>
+public sealed record DescribeEncryption(EncryptionStage Stage) : IMeshRequest;

@@ -33,6 +33,9 @@ public sealed record MeshView(
     /// <summary>What each host has found out about its paths. <see cref="HostPaths"/> interprets them.</summary>
     public ImmutableSortedDictionary<NodeId, PathsRecord> Paths { get; init; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
 
+    /// <summary>What each host has published on the encryption of paths. <see cref="PathPrivacy"/> interprets it.</summary>
+    public ImmutableSortedDictionary<NodeId, EncryptionStage> Encryption { get; init; } = ImmutableSortedDictionary<NodeId, EncryptionStage>.Empty;
+
     /// <summary>The current mesh key. Hosts of encrypted networks prove to each other that they have it.</summary>
     public ClusterSecret? Secret { get; init; }
 }

@@ -40,6 +40,9 @@ public interface IMeshControl
     /// <summary>Rotates this host's WireGuard key pair, provided that all other hosts are reachable.</summary>
     Task<string> RotateTunnelKeyAsync(CancellationToken cancellation);
 
+    /// <summary>Tests the tunnels between all public addresses, and moves those paths into them if all work.</summary>
+    Task<string> EncryptPathsAsync(CancellationToken cancellation);
+
     /// <summary>Removes hosts permanently, and reports what reclaiming their addresses still waits for.</summary>
     Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation);
 

@@ -155,6 +155,7 @@ public static class ManagementRoutes
         Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
         Post(routes, "/meshnet/leave", control.LeaveAsync).Describe("Takes this host out of its mesh");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
+        Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");
         Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");
         routes.MapDelete("/meshnet/networks/{name}", remove).Returns<Answer>().Describe("Deletes a network", s_network with { Description = "A network's name" });
         routes.MapDelete("/meshnet/bridges/{name}", withdraw).Returns<Answer>()

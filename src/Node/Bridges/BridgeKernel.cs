@@ -80,7 +80,8 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         {
             [BridgeRules.Own] = NftablesTable.Elements(plan.Own.Select(bridge => bridge.Subnet)),
             [BridgeRules.Others] = NftablesTable.Elements(plan.Others.Select(other => other.Bridge.Subnet)),
-            [BridgeRules.Hosts] = NftablesTable.Elements(plan.Hosts.Where(address => address.AddressFamily == AddressFamily.InterNetwork)),
+            [BridgeRules.Hosts] = NftablesTable.Elements(plan.Hosts.Where(address => address.AddressFamily == AddressFamily.InterNetwork)
+                .Concat(plan.Transit.Select(peer => peer.Address))),
             [BridgeRules.Networks] = NftablesTable.Elements(plan.Networks.Where(network => network.HasIpv4).Select(network => network.Subnet)),
         };
         if (!plan.Networks.IsEmpty && ReversePath.IsStrict(host.Namespace))

@@ -26,8 +26,8 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
 
         Segment segment = SegmentReader.Read(netlink, plan.Self, [.. hosts]);
-        Dictionary<NodeRecord, string> detours =
-            hosts.Zip(segment.Detours).ToDictionary(pair => pair.First, pair => plan.Tunnelled.Contains(pair.First) ? Segment.Tunnelled : pair.Second);
+        Dictionary<NodeRecord, string> detours = hosts.Zip(segment.Detours)
+            .ToDictionary(pair => pair.First, pair => TransitTo(plan, pair.First) is not null ? "" : plan.Tunnelled.Contains(pair.First) ? Segment.Tunnelled : pair.Second);
         int? link = segment.LinkName is { } name ? netlink.Links.Find(name)?.Index : null;
         if (link is { } index)
         {
@@ -35,7 +35,9 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             result.Edits.AddRange(_hops.Ensure(index, byIpv6.Except(plan.Tunnelled).DistinctBy(host => host.Vtep)));
         }
 
-        Sync([.. ToBridges(plan, detours, result).Concat(ToNetworks(plan, detours, result)).Select(path => path with { LinkIndex = link })], result);
+        Route[] routes = [.. ToBridges(plan, detours, result), .. ToNetworks(plan, detours, result)];
+        int? transit = routes.Any(route => route.OnLink) ? netlink.Links.Get(OverlayNames.TunnelTransit).Index : null;
+        Sync([.. routes.Select(path => path with { LinkIndex = path.OnLink ? transit : link })], result);
     }
 
     public void Remove(KernelResult result)
@@ -63,7 +65,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
             else
             {
                 taken.Add(subnet);
-                yield return To(subnet, other.Host);
+                yield return To(subnet, other.Host, TransitTo(plan, other.Host));
             }
         }
     }
@@ -88,12 +90,17 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                     continue;
                 }
 
-                if (network.HasIpv4 && parts.Key.Vtep.AddressFamily != AddressFamily.InterNetwork)
+                IPAddress? transit = TransitTo(plan, parts.Key);
+                if (transit is not null && network.Ipv6 is not null)
+                {
+                    NoRoute(result, subject, $"{what} on {parts.Key.Name} over IPv6: {Segment.Tunnelled}. Only IPv4 is routed there. The containers can still reach each other");
+                }
+                else if (transit is null && network.HasIpv4 && parts.Key.Vtep.AddressFamily != AddressFamily.InterNetwork)
                 {
                     NoRoute(result, subject, $"{what} on {parts.Key.Name} over IPv4: the underlay is IPv6 only. Use the containers' IPv6 addresses");
                 }
 
-                foreach (Route route in parts.SelectMany(part => To(network, part)))
+                foreach (Route route in parts.SelectMany(part => To(network, part, transit)))
                 {
                     yield return route;
                 }
@@ -101,14 +108,14 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
     }
 
-    private static IEnumerable<Route> To(RoutedNetwork network, RoutedPart part)
+    private static IEnumerable<Route> To(RoutedNetwork network, RoutedPart part, IPAddress? transit)
     {
-        if (network.HasIpv4 && part.Host.Vtep.AddressFamily == AddressFamily.InterNetwork)
+        if (network.HasIpv4 && (transit ?? part.Host.Vtep).AddressFamily == AddressFamily.InterNetwork)
         {
-            yield return To(part.Block, part.Host) with { Metric = NetworkMetric };
+            yield return To(part.Block, part.Host, transit) with { Metric = NetworkMetric };
         }
 
-        if (part.Ipv6 is { } ipv6 && (part.Host.Mac is not null || part.Host.Vtep.AddressFamily == AddressFamily.InterNetworkV6))
+        if (transit is null && part.Ipv6 is { } ipv6 && (part.Host.Mac is not null || part.Host.Vtep.AddressFamily == AddressFamily.InterNetworkV6))
         {
             yield return new Route(ipv6.ToNetwork())
             {
@@ -119,8 +126,11 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
     }
 
-    private static Route To(Block subnet, NodeRecord host) =>
-        new(subnet.ToNetwork()) { Gateway = host.Vtep, IsOurs = true };
+    private static Route To(Block subnet, NodeRecord host, IPAddress? transit) =>
+        new(subnet.ToNetwork()) { Gateway = transit ?? host.Vtep, OnLink = transit is not null, IsOurs = true };
+
+    /// <summary>Null unless the routes to the host take the tunnel's transit link.</summary>
+    private static IPAddress? TransitTo(BridgePlan plan, NodeRecord host) => plan.Transit.FirstOrDefault(peer => peer.Host == host).Address;
 
     /// <summary>Finds a foreign route that overlaps the subnet; our routes would hijack its traffic.</summary>
     private Route? Conflict(Block subnet)

@@ -42,6 +42,7 @@ internal static class BridgeRules
             # Containers of a routed network reach each other over the overlay, so on any other interface this source is spoofed.
             iifname != "{{OverlayNames.GatewayLinkPrefix}}*" ip saddr @{{Networks}} ip daddr @{{Networks}} drop
             ip daddr @{{Networks}} meta mark set meta mark | {{Mark}}
+            iifname "{{OverlayNames.TunnelTransit}}" ip saddr @{{Networks}} meta mark set meta mark | {{Mark}}
         }
         chain postrouting {
             type nat hook postrouting priority 99; policy accept;

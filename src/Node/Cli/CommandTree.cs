@@ -28,6 +28,7 @@ public static class CommandTree
             NetworkCommands.Create(context),
             EndpointCommands.Create(context),
             KeyCommands.Create(context),
+            EncryptCommand.Create(context),
             AddressSpaceCommand.Create(context),
             DoctorCommand.Create(context),
             TraceCommand.Create(context),

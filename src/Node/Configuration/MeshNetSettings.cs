@@ -4,6 +4,7 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Node.Logging;
 using MeshNet.Node.Transport;
 using MeshNet.Node.Underlay;
+using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 
@@ -58,6 +59,10 @@ public sealed record MeshNetSettings
     public required TunnelSettings Tunnel { get; init; }
 
     public required NatSettings Nat { get; init; }
+
+    public ClearTextPolicy ClearText { get; init; } = ClearTextPolicy.Default;
+
+    public IngressLimits Ingress { get; init; } = IngressLimits.None;
 
     public required DnsSettings Dns { get; init; }
 

@@ -100,6 +100,8 @@ public static class SettingsLoader
             Driver = AdapterSections.ReadDriver(driver),
             Tunnel = AdapterSections.ReadTunnel(overlay, gossipPort, vxlanPort),
             Nat = AdapterSections.ReadNat(root.Section("nat")),
+            ClearText = ExposureSections.ReadClearText(overlay),
+            Ingress = ExposureSections.ReadIngress(root.Section("ingress")),
             Dns = AdapterSections.ReadDns(root.Section("dns")),
             GatewayBridge = AdapterSections.ReadGatewayBridge(root.Section("egress"), mesh.AutomaticPool),
             Management = AdapterSections.ReadManagement(root.Section("management"), gossipPort),

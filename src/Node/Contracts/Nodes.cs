@@ -31,6 +31,9 @@ public sealed record NodeRow(
     /// <summary>They travel inside WireGuard on every network.</summary>
     public bool Tunnelled { get; init; }
 
+    /// <summary>"WireGuard", or "clear" if only encrypted networks are private on this path. Empty for this host, and where there is no path.</summary>
+    public string Encryption { get; init => field = value ?? ""; } = "";
+
     public double? RoundTripMs { get; init; }
 
     /// <summary>Why there is no path, with the remedy; otherwise empty.</summary>
@@ -67,9 +70,14 @@ public sealed record PathSummary(string Kind, bool Tunnelled, string Relay, doub
 {
     public const string None = "none";
     public const string Relayed = "relayed";
+    public const string WireGuard = "WireGuard";
+    public const string Clear = "clear";
 
     /// <summary>The packets go to the host as plain VXLAN.</summary>
     public bool IsPlain() => !Tunnelled && Kind != None;
+
+    /// <summary>"WireGuard" or "clear"; empty if there is no path.</summary>
+    public string DescribeEncryption() => Kind == None ? "" : Tunnelled ? WireGuard : Clear;
 
     /// <summary>Such as "relayed by node1"; empty while it is not known.</summary>
     public string DescribeKind() => Relay.Length > 0 ? $"{Kind} by {Relay}" : Kind;

@@ -22,7 +22,10 @@ public sealed class SettingsReload(
     private const string LogLevelKey = Prefix + "log-level";
 
     private static readonly ImmutableSortedSet<string> s_live =
-        [LogLevelKey, Advertise, Prefix + "driver.underlay-mtu", Prefix + "dns.upstreams", Prefix + "nat.relay", Prefix + "nat.hole-punching"];
+    [
+        LogLevelKey, Advertise, Prefix + "driver.underlay-mtu", Prefix + "dns.upstreams", Prefix + "nat.relay", Prefix + "nat.hole-punching",
+        Prefix + "overlay.trusted-subnets", Prefix + "overlay.encrypt-all-paths",
+    ];
 
     private readonly Lock _gate = new();
     private MeshNetSettings _settings = started.Settings;
@@ -94,6 +97,7 @@ public sealed class SettingsReload(
             AdvertisePattern = waiting.Contains(Advertise) ? started.Settings.AdvertisePattern : loaded.Settings.AdvertisePattern,
             UnderlayMtu = loaded.Settings.UnderlayMtu,
             Nat = loaded.Settings.Nat,
+            ClearText = loaded.Settings.ClearText,
             Dns = started.Settings.Dns with { Upstreams = loaded.Settings.Dns.Upstreams },
         };
         apply(_settings);

@@ -27,7 +27,7 @@ internal static class DockerFeature
             "Containers",
             [
                 ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
-                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted,
+                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
             ]))
     {
         Question = new("the Docker watcher", parts => parts.Of<DockerActor>(), new GetDockerStatus()),

@@ -23,7 +23,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
-        all.Add(HostChecks.Encryption(host.Tunnel.FindError(), mesh.NeedsWireGuard));
+        all.Add(HostChecks.Encryption(host.Tunnel.FindError(), mesh.NeedsWireGuard, mesh.Nodes, mesh.EncryptedNetworks));
 
         // Without an open host, other sites look dead whatever their state, and the daemon's problem says so.
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
@@ -94,6 +94,8 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
             used,
             [
                 GatewayLinks.Bridge,
+                OverlayNames.PlainTransit,
+                OverlayNames.TunnelTransit,
                 .. used.SelectMany(id => OverlayNames.HostLinksOf(id)),
                 .. ids.SelectMany(id => new[] { OverlayLinks.NameOf(id), OverlayLinks.HostEndOf(id), GatewayLinks.NameOf(id) }),
             ]);

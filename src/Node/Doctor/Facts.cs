@@ -23,8 +23,9 @@ internal sealed record MeshFacts(
     /// <summary>This host is behind NAT or a firewall.</summary>
     public bool IsOutboundOnly => Nodes.Any(node => node.Self && node.IsOutboundOnly());
 
-    public bool NeedsWireGuard =>
-        Nodes.Any(node => node.IsMember() && node.IsOutboundOnly()) || Networks.Any(network => DriverOptions.Of(network.Options).Encrypted == true);
+    public bool NeedsWireGuard => Nodes.Any(node => node.IsMember() && (node.IsOutboundOnly() || node.Tunnelled)) || EncryptedNetworks.Any();
+
+    public IEnumerable<string> EncryptedNetworks => Networks.Where(network => DriverOptions.Of(network.Options).Encrypted == true).Select(network => network.Name);
 
     public static async Task<MeshFacts> ReadAsync(DaemonClient daemon, CancellationToken cancellation)
     {

@@ -25,9 +25,22 @@ public static class HostChecks
 
     /// <param name="error">Why WireGuard is unavailable, with the remedy; null if it is available.</param>
     /// <param name="isNeeded">The mesh has an encrypted network or a tunnelled path.</param>
-    public static Diagnosis Encryption(string? error, bool isNeeded) => error is null || isNeeded
-        ? Diagnosis.Of("encryption", "WireGuard", error is null ? [] : [DoctorProblems.NoWireGuard.Raise("", error)])
-        : new("encryption", "not in use", []);
+    /// <param name="nodes">The hosts, with this host's paths to them.</param>
+    /// <param name="networks">The names of the encrypted networks.</param>
+    public static Diagnosis Encryption(string? error, bool isNeeded, IEnumerable<NodeRow> nodes, IEnumerable<string> networks)
+    {
+        string[] parts =
+        [
+            .. from node in nodes
+               where node.IsMember() && node.Encryption.Length > 0
+               group node.Name by node.Encryption into same
+               orderby same.Key == PathSummary.Clear
+               select $"{same.Key} to {Printable.List([.. same])}",
+            .. networks.ToArray() is [_, ..] names ? [$"encrypted networks: {Printable.List([.. names])}"] : Array.Empty<string>(),
+        ];
+        return Diagnosis.Of(
+            "encryption", parts.Length == 0 ? "not in use" : string.Join("; ", parts), error is null || !isNeeded ? [] : [DoctorProblems.NoWireGuard.Raise("", error)]);
+    }
 
     public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports, InputFilter? input = null) => Diagnosis.Of(
         "paths",

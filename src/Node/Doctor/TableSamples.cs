@@ -1,6 +1,7 @@
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Transit;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Firewall;
@@ -32,7 +33,8 @@ internal static class TableSamples
     private static ImmutableArray<TableSample> Optional =>
     [
         new("virtual IPs", $"ip {VirtualIpRules.Table}", VirtualIpRules.Rules([new(Ipv4.ToUnit(s_server.Address), [Ipv4.ToUnit(s_server.Address)])])),
-        TableSample.Of("ingress ports", IngressRules.Table, IngressRules.Body([new IngressRoute("tcp", 80, [new(s_server.Address, 80, Members: 2, IsHere: false)])])),
+        TableSample.Of("ingress ports", IngressRules.Table, IngressRules.Body([new IngressRoute("tcp", 80, [new(s_server.Address, 80, Members: 2, IsHere: false)])], [])),
+        TableSample.Of("the transit links", TransitRules.Table, TransitRules.Body(new(s_server.Address, s_server.Address, [new(s_server.Address, s_server.Address, false, 1450)]))),
         TableSample.Of("exported bridges and routed networks", BridgeRules.Table, BridgeRules.Body),
         TableSample.Of("routed IPv6 networks", Ipv6Rules.Table, Ipv6Rules.Body),
     ];

@@ -7,6 +7,7 @@ using MeshNet.Node.Lifecycle;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Health;
 
@@ -60,6 +61,7 @@ internal sealed class HealthCheck(DaemonContext context)
     [
         .. view.Conflicts,
         .. Encryption.Problems(view),
+        .. PrivacyProblems.Of(view),
         .. StoredOptions.Notices(view.Networks.Values),
         .. from network in view.Networks.Values
            where context.Settings.Mesh.EncryptsAll && !network.IsEncrypted && !network.Closing

@@ -7,8 +7,14 @@ namespace MeshNet.Node.Ingress;
 internal static class IngressFeature
 {
     public static readonly Feature Ports = new(
-        host => IngressActor.Feature(new ForwardingFallback(host.Opened.Add(new IngressKernel(host.Gateway)), host.Gateway.Namespace), host.Processes),
+        host => IngressActor.Feature(
+            new ForwardingFallback(host.Opened.Add(new IngressKernel(host.Gateway, host.Settings.Ingress.Addresses)), host.Gateway.Namespace),
+            host.Processes,
+            host.Settings.Ingress),
         new ProblemFeature(
             "Ingress",
-            [IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat]));
+            [
+                IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
+                IngressProblems.UnknownHost,
+            ]));
 }

@@ -14,12 +14,13 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Node.Ingress;
 
 /// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
-public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposable
+/// <param name="addresses">Those at which the ports open; none for all.</param>
+public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddress> addresses) : IIngressKernel, IDisposable
 {
     private readonly ForwardRules _forward = new(host, IngressRules.Chain);
     private readonly IngressConnections _connections = new(host.Namespace);
     private readonly LeaseDirectory _leases = new(host.Directory);
-    private readonly SortedDictionary<string, ProxyListener> _listeners = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, List<ProxyListener>> _listeners = new(StringComparer.Ordinal);
     private ImmutableArray<string> _forwarded = [];
 
     public IngressLocation Locate(int processId)
@@ -57,7 +58,7 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
     /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
     public void Dispose()
     {
-        foreach (ProxyListener listener in _listeners.Values)
+        foreach (ProxyListener listener in _listeners.Values.SelectMany(ofPort => ofPort))
         {
             listener.Dispose();
         }
@@ -68,9 +69,12 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
     private KernelResult Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
     {
         KernelResult result = new();
-        ImmutableArray<IngressRoute> open = BindPorts(routes, result);
+        ImmutableArray<IngressRoute> bound = BindPorts([.. routes.Where(route => route.Exclusion is null)], result);
+
+        // Other hosts forward to this one's containers whether or not the port is open here.
+        ImmutableArray<IngressRoute> open = [.. routes.Select(route => bound.Contains(route) ? route : route with { Exclusion = route.Exclusion ?? "it is in use" })];
         IEnumerable<string> uplinks = open.IsEmpty ? [] : DockerBridges.LookAlikes(host.Netlink.Links.List().Select(link => link.Name));
-        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, uplinks), host.Namespace);
+        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, uplinks), host.Namespace);
         if (open.IsEmpty)
         {
             result.TryEdit(KernelObject.Rules, IngressRules.Table, table.Delete);
@@ -114,7 +118,7 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
     {
         foreach (string gone in _listeners.Keys.Except(routes.Select(PlaceOf)).ToArray())
         {
-            _listeners[gone].Dispose();
+            _listeners[gone].ForEach(listener => listener.Dispose());
             _listeners.Remove(gone);
         }
 
@@ -123,9 +127,9 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
         foreach (IngressRoute route in routes)
         {
             string place = PlaceOf(route);
-            if (_listeners.TryGetValue(place, out ProxyListener? listener))
+            if (_listeners.TryGetValue(place, out List<ProxyListener>? listeners))
             {
-                listener.Route = route;
+                listeners.ForEach(listener => listener.Route = route);
                 open.Add(route);
             }
             else if (Bind(route, leases) is { } error)
@@ -150,10 +154,21 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
             return $"is published by container {EndpointRecord.ShortId(rival.ContainerId)}: publish that one on another port";
         }
 
+        List<ProxyListener> listeners = [];
         try
         {
-            _listeners.Add(PlaceOf(route), ProxyListener.Open(host.Namespace, route));
+            foreach (IPAddress? address in addresses.DefaultIfEmpty())
+            {
+                listeners.Add(ProxyListener.Open(host.Namespace, route, address));
+            }
+
+            _listeners.Add(PlaceOf(route), listeners);
+            listeners = [];
             return null;
+        }
+        catch (SocketException missing) when (missing.SocketErrorCode == SocketError.AddressNotAvailable)
+        {
+            return $"cannot open at {addresses[listeners.Count]}, which is in meshnet.ingress.addresses but not an address of this host";
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
@@ -162,6 +177,10 @@ public sealed class IngressKernel(GatewayHost host) : IIngressKernel, IDisposabl
         catch (Exception refused) when (refused is SocketException or SystemCallException)
         {
             return $"is not available: {refused.Message}";
+        }
+        finally
+        {
+            listeners.ForEach(listener => listener.Dispose());
         }
     }
 

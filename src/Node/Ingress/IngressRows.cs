@@ -13,7 +13,8 @@ public static class IngressRows
         port.Service.Place,
         port.Service.Name,
         [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
-        port.Error.Length > 0 ? port.Error
+        port.Route.Exclusion is { } exclusion ? $"is closed: {exclusion}"
+            : port.Error.Length > 0 ? port.Error
             : port.Route.Targets.IsEmpty ? "has no reachable container"
             : problems.FirstOrDefault(problem => problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place))?.ToString() ?? ""));
 

@@ -1,3 +1,5 @@
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Transit;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Firewall;
 using MeshNet.Protocol.Ingress;
@@ -16,7 +18,9 @@ internal static class IngressRules
     /// <summary>Accepts the DNAT traffic in both directions, which Docker's FORWARD chain would drop.</summary>
     public static ImmutableArray<string> Forward(IEnumerable<IngressRoute> routes) =>
     [
-        .. routes.Select(route => string.Create(
+        $"-i {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
+        $"-o {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
+        .. routes.Where(route => route.Exclusion is null).Select(route => string.Create(
             CultureInfo.InvariantCulture, $"-p {route.Protocol} -m conntrack --ctstate DNAT --ctorigdstport {route.Port} -j ACCEPT")),
     ];
 
@@ -35,37 +39,60 @@ internal static class IngressRules
     /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1 and IPv6. That traffic reaches the port
     /// itself, where <see cref="ProxyListener"/> handles it.
     /// </summary>
+    /// <param name="addresses">Those at which the ports open; none for all.</param>
     /// <param name="uplinks">Links that are named like Docker's bridges, such as br-ex.</param>
-    public static string Body(IReadOnlyCollection<IngressRoute> routes, params IEnumerable<string> uplinks) => $$"""
+    public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params IEnumerable<string> uplinks) => $$"""
         {{string.Concat(routes.SelectMany(Targets))}}
         chain ports {
-        {{string.Concat(routes.Select(Port))}}
+        {{string.Concat(routes.Where(route => route.Exclusion is null).Select(Port))}}
+        }
+        chain transit {
+        {{string.Concat(routes.Where(route => route.Exclusion is not null).Select(Port))}}
+            goto ports
         }
         chain prerouting {
             type nat hook prerouting priority -104; policy accept;
+            iifname {{TransitRules.Links}} fib daddr type local ip daddr {{TunnelAddresses.Sources}} goto transit
             iifname "docker0" accept
             iifname "docker_gwbridge" accept
             iifname "mn_gwbridge" accept
             iifname "br-*" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
-            fib daddr type local jump ports
+            {{Entry(addresses)}}
         }
         chain output {
             type nat hook output priority -104; policy accept;
             ip daddr 127.0.0.0/8 accept
-            fib daddr type local jump ports
+            {{Entry(addresses)}}
         }
-        # Docker's nftables backend accepts an unpublished port only by a mark.
+        # Docker's nftables backend accepts an unpublished port only by a mark. A hop whose transit link is missing must not take the default route.
         chain forward {
             type filter hook forward priority -1; policy accept;
+        {{string.Concat(Hops(routes).Select(hop => $"        ip daddr {hop.Address} oifname != {TransitRules.Links} drop\n"))}}
         {{string.Concat(routes.SelectMany(Marks))}}
         }
-        # Another host must reply through this one, which is the host that the client connected to.
+        # A host without a transit link replies through this one only if it sees this one's address.
         chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;
         {{string.Concat(routes.SelectMany(Elsewhere))}}
+        {{string.Concat(Hops(routes).SelectMany(Ambiguous))}}
         }
 
         """;
+
+    private static string Entry(ImmutableArray<IPAddress> addresses) => addresses.IsEmpty ? "fib daddr type local jump ports"
+        : string.Concat(addresses.Where(IsIpv4).Select(address => $"ip daddr {address} jump ports\n"));
+
+    private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+
+    private static IEnumerable<IngressTarget> Hops(IEnumerable<IngressRoute> routes) =>
+        routes.SelectMany(Translated).Where(target => target.Transit is not null).DistinctBy(target => target.Address);
+
+    /// <summary>A host drops packets that come from an address of its own: its underlay address, or one that every host has, such as docker0's.</summary>
+    private static IEnumerable<string> Ambiguous(IngressTarget hop) =>
+    [
+        IsIpv4(hop.Transit!.To) ? $"        ip daddr {hop.Address} ip saddr {hop.Transit.To} masquerade\n" : "",
+        $"        ip daddr {hop.Address} {(IsIpv4(hop.Transit.From) ? $"ip saddr != {hop.Transit.From} " : "")}fib saddr type local masquerade\n",
+    ];
 
     private static IngressTarget[] Translated(IngressRoute route) =>
         [.. route.Targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
@@ -97,8 +124,8 @@ internal static class IngressRules
         CultureInfo.InvariantCulture,
         $"        ct state new ct status dnat ip daddr {target.Address} {route.Protocol} dport {target.Port} meta mark set meta mark | {BridgeRules.Mark}\n"));
 
-    private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => !target.IsHere).Select(target => string.Create(
-        CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {route.Protocol} dport {target.Port} ct status dnat masquerade\n"));
+    private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
+        string.Create(CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {route.Protocol} dport {target.Port} ct status dnat masquerade\n"));
 
     private static string ChainOf(IngressRoute route, int index) => string.Create(CultureInfo.InvariantCulture, $"{route.Protocol}-{route.Port}-{index}");
 }

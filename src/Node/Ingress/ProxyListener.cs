@@ -7,7 +7,7 @@ namespace MeshNet.Node.Ingress;
 
 /// <summary>
 /// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, over IPv6,
-/// from local containers, to hosts with an IPv6 underlay, and to containers on tunnelled hosts. These connections close when the daemon stops.
+/// from local containers, and to hosts of 0.2.0 that are tunnelled or have an IPv6 underlay. These connections close when the daemon stops.
 /// </summary>
 internal sealed class ProxyListener : IDisposable
 {
@@ -31,14 +31,15 @@ internal sealed class ProxyListener : IDisposable
         set => _route = value;
     }
 
+    /// <param name="address">Null for all of this host's.</param>
     /// <exception cref="SocketException">The port is not free.</exception>
-    public static ProxyListener Open(NetworkNamespace host, IngressRoute route)
+    public static ProxyListener Open(NetworkNamespace host, IngressRoute route, IPAddress? address = null)
     {
         bool isTcp = route.Protocol == "tcp";
         Socket socket = OpenSocket(host, isTcp ? SocketType.Stream : SocketType.Dgram);
         try
         {
-            socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, route.Port));
+            socket.Bind(new IPEndPoint(address ?? (socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any), route.Port));
             ProxyListener listener = new(host, socket, route);
             if (isTcp)
             {

@@ -7,6 +7,7 @@ using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.HostSubnets;
 using MeshNet.Node.Ingress;
 using MeshNet.Node.Paths;
+using MeshNet.Node.Transit;
 
 namespace MeshNet.Node.Lifecycle;
 
@@ -15,7 +16,7 @@ internal static class Features
     /// <summary>In the order in which their actors start: a feature may use those before it.</summary>
     public static ImmutableArray<Feature> All { get; } =
     [
-        DriverFeature.Overlays, GatewayFeature.Egress, DnsFeature.Names, HostSubnetsFeature.Routes, DockerFeature.Events, IngressFeature.Ports, BridgesFeature.Routes,
-        PathsFeature.Paths, ExposeFeature.Networks, DriverFeature.Spoofing,
+        DriverFeature.Overlays, GatewayFeature.Egress, DnsFeature.Names, HostSubnetsFeature.Routes, DockerFeature.Events, TransitFeature.Links, IngressFeature.Ports,
+        BridgesFeature.Routes, PathsFeature.Paths, ExposeFeature.Networks, DriverFeature.Spoofing,
     ];
 }

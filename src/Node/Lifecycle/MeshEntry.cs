@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.Identity;
 using MeshNet.Node.ActorRuntime;
@@ -162,6 +163,8 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     /// <summary>Commits an init: the mesh's state exists as soon as the actors respond.</summary>
     private async Task SettleAsync(CancellationToken interrupted)
     {
+        // A new mesh is private from its start. The answer to the next question comes after this one is handled.
+        presence.Mesh().Parts.Mesh.Tell(new DescribeEncryption(EncryptionStage.Required), ActorRefs.NoSender);
         await presence.GossipAsync(interrupted).ConfigureAwait(false);
         presence.Rows.Settle();
     }

@@ -125,9 +125,10 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         try
         {
             MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
+            IEnumerable<string> privacy = await new PathEncryptor(_presence).JoinNotesAsync(_context.Times.Paths).ConfigureAwait(false);
             if (!JoinAdvice.HasOutboundOnly(members))
             {
-                return [];
+                return privacy;
             }
 
             // The tunnel actor says whether this host has WireGuard only after the mesh's state has arrived.
@@ -138,7 +139,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             }
 
             PathAnswers paths = await KnownPathsAsync(CancellationToken.None).ConfigureAwait(false);
-            return JoinAdvice.Notes(members, await ViewAsync(CancellationToken.None).ConfigureAwait(false), paths.Status?.PublicAddress);
+            return JoinAdvice.Notes(members, await ViewAsync(CancellationToken.None).ConfigureAwait(false), paths.Status?.PublicAddress).Concat(privacy);
         }
         catch (ControlException late)
         {
@@ -179,6 +180,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         await _presence.Admin().RestartAsync(_context.Times.Status, cancellation).ConfigureAwait(false);
         return "the admin system is restarting: 'meshnet status' shows when it has rejoined the other hosts";
     }
+
+    public Task<string> EncryptPathsAsync(CancellationToken cancellation) => ChangeAsync(new PathEncryptor(_presence).EncryptAsync, cancellation);
 
     public async Task<string> RotateTunnelKeyAsync(CancellationToken cancellation)
     {

@@ -91,6 +91,9 @@ public static class Instruments
     {
         read.Gauge("meshnet.paths", "Other hosts by the path to them: lan, direct, punched, relayed or none.", now => Values.Of(
             now.Paths.IsEmpty ? [] : Enum.GetValues<PathKind>().Select(Label.Of), kind => new() { { now.Paths.Count(known => known.Path.Kind == kind), "path", kind } }));
+        read.Gauge("meshnet.paths.encryption", "Other hosts by the protection of the path to them: wireguard or clear.", now => Values.Of(
+            now.Paths.IsEmpty ? [] : new[] { PathSummary.WireGuard, PathSummary.Clear },
+            kind => new() { { now.Paths.Count(known => known.Path.DescribeEncryption() == kind), "encryption", kind.ToLowerInvariant() } }));
         read.Gauge(PeerPaths, $"Always 1; the path to a host is in the labels. With over {PlainPeersMax} other hosts, plain VXLAN paths are left out.", now =>
             Values.Of(Listed(now), known => new()
             {

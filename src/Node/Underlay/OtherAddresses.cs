@@ -26,6 +26,7 @@ internal static class OtherAddresses
             Published = listen.Equals(IPAddress.Any) || listen.Equals(IPAddress.IPv6Any) ? [.. offered.Select(address => address.Address).Take(PathsRecord.AddressesMax)] : [],
             Relays = settings.Nat.Relays,
             Punches = settings.Nat.Punches,
+            ClearText = settings.ClearText,
         };
     }
 

@@ -83,7 +83,8 @@ export class Hosts {
 
 /** From the host that serves this page. */
 function path(host) {
-  const kind = host.Self ? 'this host' : host.Relay ? `relayed by ${host.Relay}` : { lan: 'LAN' }[host.Path] ?? (host.Path || 'unknown');
+  const route = host.Self ? 'this host' : host.Relay ? `relayed by ${host.Relay}` : { lan: 'LAN' }[host.Path] ?? (host.Path || 'unknown');
+  const kind = host.Encryption ? `${route}, ${host.Encryption}` : route;
   // Whole milliseconds, so that jitter does not redraw the list at every refresh.
   return typeof host.RoundTripMs !== 'number' ? kind : `${kind}, ${host.RoundTripMs < 1 ? '<1' : number(Math.round(host.RoundTripMs))} ms`;
 }

@@ -7,6 +7,7 @@ public static class ViewEvents
     [
         .. Networks(before, after),
         .. Endpoints(before, after),
+        .. Paths(before, after),
         .. ProblemEvents.Between(EventKind.ConflictBegan, EventKind.ConflictEnded, before.Conflicts, after.Conflicts),
     ];
 
@@ -23,6 +24,16 @@ public static class ViewEvents
         {
             yield return Of(network, EventKind.NetworkRemoved, "was removed");
         }
+    }
+
+    private static IEnumerable<MeshEvent> Paths(MeshView before, MeshView after)
+    {
+        (HostPaths former, HostPaths current) = (new(before), new(after));
+        return !before.IsSynced || HostPaths.AreSame(before, after) || !before.Nodes.ContainsKey(after.Self) || !after.Nodes.ContainsKey(after.Self) ? [] :
+            from host in after.Nodes
+            let isPlain = current.IsPlain(after.Self, host.Key)
+            where host.Key != after.Self && before.Nodes.ContainsKey(host.Key) && isPlain != former.IsPlain(after.Self, host.Key)
+            select new MeshEvent(EventKind.PathEncryptionChanged, host.Value.Name, $"the path to {host.Value.Name} is now {(isPlain ? "in clear" : "inside WireGuard")}");
     }
 
     private static MeshEvent Of(NetworkView network, EventKind kind, string what) =>

@@ -4,10 +4,13 @@ namespace MeshNet.Protocol.Ingress;
 /// <param name="Targets">Empty if no backend is reachable.</param>
 public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<IngressTarget> Targets)
 {
+    /// <summary>Why this host does not open the port, and only takes the connections that other hosts forward; null if it opens it.</summary>
+    public string? Exclusion { get; init; }
+
     /// <summary>
-    /// Prefers local containers: they see the client's address and save a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
-    /// there are no others; a host whose daemon is down may still serve (I2, I3). The underlay address of a tunnelled host means nothing here: its containers
-    /// come last, and are reached on their network if this host exposes it.
+    /// Prefers local containers, which saves a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
+    /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link. A host of 0.2.0 has none, so it is
+    /// reached at its own port or, if it is tunnelled, last of all on its containers' network, provided that this host exposes that.
     /// </summary>
     /// <param name="silent">Hosts that membership calls dead, or that have left.</param>
     /// <param name="places">The addresses at which this host reaches its own containers, by id.</param>
@@ -19,7 +22,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
         HashSet<NetworkId> exposed = [.. byTunnel[true].Select(member => member.Network).Distinct().Where(network => IsExposed(network, view))];
         IngressMember[] usable =
         [
-            .. byTunnel[false].Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsOpen(service, member.Host, view))
+            .. byTunnel[false]
+                .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || IsOpen(service, member.Host, view, paths))
                 .Concat(byTunnel[true].Where(member => exposed.Contains(member.Network) && member.Endpoint.Rival is null))
                 .GroupBy(member => (
                     member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host), IsTunnelled: IsTunnelled(member, view, paths)))
@@ -32,10 +36,18 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
         ];
         IEnumerable<IngressTarget> targets = here.Length > 0 ? here
             : usable.Any(member => IsTunnelled(member, view, paths)) ? usable.Select(OnOverlay)
-            : usable.GroupBy(member => member.Host).Select(host => new IngressTarget(AddressOf(host.Key), service.Port, host.Count(), IsHere: false));
+            : usable.GroupBy(member => member.Host).Select(host => OnHost(host.Key, host.Count()));
         return new(service.Protocol, service.Port, [.. targets]);
 
-        IPAddress AddressOf(NodeId host) => paths.LinkBetween(view.Self, host)?.Remote.Address ?? view.Nodes[host].Vtep;
+        bool IsLinked(NodeId host) => TransitPlan.VtepOf(host, view, paths) is not null;
+
+        IngressTarget OnHost(NodeId host, int members)
+        {
+            IPAddress underlay = (paths.IsDirect(view.Self, host) ? paths.LinkBetween(view.Self, host)?.Remote.Address : null) ?? view.Nodes[host].Vtep;
+            return IsLinked(host)
+                ? new(paths.AddressesOf(host).Source, service.Port, members, IsHere: false) { Transit = new(view.Nodes[view.Self].Vtep, underlay) }
+                : new(underlay, service.Port, members, IsHere: false);
+        }
 
         IngressTarget OnOverlay(IngressMember member)
         {
@@ -46,7 +58,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
         }
     }
 
-    /// <summary>The network that this host has to expose because all of a service's containers are on tunnelled hosts; null if there is no need.</summary>
+    /// <summary>The network that this host has to expose because all of a service's containers are on tunnelled hosts of 0.2.0; null if there is no need.</summary>
     public static NetworkView? NetworkToExpose(IngressService service, MeshView view)
     {
         HostPaths paths = new(view);
@@ -57,17 +69,18 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     }
 
     public bool Equals(IngressRoute? other) =>
-        other is not null && (Protocol, Port) == (other.Protocol, other.Port) && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan());
+        other is not null && (Protocol, Port, Exclusion) == (other.Protocol, other.Port, other.Exclusion) && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan());
 
     public override int GetHashCode() => Port;
 
-    private static bool IsTunnelled(IngressMember member, MeshView view, HostPaths paths) => member.Host != view.Self && !paths.IsPlain(view.Self, member.Host);
+    private static bool IsTunnelled(IngressMember member, MeshView view, HostPaths paths) =>
+        member.Host != view.Self && !paths.IsPlain(view.Self, member.Host) && !paths.Privacy.Follows(member.Host);
 
     private static bool IsExposed(NetworkId network, MeshView view) =>
         view.Networks.GetValueOrDefault(network)?.Endpoints.Values.Any(endpoint => endpoint.IsHost && endpoint.Owner == view.Self) == true;
 
-    private static bool IsOpen(IngressService service, NodeId host, MeshView view) =>
-        view.Nodes.ContainsKey(host)
+    private static bool IsOpen(IngressService service, NodeId host, MeshView view, HostPaths paths) =>
+        view.Nodes.ContainsKey(host) && paths.IsPlain(view.Self, host)
         && view.Ingress.TryGetValue(host, out ImmutableArray<PortRange> open)
         && open.Any(port => port.Contains(service.Protocol, service.Port));
 }
@@ -78,4 +91,10 @@ public readonly record struct IngressTarget(IPAddress Address, ushort Port, int 
 {
     /// <summary>Only the daemon's proxy connects to it, because the host forwards no packets into an exposed network.</summary>
     public bool IsProxied { get; init; }
+
+    /// <summary>Null unless <see cref="Address"/> is that of a host on a transit link.</summary>
+    public TransitHop? Transit { get; init; }
 }
+
+/// <summary>The underlay addresses of the two ends of a hop over a transit link.</summary>
+public sealed record TransitHop(IPAddress From, IPAddress To);

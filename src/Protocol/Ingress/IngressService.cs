@@ -2,7 +2,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Ingress;
 
-/// <summary>An ingress port, open on every host, and its backend containers.</summary>
+/// <summary>An ingress port and its backend containers.</summary>
 /// <param name="Members">Healthy or not, in the order in which they claimed the port.</param>
 /// <param name="Losers">Containers that claimed the port later and share no name with the members: they do not get it.</param>
 public sealed record IngressService(string Protocol, ushort Port, ImmutableArray<IngressMember> Members, ImmutableArray<IngressMember> Losers)
@@ -12,6 +12,13 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
 
     /// <summary>The service name, taken from the first member.</summary>
     public string Name => Members[0].ServiceName;
+
+    /// <summary>The names of the hosts that any member asks for; null if one asks for every host.</summary>
+    public IEnumerable<string>? Hosts => Members.Any(member => member.Port.Hosts is null) ? null : Members.SelectMany(member => member.Port.Hosts!.Split('+')).Distinct();
+
+    /// <summary>A label may leave out a host's domain.</summary>
+    public static bool IsNamed(NodeRecord host, string name) =>
+        host.Name.Equals(name, StringComparison.OrdinalIgnoreCase) || host.Name.StartsWith(name + ".", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// All ingress services of the mesh: a pure function of the replica (R10). Containers that share a name on a network are one service, and the first to claim a

@@ -144,6 +144,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case CloseNetwork network: services.Networks.Close(request, network); break;
             case DescribeHostSubnets host: services.Subnets.Describe(request, host); break;
             case DescribeTunnel host: Publish(request, RecordKey.Tunnel, host.Tunnel.Encode()); break;
+            case DescribeEncryption host: Publish(request, RecordKey.Encryption, new EncryptionRecord(host.Stage).Encode()); break;
             case DescribePaths host: Publish(request, RecordKey.Paths, host.Paths.Encode()); break;
             case ExportBridge bridge: services.Bridges.Export(request, bridge); break;
             case WithdrawBridge bridge: services.Bridges.Withdraw(request, bridge); break;

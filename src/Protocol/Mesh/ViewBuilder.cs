@@ -48,6 +48,7 @@ internal sealed class ViewBuilder
                     Bridges = _context.Table.Bridges,
                     Tunnels = _context.Table.Tunnels,
                     Paths = _context.Table.Paths,
+                    Encryption = _context.Table.Encryption,
                     Secret = revision.Secret,
                 };
             }

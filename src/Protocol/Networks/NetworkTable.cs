@@ -82,6 +82,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>What each host has found out about its paths.</summary>
     public ImmutableSortedDictionary<NodeId, PathsRecord> Paths { get; private set; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
 
+    public ImmutableSortedDictionary<NodeId, EncryptionStage> Encryption { get; private set; } = ImmutableSortedDictionary<NodeId, EncryptionStage>.Empty;
+
     /// <summary>The nodes that still hold their underlay address. The same instance until one changes.</summary>
     public ImmutableSortedDictionary<NodeId, NodeRecord> Located =>
         _located ??= sabotage == Sabotage.TwoNodesOneVtep ? _nodes : _nodes.RemoveRange(Displaced);
@@ -174,7 +176,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public void Apply(RecordChange change)
     {
         Disputes += change.Key.Kind is RecordKind.Endpoint or RecordKind.NetworkUse or RecordKind.Listening ? 0UL : 1;
-        HasChangedPublishedHost |= change.Key.Kind is RecordKind.Node or RecordKind.Tunnel or RecordKind.Paths or RecordKind.Ingress or RecordKind.Bridges
+        HasChangedPublishedHost |= change.Key.Kind is RecordKind.Node or RecordKind.Tunnel or RecordKind.Paths or RecordKind.Ingress or RecordKind.Bridges or RecordKind.Encryption
             && _publishedNodes.ContainsKey(change.Owner);
         switch (change.Key.Kind)
         {
@@ -201,6 +203,10 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 break;
             case RecordKind.Paths:
                 Paths = change.New is null ? Paths.Remove(change.Owner) : Paths.SetItem(change.Owner, PathsRecord.Decode(change.New));
+                Revision++;
+                break;
+            case RecordKind.Encryption:
+                Encryption = change.New is null ? Encryption.Remove(change.Owner) : Encryption.SetItem(change.Owner, EncryptionRecord.Decode(change.New).Stage);
                 Revision++;
                 break;
             case RecordKind.Network:

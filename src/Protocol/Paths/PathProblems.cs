@@ -7,7 +7,7 @@ public static class PathProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
-        Help = "One of the two hosts is behind NAT, and neither a direct tunnel nor a relay works. Nothing is sent in clear. See /usr/share/doc/meshnet/docs/guides/nat.md.",
+        Help = "The pair needs WireGuard, and neither a direct tunnel nor a relay works. Nothing is sent in clear. See /usr/share/doc/meshnet/docs/guides/nat.md.",
     };
 
     public static readonly ProblemType<(string host, string others)> EarlierVersion = new(

@@ -12,12 +12,13 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
         {
             Relays = links.Underlay.Relays,
             Punches = links.Underlay.Punches,
+            ClearText = links.Underlay.ClearText,
             Addresses = links.Underlay.Published,
             Links = links.Links,
             TunnelMtus = mtus ?? former?.TunnelMtus ?? MeasuredMtus.Unlimited,
             Tunnels = tunnels.Tunnels
                 .Select(path => (path.Peer, Seen: path.Direct.IsUp ? path.Endpoint : path.Direct.HasFailed ? null : former?.Tunnels.GetValueOrDefault(path.Peer)))
-                .Where(tunnel => tunnel.Seen is not null && (links.Inbound == Inbound.Open || ShowsOtherPort(tunnel.Peer, tunnel.Seen)))
+                .Where(tunnel => tunnel.Seen is not null && (links.Inbound == Inbound.Open || IsTested(tunnel.Peer) || ShowsOtherPort(tunnel.Peer, tunnel.Seen)))
                 .ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Seen!),
         };
     }
@@ -30,6 +31,8 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
             view.Nodes.Keys.Where(host => host != view.Self).ToImmutableSortedDictionary(host => host, host => PathTo(host, candidates, links?.Underlay)))
         : new(links?.Inbound ?? Inbound.Open, NatKind.None, links?.PublicAddress, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty);
 
+    private bool IsTested(NodeId peer) => tunnels.Candidates!.Paths.Privacy.IsTested(tunnels.Candidates.View.Self, peer);
+
     /// <summary>Tells a peer that its NAT is symmetric, which one open host alone cannot.</summary>
     private bool ShowsOtherPort(NodeId peer, IPEndPoint endpoint) =>
         tunnels.Candidates!.SeenAt(peer).Where(seen => seen.Address.Equals(endpoint.Address)).ToList() is [_, ..] known && !known.Contains(endpoint);
@@ -41,9 +44,9 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
         {
             VxlanRoute.Plain plain => new(underlay?.IsOnLink(plain.Vtep) == true ? PathKind.Lan : PathKind.Direct, IsTunnelled: false) { Address = plain.Vtep },
             VxlanRoute.None none => new(PathKind.None, IsTunnelled: false) { Error = none.Reason },
-            _ when path is not { InUse.IsUp: true } => new(PathKind.None, IsTunnelled: true) { Error = ErrorOf(peer, candidates) },
+            _ when path is not { InUse.IsUp: true } => new(PathKind.None, IsTunnelled: true) { Error = ErrorOf(peer, candidates) + candidates.Paths.ClearTextAdvice(peer) },
             _ when path.Relay is not null => new(PathKind.Relayed, IsTunnelled: true) { Relay = path.Relay, RoundTrip = path.Relayed.RoundTrip.Smoothed },
-            _ => new(IsPunched(path, candidates) ? PathKind.Punched : PathKind.Direct, IsTunnelled: true)
+            _ => new(!candidates.Paths.IsDirect(candidates.View.Self, peer) && IsPunched(path, candidates) ? PathKind.Punched : PathKind.Direct, IsTunnelled: true)
             {
                 Address = path.Endpoint?.Address,
                 RoundTrip = path.Direct.RoundTrip.Smoothed,
@@ -64,6 +67,8 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
         NodeId declining = view.Paths.Keys.FirstOrDefault(host => candidates.Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: false });
         return tunnel is { Error.Length: > 0 } ? $"{name} has no WireGuard, and says: {tunnel.Error}"
             : tunnel?.Key is null || candidates.KeyOf(view.Self) is null ? $"the tunnel to {name} is not set up yet"
+            : candidates.Paths.IsDirect(view.Self, peer)
+                ? $"the tunnel to {name} does not answer: allow UDP port {tunnel.Port} in to {name}, and {view.Tunnels[view.Self].Port} in to {view.Nodes[view.Self].Name}"
             : candidates.Paths.IsOpen(open) ? $"the tunnel to {name} does not answer: allow UDP port {view.Tunnels[open].Port} in to {view.Nodes[open].Name}"
             : tunnels.RelaysTo(peer).Count > 0 ? $"the tunnel to {name} does not answer, not even through a relay: see 'meshnet status' on the relays"
             : declining != default ? $"no host relays to {name}: set meshnet.nat.relay = on on {view.Nodes[declining].Name}, or forward the port that doctor names"

@@ -19,7 +19,8 @@ internal sealed class TunnelCandidates(MeshView view)
     public WireGuardKey? KeyOf(NodeId host) => view.Tunnels.GetValueOrDefault(host)?.Key;
 
     /// <summary>Two hosts that are not open have a direct path only by hole punching, which either may refuse.</summary>
-    public bool AllowsDirect(NodeId peer) => Paths.IsOpen(view.Self) || Paths.IsOpen(peer) || (Paths.RecordOf(view.Self).Punches && Paths.RecordOf(peer).Punches);
+    public bool AllowsDirect(NodeId peer) =>
+        Paths.IsOpen(view.Self) || Paths.IsOpen(peer) || Paths.IsDirect(view.Self, peer) || (Paths.RecordOf(view.Self).Punches && Paths.RecordOf(peer).Punches);
 
     /// <summary>Public addresses first, then where open hosts see the peer, then a forwarded port.</summary>
     public ImmutableArray<IPEndPoint> EndpointsOf(NodeId peer)
@@ -29,7 +30,7 @@ internal sealed class TunnelCandidates(MeshView view)
         IPAddress advertised = view.Nodes[peer].Vtep;
         IEnumerable<IPAddress> addresses = Paths.RecordOf(peer).Addresses.Prepend(advertised).Where(address => !LocalUnderlay.IsPrivate(address));
         IEnumerable<IPEndPoint> endpoints;
-        if (Paths.IsOpen(peer))
+        if (Paths.IsOpen(peer) || Paths.IsDirect(view.Self, peer))
         {
             IPAddress first = Paths.LinkBetween(view.Self, peer)?.Remote.Address ?? advertised;
             endpoints = addresses.Prepend(first).Select(address => new IPEndPoint(address, port));

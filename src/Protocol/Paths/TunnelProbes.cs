@@ -45,11 +45,12 @@ internal sealed class TunnelProbes(ProbeContext context)
         ImmutableArray<DevicePeer>? present = null;
         foreach (NodeId peer in isNeeded && ownKey is not null ? view.Nodes.Keys.Where(host => host != view.Self) : [])
         {
-            if (candidates.KeyOf(peer) is { } key && candidates.Paths.To(peer) is VxlanRoute.Tunnelled tunnelled)
+            if (candidates.KeyOf(peer) is { } key && (candidates.Paths.To(peer) is VxlanRoute.Tunnelled || candidates.Paths.Privacy.IsTested(view.Self, peer)))
             {
+                IPAddress destination = candidates.Paths.AddressesOf(peer).Destination;
                 tunnels[peer] = keepsOwnKey && context.Peers.GetValueOrDefault(peer)?.Tunnel is { } known && known.Key.Equals(key)
                     ? known
-                    : new(peer, key, RelayOnDevice(candidates, peer, (present ??= device()).FirstOrDefault(entry => entry.Allowed.Contains(tunnelled.Vtep))), context.Now);
+                    : new(peer, key, RelayOnDevice(candidates, peer, (present ??= device()).FirstOrDefault(entry => entry.Allowed.Contains(destination))), context.Now);
             }
         }
 

@@ -71,7 +71,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Tell(actor, Members(hosts[0], hosts[1] with { Status = MemberStatus.Suspect }));
         Assert.Equal(2, Assert.Single(Assert.Single(_applied)).Targets.Length);
         Tell(actor, Members(hosts[0], hosts[1] with { Status = MemberStatus.Dead }));
-        Assert.Equal("192.0.2.2:80", Targets());
+        Assert.Equal("240.0.0.2:80", Targets());
     }
 
     [Fact]

@@ -108,11 +108,11 @@ public sealed class NatPathTests
         await nat.Talk(2, 3);
     }
 
-    /// <summary>The lab's own addresses are the private ones. A public address that the operator did not choose carries only WireGuard.</summary>
+    /// <summary>The lab's own addresses are the private ones. Public ones carry only WireGuard.</summary>
     [LongTheory]
-    [InlineData("eth0", true)]
-    [InlineData("eth1", false)]
-    public async Task Hosts_with_a_private_link_use_it_and_fail_over_to_the_other(string advertised, bool failoverIsTunnelled)
+    [InlineData("eth0")]
+    [InlineData("eth1")]
+    public async Task Hosts_with_a_private_link_use_it_and_fail_over_to_the_other(string advertised)
     {
         await using NatLab nat = new(2);
         await nat.Lab.InitializeAsync();
@@ -135,7 +135,7 @@ public sealed class NatPathTests
             Figures.Print($"two hosts that advertise {advertised} fail over from their private link in {Figures.Milliseconds(took)}");
         }
 
-        await nat.Sees(1, 2, "on the public link", row => row.Tunnelled == failoverIsTunnelled);
+        await nat.Sees(1, 2, "on the public link", row => row.Tunnelled);
         await nat.Run("heal");
         await UsesPrivateLink(nat);
     }

@@ -217,6 +217,10 @@ public static class HostComparison
 
         // The first firewall check with a container writes it.
         tables = [.. tables, .. state.Tables.Where(table => table == "ip meshnet_probe")];
+
+        // Whether a host has transit links depends on its peers' versions, and on bridges that other hosts export.
+        string[] transit = [.. ours.Where(name => name == "mnt1" || (name == "mnt0" && (state.Mesh.HasIngress || state.Mesh.Self.Version is "0.1.0" or "0.2.0")))];
+        tables = transit.Length == 0 ? tables : [.. tables, "ip meshnet_transit"];
         string[] exposed = [.. state.Mesh.Exposed.Select(HostEnd)];
         tables = exposed.Length == 0 ? tables : [.. tables, "inet meshnet_expose", .. state.Tables.Where(table => table == "ip meshnet_expose_vips")];
         string[] paths = [.. used.Where(network => state.DirectNetworks.Contains(network.Name)).Select(network => network.Id[^12..])];
@@ -224,7 +228,7 @@ public static class HostComparison
         tables = [.. tables, .. state.RoutedNetworks.Count > 0 ? [BridgesTable] : Array.Empty<string>(), .. paths.SelectMany(path => new[] { $"netdev meshnet_direct_{path}", $"inet meshnet_direct_{path}" })];
         return
         [
-            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. paths.Select(path => $"mnd{path}"), .. routed, .. exposed, .. Shortcuts(state, used)], ours),
+            .. Sets("link in the host's namespace", [.. bridge, .. leases, .. paths.Select(path => $"mnd{path}"), .. routed, .. exposed, .. transit, .. Shortcuts(state, used)], ours),
             .. Sets("nftables table", tables, state.Tables.Where(name => name.Contains("meshnet", StringComparison.Ordinal))),
         ];
     }

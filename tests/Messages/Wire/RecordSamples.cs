@@ -33,7 +33,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             {
                 Ports = [new("tcp", 80, 80), new("udp", 10000, 20000)],
                 Allow = [new("web", "tcp", 5432), new("backup", "", 0)],
-                Ingress = [new("tcp", 80, 8080, 300)],
+                Ingress = [new("tcp", 80, 8080, 300), new("udp", 53, 53, 301) { Hosts = "edge1+edge2" }],
                 Sharers = [new(new string('d', 64), "app", EndpointHealth.Starting, [new("tcp", 81, 81)], default)],
                 Kind = EndpointKind.Replica,
                 Labels = ContainerLabels.Of(ImmutableSortedDictionary<string, string>.Empty.Add("traefik.enable", "true").Add("caddy", "")),
@@ -65,6 +65,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             new PathsRecord(Inbound.Translated)
             {
                 Addresses = [IPAddress.Parse("2001:db8::1")],
+                ClearText = new(EncryptsAll: true, [IPNetwork.Parse("203.0.113.0/24"), IPNetwork.Parse("::/0")]),
                 Links = ImmutableSortedDictionary<NodeId, PeerLink>.Empty.Add(Samples.Bob, new(IPAddress.Parse("10.0.0.1"), IPEndPoint.Parse("10.0.0.2:7947"), IsPlain: true)),
                 Tunnels = ImmutableSortedDictionary<NodeId, IPEndPoint>.Empty.Add(Samples.Bob, IPEndPoint.Parse("203.0.113.7:4000")),
             }.Encode(),
@@ -74,5 +75,6 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(RecordKind.AssertedOff, new AssertedOff("docker-node1").Encode(), bytes => AssertedOff.Decode(bytes).Encode()),
         new(RecordKind.NetworkUse, new NetworkUse(["web", "db"], More: true).Encode(), bytes => NetworkUse.Decode(bytes).Encode()),
         new(RecordKind.Listening, new ListeningRecord([new MacAddress([1, 0, 0x5e, 1, 2, 3])]).Encode(), bytes => ListeningRecord.Decode(bytes).Encode()),
+        new(RecordKind.Encryption, new EncryptionRecord(EncryptionStage.Required).Encode(), bytes => EncryptionRecord.Decode(bytes).Encode()),
     ];
 }

@@ -176,6 +176,8 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
 
     public Task<string> RotateTunnelKeyAsync(CancellationToken cancellation) => Task.FromResult("has a new key");
 
+    public Task<string> EncryptPathsAsync(CancellationToken cancellation) => Task.FromResult("encrypted");
+
     public string SetLogLevel(string level) => level;
 
     public Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)

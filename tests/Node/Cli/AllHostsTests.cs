@@ -156,9 +156,9 @@ public sealed class AllHostsTests : IDisposable
         ];
         Assert.Equal(0, await Run("vitals", answers, "node", "ls"));
 
-        Assert.Matches("VERSION +UPTIME    MEMORY   CLOCK +PATH +RTT$", Lines[0]);
-        Assert.Matches("   1 d 2 h   109 MB   0 s +- +-$", Lines[1]);
-        Assert.EndsWith("   59 s      98 MB    +3600.0 s   relayed by b   12.3 ms", Lines[2], StringComparison.Ordinal);
+        Assert.Matches("VERSION +UPTIME    MEMORY   CLOCK +PATH +RTT +ENCRYPTION$", Lines[0]);
+        Assert.Matches("   1 d 2 h   109 MB   0 s +- +- +-$", Lines[1]);
+        Assert.EndsWith("   59 s      98 MB    +3600.0 s   relayed by b   12.3 ms   -", Lines[2], StringComparison.Ordinal);
     }
 
     private static string Answer(string host, string answer, string node = "33333333") =>

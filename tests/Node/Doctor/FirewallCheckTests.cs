@@ -96,8 +96,8 @@ public sealed class FirewallCheckTests
     [Fact]
     public void A_missing_wireguard_is_mentioned_only_to_a_mesh_that_needs_it()
     {
-        Assert.Empty(HostChecks.Encryption("no module", isNeeded: false).Findings);
-        Assert.Equal("no module", Assert.Single(HostChecks.Encryption("no module", isNeeded: true).Findings).Repair);
+        Assert.Empty(HostChecks.Encryption("no module", isNeeded: false, [], []).Findings);
+        Assert.Equal("no module", Assert.Single(HostChecks.Encryption("no module", isNeeded: true, [], []).Findings).Repair);
     }
 
     [Fact]

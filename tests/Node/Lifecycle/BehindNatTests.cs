@@ -73,7 +73,8 @@ public sealed class BehindNatTests : DaemonTest
         string[] lines = (await daemon.JoinAsync(Join, default)).Split('\n');
 
         Assert.Equal(["joined: 4 hosts are in the mesh", "this host is behind NAT, seen as 203.0.113.7: its traffic to other sites goes through WireGuard"], lines[..2]);
-        Assert.Equal(note, lines[2..].SingleOrDefault());
+        Assert.Equal(note, lines[2..].TakeWhile(line => !line.StartsWith("paths: ", StringComparison.Ordinal)).SingleOrDefault());
+        Assert.Contains("paths: WireGuard to cloud, office; clear to neighbour", lines);
     }
 
     [Fact]

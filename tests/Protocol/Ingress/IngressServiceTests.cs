@@ -104,6 +104,37 @@ public sealed class IngressServiceTests
         }
     }
 
+    [Fact]
+    public void A_host_of_this_version_is_reached_by_its_transit_address_without_having_opened_the_port()
+    {
+        MeshView view = View(Member(2, "web2", 2, "web") with { Owner = Other });
+        view = view with { Nodes = view.Nodes.SetItem(view.Self, view.Nodes[Third]), Ingress = view.Ingress.Clear(), Paths = view.Paths.Add(Other, new(Inbound.Translated)) };
+
+        Assert.Equal(new HostPaths(view).AddressesOf(Other).Source, Assert.Single(Assert.Single(Routes(view)).Targets).Address);
+        Assert.Null(IngressRoute.NetworkToExpose(AllOf(view)[0], view));
+    }
+
+    [Theory]
+    [InlineData("80", true)]
+    [InlineData("80/TCP @ other + Edge", true)]
+    [InlineData("80@edge.example.org", true)]
+    [InlineData("80@edg", false)]
+    public void A_label_names_the_hosts_of_a_port_with_or_without_their_domain(string label, bool opens)
+    {
+        EndpointView member = Member(1, "web1", 1, "web");
+        IngressService service = AllOf(View(member with { Record = member.Record with { Ingress = IngressLabel.Read(label).Ports } }))[0];
+        NodeRecord edge = new("edge.example.org", IPAddress.Loopback, 1500, "1");
+
+        Assert.Equal(opens, IngressLimits.None.FindExclusion(service, edge) is null);
+        Assert.NotNull((IngressLimits.None with { IsEnabled = false }).FindExclusion(service, edge));
+    }
+
+    [Theory]
+    [InlineData("80@")]
+    [InlineData("80@a@b")]
+    [InlineData("80@a b")]
+    public void A_port_with_unreadable_hosts_opens_nowhere(string label) => Assert.True(IngressLabel.Read(label) is { Ports: [], Problem: not null });
+
     private static string Route(EndpointView[] members, params NodeId[] silent) =>
         string.Join(", ", Assert.Single(Routes(View(members), silent)).Targets.Select(target => $"{target.Address}:{target.Port} x{target.Members}"));
 

@@ -39,6 +39,16 @@ public static class ContainerProblems
         Help = "Docker did not answer in time, so the container's aliases and health may be out of date. The daemon tries again.",
     };
 
+    public static readonly ProblemType<(string container, string labels)> SecretReplicated = new(
+        "container-label-secret",
+        Severity.Notice,
+        "container {container} seems to have a credential in the label {labels}, which every host stores: move it to a file that only the proxy reads",
+        Remedy.Inspect("docker inspect {container}"))
+    {
+        MessageHasAdvice = true,
+        Help = "Labels that match `docker-api.label-prefixes` are copied to every host, and shown to every container that mounts the mesh's Docker API.",
+    };
+
     public static readonly ProblemType<string> NotUpdated = new(
         "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", Remedy.Inspect("meshnet endpoint ls"))
     {

@@ -29,7 +29,7 @@ internal sealed class DescribeActor : WorkQueueActor
 
     private readonly StopDrain _drain;
     private readonly RuntimeCheck _runtimes = new(new(Context.System));
-    private readonly OmittedLabels _omitted = new(new(Context.System));
+    private readonly LabelFindings _findings = new(new(Context.System));
     private IDisposable? _signals;
 
     public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -87,7 +87,7 @@ internal sealed class DescribeActor : WorkQueueActor
     {
         _signals?.Dispose();
         _runtimes.Clear();
-        _omitted.Clear();
+        _findings.Clear();
     }
 
     private void OnEvent(EngineEvent happened)
@@ -130,7 +130,7 @@ internal sealed class DescribeActor : WorkQueueActor
                 break;
             case EngineEventKind.ContainerDied:
                 _runtimes.Forget(happened.ContainerId);
-                _omitted.Forget(happened.ContainerId);
+                _findings.Forget(happened.ContainerId);
                 _drain.Forget(happened.ContainerId);
                 _labelled.Remove(happened.ContainerId);
                 _inventory.Remove(happened.ContainerId);
@@ -295,7 +295,7 @@ internal sealed class DescribeActor : WorkQueueActor
         }
         else
         {
-            _omitted.Forget(inspected.Id);
+            _findings.Forget(inspected.Id);
             _labelled.Remove(inspected.Id);
             _stacks.Remove(inspected.Id);
             _inventory.Remove(inspected.Id);
@@ -320,7 +320,7 @@ internal sealed class DescribeActor : WorkQueueActor
             _stacks.Put(details, [.. ports.Take(ExposedPorts.RangesMax)], labels.Replicated);
         }
 
-        _omitted.Put(details, labels.Omitted);
+        _findings.Put(details, labels);
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);

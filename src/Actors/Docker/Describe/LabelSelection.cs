@@ -12,6 +12,9 @@ public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<s
 
     private static readonly LabelSelection s_none = new(default, []);
 
+    /// <summary>The keys of replicated labels that seem to hold a credential.</summary>
+    public ImmutableArray<string> Secret { get; init; } = [];
+
     /// <summary>The largest are omitted first: the labels that disable a route or put authentication in front of it are short.</summary>
     public static LabelSelection Of(ImmutableSortedDictionary<string, string> labels, ImmutableArray<string> prefixes)
     {
@@ -29,7 +32,10 @@ public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<s
         }
 
         return new(
-            ContainerLabels.Of(wanted.Take(fitting).ToImmutableSortedDictionary(StringComparer.Ordinal)), [.. wanted.Skip(fitting).Reverse().Select(label => label.Key)]);
+            ContainerLabels.Of(wanted.Take(fitting).ToImmutableSortedDictionary(StringComparer.Ordinal)), [.. wanted.Skip(fitting).Reverse().Select(label => label.Key)])
+        {
+            Secret = [.. wanted.Take(fitting).Select(label => label.Key).Where(SecretLabels.LooksSecret)],
+        };
     }
 
     private static int SizeOf(KeyValuePair<string, string> label) => Encoding.UTF8.GetByteCount(label.Key) + Encoding.UTF8.GetByteCount(label.Value);

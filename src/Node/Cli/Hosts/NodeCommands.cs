@@ -61,7 +61,7 @@ public static class NodeListCommand
     {
         Table.Print(
             output,
-            ["ID", "NAME", "STATUS", "VOTES", "ADDRESS", "VTEP", "ENDPOINTS", "VERSION", "UPTIME", "MEMORY", "CLOCK", "PATH", "RTT"],
+            ["ID", "NAME", "STATUS", "VOTES", "ADDRESS", "VTEP", "ENDPOINTS", "VERSION", "UPTIME", "MEMORY", "CLOCK", "PATH", "RTT", "ENCRYPTION"],
             nodes.Select(node => new[]
             {
                 node.Id[..8] + (node.Self ? " *" : ""),
@@ -77,6 +77,7 @@ public static class NodeListCommand
                 node.Vitals is { } clock ? string.Create(CultureInfo.InvariantCulture, $"{clock.ClockAheadMilliseconds / 1000.0:+0.0;-0.0;0} s") : "-",
                 (node.Path.Length > 0 ? node.ToPath().DescribeKind() : "-") + (node.NarrowMtu > 0 ? $", MTU {node.NarrowMtu}" : ""),
                 node.RoundTripMs is not null ? node.ToPath().DescribeRoundTrip() : "-",
+                node.Encryption.Length > 0 ? node.Encryption : "-",
             }));
         if (error.Length > 0)
         {

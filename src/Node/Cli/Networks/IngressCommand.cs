@@ -12,7 +12,7 @@ public static class IngressCommand
         AllHosts hosts = AllHosts.AddTo(listing);
         listing.SetAction(CliContext.Run((parsed, cancellation) =>
             hosts.ListAsync(context, parsed, "ingress", ModelJson.Default.IngressRowArray, Print, cancellation)));
-        return new("ingress", "Show the service ports published on every host") { listing };
+        return new("ingress", "Show the service ports that labels publish") { listing };
     }
 
     private static void Print(TextWriter output, IngressRow[] rows) => Table.Print(

@@ -1,0 +1,46 @@
+using MeshNet.Actors.Health;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>Reports the running containers whose labels do not all fit into their records, or seem to hold a credential.</summary>
+internal sealed class LabelFindings(ProblemReporter problems)
+{
+    private readonly SortedDictionary<string, Problem[]> _open = new(StringComparer.Ordinal);
+
+    /// <summary>Values may be secrets, so the problems name only keys.</summary>
+    public void Put(EngineContainerDetails container, LabelSelection labels)
+    {
+        string name = container.Name;
+        Problem?[] found =
+        [
+            labels.Omitted.IsEmpty ? null : ContainerProblems.LabelsOmitted.Raise(name, (container: name, limit: $"{LabelSelection.BytesMax}", labels: Summary(labels.Omitted))),
+            labels.Secret.IsEmpty ? null : ContainerProblems.SecretReplicated.Raise(name, (container: name, labels: Summary(labels.Secret))),
+        ];
+        if (found.OfType<Problem>().ToArray() is not [_, ..] open)
+        {
+            Forget(container.Id);
+            return;
+        }
+
+        _open[container.Id] = open;
+        Report();
+    }
+
+    public void Forget(string containerId)
+    {
+        if (_open.Remove(containerId))
+        {
+            Report();
+        }
+    }
+
+    public void Clear()
+    {
+        _open.Clear();
+        problems.Clear();
+    }
+
+    private static string Summary(ImmutableArray<string> keys) => Printable.Of(keys[0]) + (keys.Length > 1 ? $" and {keys.Length - 1} more" : "");
+
+    private void Report() => problems.Report(_open.Values.SelectMany(open => open));
+}

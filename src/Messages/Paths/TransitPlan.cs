@@ -1,0 +1,65 @@
+namespace MeshNet.Messages;
+
+/// <summary>
+/// The transit links: VXLAN between the hosts' own namespaces, inside WireGuard where the pair is tunnelled. They carry ingress connections with the client's address,
+/// and the routes across a tunnelled pair. A host's address on them is its <see cref="TunnelAddresses.Source"/>.
+/// </summary>
+/// <param name="Address">This host's.</param>
+/// <param name="Vtep">Its advertised address.</param>
+public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArray<TransitPeer> Peers)
+{
+    /// <summary>Each peer costs a routing rule, which every packet of the host passes.</summary>
+    /// <limit of="Hosts" beyond="a hop in clear goes to the other host's own port, and hides the client's address">Hosts among which ingress keeps the client's address</limit>
+    public const int PlainHostsMax = 128;
+
+    /// <inheritdoc cref="HostPaths.OtherSource"/>
+    public IPAddress? OtherSource { get; init; }
+
+    /// <param name="hasIngress">The mesh has an ingress port. Nothing else needs the link to plain peers.</param>
+    /// <returns>Null if this host has no peer on them.</returns>
+    public static TransitPlan? Of(MeshView view, bool hasIngress)
+    {
+        HostPaths paths = new(view);
+        if (!view.Nodes.TryGetValue(view.Self, out NodeRecord? self))
+        {
+            return null;
+        }
+
+        MeshMtus mtus = new(view);
+        ImmutableArray<TransitPeer> peers =
+        [
+            .. from host in view.Nodes.Keys
+               let vtep = VtepOf(host, view, paths)
+               where vtep is not null
+               let isTunnelled = !paths.IsPlain(view.Self, host)
+               where isTunnelled || hasIngress
+               select new TransitPeer(paths.AddressesOf(host).Source, vtep, isTunnelled, mtus.To(host).Container),
+        ];
+        return peers.IsEmpty ? null : new(paths.AddressesOf(view.Self).Source, self.Vtep, peers) { OtherSource = paths.OtherSource };
+    }
+
+    /// <summary>Where the VXLAN packets to a host go; null if no transit link leads there.</summary>
+    public static IPAddress? VtepOf(NodeId host, MeshView view, HostPaths paths) => host == view.Self || !paths.Privacy.Follows(host) || !paths.Privacy.Follows(view.Self) ? null
+        : paths.To(host) switch
+        {
+            VxlanRoute.Tunnelled tunnelled => tunnelled.Vtep,
+            VxlanRoute.Plain plain when view.Nodes.Count <= PlainHostsMax && plain.Vtep.AddressFamily == view.Nodes[view.Self].Vtep.AddressFamily => plain.Vtep,
+            _ => null,
+        };
+
+    /// <summary>A host's MAC on both links: locally administered, and ending in its address.</summary>
+    public static MacAddress MacOf(IPAddress address) => new([0x02, 0x6d, .. address.GetAddressBytes()]);
+
+    public bool Equals(TransitPlan? other) =>
+        other is not null && Address.Equals(other.Address) && Vtep.Equals(other.Vtep) && Equals(OtherSource, other.OtherSource) && Peers.SequenceEqual(other.Peers);
+
+    public override int GetHashCode() => HashCode.Combine(Address, Peers.Length);
+}
+
+/// <summary>Another host on a transit link.</summary>
+/// <param name="Mtu">The largest packet that the path to it carries inside VXLAN.</param>
+public sealed record TransitPeer(IPAddress Address, IPAddress Vtep, bool IsTunnelled, int Mtu)
+{
+    /// <summary>Marks the connections that came from it, and numbers the routing table of their replies.</summary>
+    public uint Mark => Ipv4.ToUnit(Address);
+}

@@ -1,0 +1,23 @@
+namespace MeshNet.Protocol.Ingress;
+
+/// <summary>What labels may open on this host: <c>meshnet.ingress</c>.</summary>
+/// <param name="Addresses">Empty for all.</param>
+/// <param name="Ports">Empty for all.</param>
+public sealed record IngressLimits(bool IsEnabled, ImmutableArray<IPAddress> Addresses, ImmutableArray<PortRange> Ports)
+{
+    /// <limit of="Containers" beyond="the settings are refused">Entries in <c>ingress.addresses</c>, and in <c>ingress.ports</c></limit>
+    public const int EntriesMax = 64;
+
+    public static readonly IngressLimits None = new(IsEnabled: true, [], []);
+
+    /// <summary>Why a host does not open a service's port; null if it does.</summary>
+    public string? FindExclusion(IngressService service, NodeRecord host) =>
+        service.Hosts?.ToArray() is { } names && !names.Any(name => IngressService.IsNamed(host, name)) ? $"its label names only {Printable.List([.. names])}"
+        : !IsEnabled ? "meshnet.ingress.enabled is off"
+        : !Ports.IsEmpty && !Ports.Any(range => range.Contains(service.Protocol, service.Port)) ? "it is not in meshnet.ingress.ports"
+        : null;
+
+    public bool Equals(IngressLimits? other) => other is not null && IsEnabled == other.IsEnabled && Addresses.SequenceEqual(other.Addresses) && Ports.SequenceEqual(other.Ports);
+
+    public override int GetHashCode() => Addresses.Length + Ports.Length;
+}

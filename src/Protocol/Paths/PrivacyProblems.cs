@@ -1,0 +1,30 @@
+namespace MeshNet.Protocol.Paths;
+
+/// <summary>Reports this host's paths that are in clear although others may read them.</summary>
+public static class PrivacyProblems
+{
+    public static readonly ProblemType<string> PathInClear = new(
+        "path-in-clear", Severity.Warning, "containers' traffic to {host} crosses a public network in clear", Remedy.Fix("meshnet encrypt"))
+    {
+        Help = "The mesh was founded by 0.2.0, and does not change by itself. The command tests the tunnels first. To accept clear text, set `overlay.trusted-subnets`.",
+    };
+
+    public static readonly ProblemType<string> EarlierVersion = new(
+        "path-in-clear-to-earlier-version",
+        Severity.Warning,
+        "containers' traffic to {host} is in clear, because that host runs an earlier version of MeshNet: update it",
+        Remedy.Inspect("meshnet node ls"))
+    {
+        MessageHasAdvice = true,
+        Help = "Until then, only networks with `-o encrypted` are private on this path. To accept clear text, set `overlay.trusted-subnets`.",
+    };
+
+    public static IEnumerable<Problem> Of(MeshView view)
+    {
+        PathPrivacy privacy = new HostPaths(view).Privacy;
+        return
+            from host in view.Nodes
+            where host.Key != view.Self && view.Nodes.ContainsKey(view.Self) && privacy.IsExposed(view.Self, host.Key)
+            select (privacy.Follows(host.Key) ? PathInClear : EarlierVersion).Raise(host.Value.Name, host.Value.Name);
+    }
+}

@@ -1,0 +1,110 @@
+using MeshNet.Lab.Tests.Compatibility;
+using MeshNet.Lab.Tests.Oracle;
+
+namespace MeshNet.Lab.Tests.Nat;
+
+/// <summary>Two rented servers with public addresses (I12).</summary>
+[Trait("Category", "Lab")]
+public sealed class PublicHostsTests
+{
+    private const string CloseWireGuard =
+        "add table ip closed; add chain ip closed in { type filter hook input priority 0; }; add rule ip closed in udp dport 7949 drop";
+
+    [LongFact]
+    public async Task A_new_mesh_sends_nothing_in_clear_unless_a_setting_trusts_the_addresses()
+    {
+        await using NatLab nat = new(2);
+        await nat.Lab.InitializeAsync();
+        await Blank(nat, isRelease: false);
+        _ = (await nat[1].Exec("nft", CloseWireGuard)).Output;
+
+        string joined = await Found(nat);
+
+        Assert.Matches("paths: WireGuard to docker-node1\n.*allow UDP port 7949 in to docker-node1.*overlay.trusted-subnets", joined);
+        await nat.StartServers();
+        Assert.Empty(await Observe(nat));
+        await Says(nat, "[no-path]");
+
+        _ = (await nat[1].Exec("nft", "delete table ip closed")).Output;
+        await nat.Talk(1, 2);
+        await nat.CarriesLargePackets(1, 2);
+        Assert.Equal(["replies"], await Observe(nat));
+        await ClusterOracle.Agrees(nat.Lab.Hosts);
+        Assert.Contains("encryption: WireGuard to docker-node2", (await nat[1].MeshNet("doctor")).Output, StringComparison.Ordinal);
+
+        await nat.Set(2, "overlay.trusted-subnets = [192.0.2.0/24]");
+        await Uses(nat, isTunnelled: false);
+        Assert.Equal(["replies", "clear", "vxlan"], await Observe(nat));
+
+        await nat.Set(1, "overlay.encrypt-all-paths = on");
+        await Uses(nat, isTunnelled: true);
+        Assert.Equal(["replies"], await Observe(nat));
+    }
+
+    [LongFact]
+    public async Task A_mesh_of_the_last_release_stays_in_clear_until_one_command_has_tested_its_tunnels()
+    {
+        await using NatLab nat = new(2);
+        await nat.Lab.InitializeAsync();
+        await Release.Last.Install(nat.Lab);
+        await Blank(nat, isRelease: true);
+        await Found(nat);
+        await nat.StartServers();
+        await Upgrade(nat, 1);
+        await Says(nat, "[path-in-clear-to-earlier-version]");
+        await Upgrade(nat, 2);
+        await Says(nat, "[path-in-clear]");
+
+        _ = (await nat[1].Exec("nft", CloseWireGuard)).Output;
+        await using (PingStream ping = await nat.Ping(1, 2))
+        {
+            (await nat[2].Exec(TimeSpan.FromMinutes(1), ["meshnet", "encrypt"])).Complains("UDP port 7949 in to docker-node1");
+            await ping.LostNothing("a test of the tunnels that fails");
+        }
+
+        _ = (await nat[1].Exec("nft", "delete table ip closed")).Output;
+        string download = $"curl -sS -m 60 --limit-rate 300k -o /dev/null -w '%{{size_download}}' http://{await nat.AddressOf(2)}/big";
+        Task<CommandResult> connection = nat[1].Docker(TimeSpan.FromMinutes(1), ["exec", "c1", "sh", "-c", download]);
+        Assert.Equal("the paths between public addresses now use WireGuard", (await nat[2].MeshNet("encrypt")).Output);
+        Assert.Equal($"{NatLab.BigFileBytes}", (await connection).Output);
+        await Uses(nat, isTunnelled: true);
+        Assert.Equal(["replies"], await Observe(nat));
+        Assert.DoesNotContain("in clear", await nat[1].Status(), StringComparison.Ordinal);
+    }
+
+    private static async Task Blank(NatLab nat, bool isRelease)
+    {
+        foreach (LabHost host in nat.Lab.Hosts)
+        {
+            _ = (await host.MeshNet("reset", "--force")).Output;
+            string address = $"192.0.2.10{host.Number}";
+            _ = (await host.Exec("sh", "-ec", $"ip address add {address}/24 dev eth0; echo 'meshnet.advertise = {address}' >>/etc/meshnet/meshnet.conf")).Output;
+            await Release.Start(nat.Lab, host, isRelease);
+        }
+    }
+
+    /// <returns>What the join printed.</returns>
+    private static async Task<string> Found(NatLab nat)
+    {
+        string line = (await nat[1].MeshNet("init")).Output;
+        return (await nat[2].Exec(TimeSpan.FromMinutes(1), ["sh", "-ec", line])).Output;
+    }
+
+    private static async Task Upgrade(NatLab nat, int host)
+    {
+        await nat.Run("stop", host, LabHost.MeshNetDaemon);
+        await Release.Start(nat.Lab, nat[host], isRelease: false);
+    }
+
+    private static Task<string> Says(NatLab nat, string code) => Eventually.Prints(
+        $"status has {code}", () => nat[1].Exec("sh", "-c", "meshnet status || true"), status => status.Contains(code, StringComparison.Ordinal), NatLab.Timeout);
+
+    private static async Task Uses(NatLab nat, bool isTunnelled)
+    {
+        await nat.Sees(1, 2, "on the other kind of path", row => row.Tunnelled == isTunnelled);
+        await nat.Sees(2, 1, "on the other kind of path", row => row.Tunnelled == isTunnelled);
+        await nat.Talk(1, 2);
+    }
+
+    private static async Task<string[]> Observe(NatLab nat) => await Wiretap.Observe(nat, "switch", 1, "c1", await nat.AddressOf(2));
+}

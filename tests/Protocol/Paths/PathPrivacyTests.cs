@@ -1,0 +1,80 @@
+using MeshNet.Protocol.Events;
+using MeshNet.Protocol.Paths;
+using MeshNet.Protocol.Tests.Dns;
+
+namespace MeshNet.Protocol.Tests.Paths;
+
+public sealed class PathPrivacyTests
+{
+    private static readonly NodeId s_self = MeshViews.View().Self;
+    private static readonly NodeId s_peer = new(77);
+
+    [Theory]
+    [InlineData("10.0.0.1", "192.168.7.2", "", true)]
+    [InlineData("fd00::1", "fd00::2", "", true)]
+    [InlineData("10.0.0.1", "192.0.2.2", "", false)]
+    [InlineData("192.0.2.1", "192.0.2.2", "", false)]
+    [InlineData("2001:db8::1", "2001:db8::2", "0.0.0.0/0", false)]
+    [InlineData("192.0.2.1", "192.0.2.2", "192.0.2.2/32", false)]
+    [InlineData("192.0.2.1", "192.0.2.2", "192.0.2.0/24", true)]
+    public void Only_private_and_trusted_addresses_are_in_clear_and_both_ends_agree(string own, string other, string trusted, bool isPlain)
+    {
+        MeshView view = With(View(own, other, EncryptionStage.Required), new(EncryptsAll: false, trusted.Length > 0 ? [IPNetwork.Parse(trusted)] : []));
+        HostPaths paths = new(view);
+
+        Assert.Equal((isPlain, isPlain, !isPlain), (paths.IsPlain(s_self, s_peer), paths.IsPlain(s_peer, s_self), paths.NeedsTunnel));
+        Assert.Empty(PrivacyProblems.Of(view));
+    }
+
+    [Fact]
+    public void One_host_can_encrypt_its_private_paths_in_any_mesh() =>
+        Assert.IsType<VxlanRoute.Tunnelled>(new HostPaths(With(View("10.0.0.1", "10.0.0.2", EncryptionStage.Off), new(EncryptsAll: true, []))).To(s_peer));
+
+    [Fact]
+    public void A_host_without_WireGuard_has_no_path_and_names_the_setting()
+    {
+        MeshView view = View("192.0.2.1", "192.0.2.2", EncryptionStage.Required);
+        VxlanRoute route = new HostPaths(view with { Tunnels = view.Tunnels.SetItem(s_self, new(null, 7949, "no module")) }).To(s_peer);
+
+        Assert.Matches("no module.*trusted-subnets", Assert.IsType<VxlanRoute.None>(route).Reason);
+    }
+
+    [Fact]
+    public void An_earlier_mesh_or_host_stays_in_clear_with_a_problem()
+    {
+        MeshView off = View("192.0.2.1", "192.0.2.2", EncryptionStage.Off), required = View("192.0.2.1", "192.0.2.2", EncryptionStage.Required);
+        MeshView mixed = required with { Nodes = off.Nodes.SetItem(s_peer, off.Nodes[s_peer] with { Revision = ProtocolRevision.NatTraversal }) };
+
+        Assert.Equal("path-in-clear", Assert.Single(PrivacyProblems.Of(off)).Type.Code);
+        Assert.Equal("path-in-clear-to-earlier-version", Assert.Single(PrivacyProblems.Of(mixed)).Type.Code);
+        Assert.All([off, mixed], view => Assert.False(new HostPaths(view).NeedsTunnel));
+        Assert.Equal("the path to peer is now inside WireGuard", Assert.Single(ViewEvents.Between(off, required)).Text);
+    }
+
+    [Fact]
+    public void A_test_changes_no_path_and_fails_until_one_end_has_an_answer()
+    {
+        MeshView view = View("192.0.2.1", "192.0.2.2", EncryptionStage.Testing);
+        PathsRecord answered = PathsRecord.Default with { Tunnels = PathsRecord.Default.Tunnels.Add(s_self, IPEndPoint.Parse("192.0.2.1:7949")) };
+
+        Assert.True(new HostPaths(view) is { NeedsTunnel: true } paths && paths.IsPlain(s_self, s_peer));
+        Assert.Contains("UDP port 7949 in to peer", Assert.Single(TunnelTest.Failures(view)), StringComparison.Ordinal);
+        Assert.Empty(TunnelTest.Failures(view with { Paths = view.Paths.Add(s_peer, answered) }));
+    }
+
+    /// <summary>The policy passes the codec, as it does between hosts.</summary>
+    private static MeshView With(MeshView view, ClearTextPolicy policy) =>
+        view with { Paths = view.Paths.Add(s_peer, PathsRecord.Decode((PathsRecord.Default with { ClearText = policy }).Encode())) };
+
+    private static MeshView View(string own, string other, EncryptionStage stage)
+    {
+        MeshView empty = MeshViews.View();
+        TunnelRecord tunnel = new(new(new byte[WireGuardKey.Length]), 7949, "");
+        return empty with
+        {
+            Nodes = empty.Nodes.Clear().Add(s_self, new("self", IPAddress.Parse(own), 1500, "1")).Add(s_peer, new("peer", IPAddress.Parse(other), 1500, "1")),
+            Tunnels = empty.Tunnels.Add(s_self, tunnel).Add(s_peer, tunnel),
+            Encryption = empty.Encryption.Add(s_peer, stage),
+        };
+    }
+}
