@@ -11,7 +11,9 @@ write_files:
     content: |
       deb [signed-by=/etc/apt/keyrings/meshnet.asc] <the repository's URL>/apt stable main
 
-  # Whoever can read the user data can read this. For a host that joins an existing mesh, use an invitation instead: meshnet token create.
+  # Whoever can read the user data can read this, and containers often can, at 169.254.169.254. The safe way for a host that joins an existing mesh is
+  # an invitation, which is worthless once used: put the Token of 'meshnet token create --ttl 1h --uses 1 --json' here.
+  # For the first hosts, leave this file out and write it from your cloud's secret store in runcmd.
   - path: /etc/meshnet/secret
     permissions: "0600"
     content: |

@@ -62,7 +62,7 @@ public sealed class BootstrapTests : IAsyncLifetime
 
         JsonElement revoked = JsonElement.Parse((await issuer.MeshNet("token", "create", "--json")).Output);
         string id = revoked.GetProperty("Id").GetString()!;
-        Assert.StartsWith(id, (await issuer.MeshNet("token", "ls")).Lines[1..].Single(), StringComparison.Ordinal);
+        Assert.StartsWith(id, (await issuer.MeshNet("token", "ls")).Lines.Single(line => line.EndsWith("invitation", StringComparison.Ordinal)), StringComparison.Ordinal);
         _ = (await issuer.MeshNet("token", "revoke", id)).Output;
         (await guest.Exec("sh", "-c", revoked.GetProperty("Command").GetString()!)).Complains("was revoked");
         await Shell(guest, (await issuer.MeshNet("token")).Output);

@@ -80,7 +80,7 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
 
         await KeyIs(Node1, "uses it", Node1, Node2, Node3);
         await KeyIs(Node2, "uses it", Node1, Node2, Node3);
-        Assert.Equal((await Node1.MeshNet("token")).Output.Split(' ')[1], (await Node2.MeshNet("token")).Output.Split(' ')[1]);
+        Assert.Equal((await Node1.MeshNet("token", "--legacy")).Output.Split(' ')[1], (await Node2.MeshNet("token", "--legacy")).Output.Split(' ')[1]);
         await Lab.RenewToken(Node1);
     }
 

@@ -8,7 +8,7 @@ namespace MeshNet.Simulation.Tests;
 /// <summary>Rules and invariants in <c>docs/internals</c>: each is there, and every name in their tables is one that exists.</summary>
 public sealed partial class RuleTests
 {
-    private static readonly string[] Rules = [.. Enumerable.Range(1, 26).Select(number => $"R{number}")];
+    private static readonly string[] Rules = [.. Enumerable.Range(1, 27).Select(number => $"R{number}")];
     private static readonly string[] Invariants = [.. Enumerable.Range(1, 11).Select(number => $"I{number}")];
     private static readonly string[] Document = [.. Page("rules.md"), .. Page("simulation.md")];
 

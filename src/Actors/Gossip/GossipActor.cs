@@ -55,7 +55,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         _setup.Transport.Tell(new Register(WireType.Push, WireType.BlockAnswer, Self));
         _setup.Transport.Tell(new Register(WireType.EpochPrepare, WireType.EpochNews, Self));
-        _setup.Transport.Tell(new Register(WireType.KeyNews, WireType.KeyNews, Self));
+        _setup.Transport.Tell(new Register(WireType.KeyNews, WireType.Withdrawal, Self));
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<MembershipEvent.RemovedByOthers>(Self);
         Context.System.EventStream.Subscribe<RememberPeers>(Self);
@@ -382,7 +382,10 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
                 _setup.Transport.Tell(new SendTo(send.To, send.Message) { Under = send.Under });
                 break;
             case Effect.UseKeys use:
-                _setup.Transport.Tell(new UseKeys(use.Keys, use.News));
+                _setup.Transport.Tell(new UseKeys(use.Keys, use.News) { LockedOut = use.LockedOut });
+                break;
+            case Effect.UseTokens tokens:
+                Context.System.EventStream.Publish(tokens);
                 break;
             case Effect.Reply reply:
                 if (_askers.Remove(reply.Request, out IActorRef? asker))

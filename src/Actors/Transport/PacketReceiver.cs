@@ -12,6 +12,7 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
     private readonly TransportCounters _counters = session.Counters;
     private readonly RejectLimiter _rejects = new();
     private readonly RejectLimiter _keyNews = new();
+    private readonly RejectLimiter _lockoutNotices = new();
     private readonly RejectLimiter _replayNotices = new();
 
     /// <summary>A packet may have changed what <see cref="PacketSender.Paths"/> knows. The owner resets it.</summary>
@@ -70,7 +71,16 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
     private void SendNewKey(Arrival arrival, OpenedPacket opened, HeldKey key)
     {
         _counters.Drop(DropReason.RetiredKey);
-        if (session.KeyNews is { } news && news.For(opened.Sender) is { } wrapped && _keyNews.TryTake(Now))
+        if (session.LockedOut.Contains(opened.Sender))
+        {
+            if (arrival is { Kind: PacketKind.Datagram, IsEnclosed: false } && _lockoutNotices.TryTake(Now))
+            {
+                sender.Send(arrival.Source, new LockoutNotice(opened.Sender), session.Keys.SealerOf(key.Id)!);
+            }
+
+            Reject(arrival);
+        }
+        else if (session.KeyNews is { } news && news.For(opened.Sender) is { } wrapped && _keyNews.TryTake(Now))
         {
             // No TCP connection reaches a host behind NAT, and no envelope is accepted under a retired key, so it gets only what fits a datagram.
             KeyNews answer = session.Addresses.IsOutboundOnly(opened.Sender) ? news with { WrappedKeys = [wrapped] } : news;

@@ -158,7 +158,7 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
     private void Use(UseKeys keys)
     {
         _session.Keys.Use(keys.Keys);
-        _session.KeyNews = keys.News;
+        (_session.KeyNews, _session.LockedOut) = (keys.News, keys.LockedOut);
     }
 
     private void OnWakeUp()

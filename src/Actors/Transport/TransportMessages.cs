@@ -11,7 +11,11 @@ public sealed record SendTo(NodeId To, IWireMessage Message)
 
 /// <summary>To the transport: these are the mesh's keys from now on.</summary>
 /// <param name="News">The reply to members that still use a retired key; null while there is none.</param>
-public sealed record UseKeys(Keyring Keys, KeyNews? News);
+public sealed record UseKeys(Keyring Keys, KeyNews? News)
+{
+    /// <summary>Removed hosts, which are told so if they use a retired key.</summary>
+    public ImmutableSortedSet<NodeId> LockedOut { get; init; } = [];
+}
 
 /// <summary>To the transport: encrypt this and send it to an address, member or not.</summary>
 public sealed record SendToAddress(IPEndPoint To, IWireMessage Message)
@@ -43,7 +47,7 @@ public sealed record Received(NodeId From, IPEndPoint Source, IWireMessage Messa
     /// <summary>The sender's per-run nonce. Two live nonces for one id mean a cloned machine (R9).</summary>
     public ulong StartNonce { get; init; }
 
-    /// <summary>Encrypted with a retired key, so the sender is not authenticated. Only <see cref="KeyNews"/> is accepted this way.</summary>
+    /// <summary>Encrypted with a retired key, so the sender is not authenticated. Only <see cref="KeyNews"/> and <see cref="Withdrawal"/> are accepted this way.</summary>
     public bool IsRetired { get; init; }
 
     /// <summary>When the packet left the socket, by the scheduler's monotonic clock.</summary>

@@ -24,6 +24,9 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
     /// <summary>The reply to members that use a retired key; null until the first rotation.</summary>
     internal KeyNews? KeyNews { get; set; }
 
+    /// <inheritdoc cref="UseKeys.LockedOut"/>
+    internal ImmutableSortedSet<NodeId> LockedOut { get; set; } = [];
+
     /// <summary>The key of the last <see cref="NewerKeyHeard"/>.</summary>
     internal KeyId NewerKey { get; set; }
 

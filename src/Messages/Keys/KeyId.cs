@@ -4,6 +4,12 @@ namespace MeshNet.Messages;
 /// <param name="Stamp">0 for the mesh's first key, and for a key from a join token until peers report its stamp.</param>
 public readonly record struct KeyId(ulong Stamp, ulong Fingerprint) : IComparable<KeyId>
 {
+    /// <summary>The stamp's lower half counts operators' rotations, each of which ends all tokens and invitations.</summary>
+    public uint Generation => (uint)Stamp;
+
+    /// <summary>The stamp's upper half counts automatic rotations, which end none.</summary>
+    public uint Lockouts => (uint)(Stamp >> 32);
+
     public void Write(WireWriter writer)
     {
         writer.Varint(Stamp);
@@ -14,8 +20,8 @@ public readonly record struct KeyId(ulong Stamp, ulong Fingerprint) : IComparabl
 
     public int CompareTo(KeyId other) => Stamp != other.Stamp ? Stamp.CompareTo(other.Stamp) : Fingerprint.CompareTo(other.Fingerprint);
 
-    /// <summary>For display: <c>2-1f3a90c4</c>.</summary>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Stamp}-{Fingerprint >> 32:x8}");
+    /// <summary>For display: <c>2-1f3a90c4</c>, with the number of all rotations.</summary>
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{(ulong)Generation + Lockouts}-{Fingerprint >> 32:x8}");
 
     public static bool operator <(KeyId left, KeyId right) => left.CompareTo(right) < 0;
 

@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// Announces a new mesh key, wrapped for each member so that only that member can unwrap it. Any node may read the rest and relay it. This is the only message
+/// Announces a new mesh key, wrapped for each member so that only that member can unwrap it. Any node may read the rest and relay it. It is
 /// accepted under a retired key, so that a host that was offline can catch up.
 /// </summary>
 /// <param name="By">The node that generated and wrapped the key.</param>

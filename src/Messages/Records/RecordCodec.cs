@@ -30,6 +30,7 @@ public static class RecordCodec
         RecordKind.Leaving => LeavingRecord.Decode(value),
         RecordKind.HostSubnets => HostSubnetsRecord.Decode(value),
         RecordKind.Key => KeyRecord.Decode(value),
+        RecordKind.Admission => AdmissionRecord.Decode(value),
         RecordKind.Ingress => IngressRecord.Decode(value),
         RecordKind.Bridges => BridgesRecord.Decode(value),
         RecordKind.Tunnel => TunnelRecord.Decode(value),

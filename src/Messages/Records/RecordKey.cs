@@ -26,6 +26,8 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
 
     public static readonly RecordKey Key = new(RecordKind.Key, 0, 0);
 
+    public static readonly RecordKey Admission = new(RecordKind.Admission, 0, 0);
+
     public static readonly RecordKey Tunnel = new(RecordKind.Tunnel, 0, 0);
 
     public static readonly RecordKey Paths = new(RecordKind.Paths, 0, 0);
@@ -167,6 +169,9 @@ public enum RecordKind : byte
 
     /// <summary>The multicast groups of a network that containers of this host listen to.</summary>
     Listening = 25,
+
+    /// <summary>How this host came in, and its tokens.</summary>
+    Admission = 26,
 
     /// <summary>Whether the mesh encrypts the paths between public addresses.</summary>
     Encryption = 30,

@@ -43,7 +43,7 @@ public sealed record RemovalSeen(LogVersion Watermark, ImmutableArray<BlockClaim
 }
 
 /// <summary>An operator's assertion that a removed node is permanently off, kept to explain why its addresses were reused (R19).</summary>
-/// <param name="By">The name of the host on which it was asserted.</param>
+/// <param name="By">The name of the host on which it was asserted, or of the removed host if it withdrew after it was locked out.</param>
 public sealed record AssertedOff(string By)
 {
     public byte[] Encode()

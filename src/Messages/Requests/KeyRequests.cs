@@ -18,13 +18,27 @@ public sealed record GetJoinSecret : IMeshRequest
     public static readonly GetJoinSecret Instance = new();
 }
 
-public sealed record JoinSecret(ClusterSecret Secret);
+public sealed record JoinSecret(ClusterSecret Secret)
+{
+    /// <summary>Null in a mesh whose token is its key.</summary>
+    public uint? Generation { get; init; }
+
+    /// <summary>An invitation is valid while this stays the same.</summary>
+    public ulong Term => Generation ?? Secret.Fingerprint;
+}
 
 /// <summary>The newest mesh key known to this host, and each member's progress in adopting it.</summary>
 /// <param name="MadeBy">The name of the host that made it; empty for the one that the mesh was founded with.</param>
 /// <param name="Since">How long this host has had it since the daemon started.</param>
 /// <param name="Error">Why this host lacks a newer key that exists, or null.</param>
-public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, Problem? Error, ImmutableArray<HostKey> Hosts);
+public sealed record KeyReport(KeyId Key, string MadeBy, TimeSpan Since, Problem? Error, ImmutableArray<HostKey> Hosts)
+{
+    /// <summary>Null in a mesh whose token is its key.</summary>
+    public AdmissionReport? Admission { get; init; }
+
+    /// <summary>What removed hosts still have that would let them in.</summary>
+    public ImmutableArray<Problem> Exposures { get; init; } = [];
+}
 
 /// <param name="Reachable">A rotation waits only for reachable hosts.</param>
 public sealed record HostKey(NodeId Node, string Name, bool Reachable, KeyProgress Progress);

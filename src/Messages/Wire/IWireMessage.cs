@@ -56,6 +56,8 @@ public enum WireType : byte
 
     // Keys: 192 … 223.
     KeyNews = 192,
+    LockoutNotice = 193,
+    Withdrawal = 194,
 
     // The transport itself: 224 … 255.
     ReplayNotice = 224,

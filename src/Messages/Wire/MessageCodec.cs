@@ -53,6 +53,8 @@ public static class MessageCodec
             WireType.PathAnswer => PathAnswer.Read(ref reader),
             WireType.ClusterFrame => ClusterFrame.Read(ref reader),
             WireType.KeyNews => KeyNews.Read(ref reader),
+            WireType.LockoutNotice => LockoutNotice.Read(ref reader),
+            WireType.Withdrawal => Withdrawal.Read(ref reader),
             WireType.ReplayNotice => ReplayNotice.Read(ref reader),
             WireType.LinkProbe => LinkProbe.Read(ref reader),
             WireType.LinkAck => LinkAck.Read(ref reader),

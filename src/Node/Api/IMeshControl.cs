@@ -19,6 +19,8 @@ public interface IMeshControl
 
     IMeshInvitations Invitations { get; }
 
+    IMeshTokens Tokens { get; }
+
     /// <summary>How long ago a host was last reachable; null while it is, and if it has not been since this daemon started.</summary>
     TimeSpan? LastSeen(NodeId host);
 

@@ -91,23 +91,9 @@ public static class ManagementRoutes
             query: "port")
             .Describe("Says whether one container may connect to another, and why",
                 RouteParameter.From, RouteParameter.To, new("port", "A port of the second container", "53/udp") { IsRequired = true });
-        Get(routes, "/meshnet/token", ModelJson.Default.Answer, async context =>
-            new Answer(await control.JoinLineAsync(context.RequestAborted).ConfigureAwait(false)))
-            .Describe("Returns the command that adds another host; it contains the mesh's secret");
         MapChanges(routes, control);
         MapExposures(routes, control);
-        MapInvitations(routes, control.Invitations);
-    }
-
-    private static void MapInvitations(IEndpointRouteBuilder routes, IMeshInvitations invitations)
-    {
-        Get(routes, "/meshnet/invitations", ModelJson.Default.InvitationRowArray, context => invitations.ListAsync(context.RequestAborted))
-            .Describe("Lists the valid invitations that this host has issued, without their secrets");
-        Post(routes, "/meshnet/invitations", RequestJson.Default.InvitationRequest, """{"TtlSeconds": 3600, "Uses": 1}""", invitations.CreateAsync)
-            .Describe("Issues an invitation and returns the command that joins with it");
-        RequestDelegate revoke = context => WriteAsync(context, new Answer(invitations.Revoke(Value(context, "id"))), ModelJson.Default.Answer);
-        routes.MapDelete("/meshnet/invitations/{id}", revoke).Returns<Answer>()
-            .Describe("Revokes an invitation that this host has issued", new RouteParameter("id", "The invitation's id", "3f9a1c07b2e4"));
+        TokenRoutes.Map(routes, control);
     }
 
     private static void MapExposures(IEndpointRouteBuilder routes, IMeshControl control)
@@ -176,9 +162,13 @@ public static class ManagementRoutes
         Task<MeshView> view = control.ViewAsync(cancellation);
         Task<EpochReport> epoch = control.AskAsync<EpochReport>(GetEpoch.Instance, cancellation);
         Task<PathAnswers> paths = control.KnownPathsAsync(cancellation);
-        await Task.WhenAll(members, view, epoch, paths).ConfigureAwait(false);
-        return Rows.Nodes(
+        Task<KeyReport> key = control.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation);
+        await Task.WhenAll(members, view, epoch, paths, key).ConfigureAwait(false);
+        NodeRow[] rows = Rows.Nodes(
             await members.ConfigureAwait(false), await view.ConfigureAwait(false), await epoch.ConfigureAwait(false), control.LastSeen, await paths.ConfigureAwait(false));
+        Dictionary<string, CredentialRow> credentials =
+            (await key.ConfigureAwait(false)).Admission?.Hosts.ToDictionary(host => host.Key.ToString(), host => CredentialRow.Of(host.Value)) ?? [];
+        return [.. rows.Select(row => row with { AdmittedWith = credentials.GetValueOrDefault(row.Id) })];
     }
 
     private static async Task<Answer> RemoveAsync(IMeshControl control, HttpContext context)
@@ -257,7 +247,7 @@ public static class ManagementRoutes
         return routes.MapGet(path, handler).Returns<T>();
     }
 
-    private static IEndpointConventionBuilder Post<T>(
+    internal static IEndpointConventionBuilder Post<T>(
         IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, string example, Func<T, CancellationToken, Task<string>> work)
         where T : class
     {
@@ -271,7 +261,7 @@ public static class ManagementRoutes
     }
 
     /// <summary>Maps a command that takes no body.</summary>
-    private static IEndpointConventionBuilder Post(IEndpointRouteBuilder routes, string path, Func<CancellationToken, Task<string>> work)
+    internal static IEndpointConventionBuilder Post(IEndpointRouteBuilder routes, string path, Func<CancellationToken, Task<string>> work)
     {
         RequestDelegate handler = async context =>
         {
@@ -285,7 +275,7 @@ public static class ManagementRoutes
         return routes.MapPost(path, handler).Returns<Answer>();
     }
 
-    private static Task WriteAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>
+    internal static Task WriteAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>
         context.Response.WriteAsJsonAsync(value, type, cancellationToken: context.RequestAborted);
 
     private static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)

@@ -53,6 +53,7 @@ internal sealed class BootstrapService : IAsyncDisposable
     private int _probes;
     private bool _hasSeed;
     private ImmutableArray<string> _replaced = [];
+    private (string Id, bool IsValid) _announced;
     private int _rounds;
     private string _logged = "";
 
@@ -149,7 +150,7 @@ internal sealed class BootstrapService : IAsyncDisposable
             case BootstrapEffect.Wait wait:
                 return _presence.Inside is null ? [wait.Reason] : [];
             case BootstrapEffect.Join join:
-                await _steps.EnterAsync(new(new JoinToken(join.Mesh, secret).Print(), join.Contact.ToString()), stop).ConfigureAwait(false);
+                await EnterAsync(join, secret, stop).ConfigureAwait(false);
                 return [];
             case var _ when !mayFound:
                 return [];
@@ -158,6 +159,21 @@ internal sealed class BootstrapService : IAsyncDisposable
                 await _steps.FoundAsync(secret, seeds.Route, stop).ConfigureAwait(false);
                 return [];
         }
+    }
+
+    /// <summary>A mesh whose token is its key does not answer the secret's token. There the secret is the key.</summary>
+    private async Task EnterAsync(BootstrapEffect.Join join, ClusterSecret secret, CancellationToken stop)
+    {
+        try
+        {
+            await WithAsync(AdmissionToken.OfShared(secret).Secret).ConfigureAwait(false);
+        }
+        catch (ControlException silent) when (silent.Code == RefusalCode.HostUnreachable)
+        {
+            await WithAsync(secret).ConfigureAwait(false);
+        }
+
+        Task WithAsync(ClusterSecret credential) => _steps.EnterAsync(new(new JoinToken(join.Mesh, credential).Print(), join.Contact.ToString()), stop);
     }
 
     /// <summary>A credential names its mesh, so the host needs no probes, and can join hosts that have no bootstrap settings.</summary>
@@ -195,7 +211,8 @@ internal sealed class BootstrapService : IAsyncDisposable
             ClusterSecret key = (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, stop).ConfigureAwait(false)).Secret;
             ClusterSecret? shared = key.Equals(secret.Verbatim) ? key : secret.Shared;
             _exchange.Use(shared);
-            bool isCurrent = secret.Token is { } token ? token == new JoinToken(id, key) : key.Equals(shared ?? key);
+            bool isCurrent = await AdmitsAsync(secret, stop).ConfigureAwait(false)
+                ?? (secret.Token is { } token ? token == new JoinToken(id, key) : key.Equals(shared ?? key));
             ImmutableArray<Problem> problems = secret.Shared is null ? [] : await WatchSeedsAsync(mesh, isCurrent, stop).ConfigureAwait(false);
             _memberProblems = isCurrent ? problems : problems.Add(BootstrapProblems.SecretOutdated.Raise("", id.ToShortString()));
             await ReplaceFormerAsync(stop).ConfigureAwait(false);
@@ -207,6 +224,28 @@ internal sealed class BootstrapService : IAsyncDisposable
         }
 
         return _memberProblems;
+    }
+
+    /// <summary>Publishes what the file holds, and says whether it admits. Null if that depends on its being the mesh's key.</summary>
+    private async Task<bool?> AdmitsAsync(SecretFile secret, CancellationToken stop)
+    {
+        if (secret.Use is not { } use || await AdmissionAsync().ConfigureAwait(false) is not { } report)
+        {
+            return null;
+        }
+
+        // A request keeps the state machine from idling, so it is sent only if something has changed.
+        (string, bool) seen = (use.Token.Id, report.IsValid(use.Token.Id));
+        if (report.InFile != use.Token.Id || seen != _announced)
+        {
+            await _presence.AskAsync<Acknowledged>(use, stop).ConfigureAwait(false);
+            _announced = seen;
+            report = (await AdmissionAsync().ConfigureAwait(false))!;
+        }
+
+        return report.IsValid(use.Token.Id);
+
+        async Task<AdmissionReport?> AdmissionAsync() => (await _presence.AskAsync<KeyReport>(GetKeyReport.Instance, stop).ConfigureAwait(false)).Admission;
     }
 
     private async Task<ImmutableArray<Problem>> WatchSeedsAsync(RunningMesh mesh, bool isSecretCurrent, CancellationToken stop)

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Threading.Channels;
+using Akka.Actor;
 using Akka.Event;
+using MeshNet.Actors;
 using MeshNet.Actors.Gossip;
 using MeshNet.Linux.Host;
 using MeshNet.Node.Api;
@@ -9,10 +11,11 @@ using MeshNet.Node.Daemon;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Bootstrap;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Bootstrap;
 
-/// <summary>Issues invitations, and exchanges them for the mesh's key.</summary>
+/// <summary>Issues invitations, and exchanges them and the tokens of all hosts for the mesh's key.</summary>
 internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 {
     public const string Bucket = "invitation";
@@ -20,6 +23,9 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     /// <summary>Includes invalid ones, which are kept while there is room so that a late joiner is told why.</summary>
     /// <limit of="Hosts" beyond="refused">Valid invitations per issuing host</limit>
     private const int InvitationsMax = 1024;
+
+    /// <limit of="Hosts" beyond="the others get no answer; a key rotation ends all">Hosts, present or former, whose token has been printed</limit>
+    private const int TokensMax = 4096;
 
     private const int QueuedMax = 256;
 
@@ -31,28 +37,36 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly Channel<Request> _requests = Channel.CreateBounded<Request>(QueuedMax);
     private readonly Task _loop;
+    private readonly IActorRef _watch;
     private volatile Entry[] _entries = [];
+    private RunningMesh? _loadedFor;
+    private ImmutableArray<TokenKey> _tokens = [];
 
     public InvitationIssuer(DaemonContext context, MeshPresence presence)
     {
         (_context, _presence) = (context, presence);
         context.SidePort.Subscribe(Receive);
+        _watch = context.System.ActorOf(PropsFactory.Create(() => new TokenWatch(UseTokens)));
+        context.System.EventStream.Subscribe<Effect.UseTokens>(_watch);
         _loop = ServeAsync();
         _loop.ObserveLoop("the exchange of invitations");
     }
 
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 
-    /// <summary>Listens for the stored invitations, after a start or a change.</summary>
+    /// <summary>Listens for the stored invitations and the tokens, after a start or a change.</summary>
     public void Load()
     {
         lock (_gate)
         {
             Entry[] before = _entries;
-            _entries = _presence.Inside is not { } mesh ? [] :
+            RunningMesh? mesh = _presence.Inside;
+            Dictionary<ClusterSecret, Entry> open = mesh == _loadedFor ? before.ToDictionary(entry => entry.Secret) : [];
+            _loadedFor = mesh;
+            _entries = mesh is null ? [] :
             [
-                .. Stored().Select(issued => Array.Find(before, entry => entry.Secret.Equals(issued.Secret))
-                    ?? new(issued.Secret, new(mesh.Identity.Node.Cluster, issued.Secret))),
+                .. Stored().Select(issued => issued.Secret).Union(_tokens.Take(TokensMax).Select(token => token.Channel))
+                    .Select(secret => open.GetValueOrDefault(secret) ?? new(secret, new(mesh.Identity.Node.Cluster, secret))),
             ];
             foreach (Entry gone in before.Except(_entries))
             {
@@ -69,9 +83,9 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
         }
 
         RunningMesh mesh = _presence.Mesh();
-        ClusterSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
+        JoinSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
         MembershipView members = await _presence.MembersAsync(cancellation).ConfigureAwait(false);
-        IssuedInvitation issued = new(new(RandomNumberGenerator.GetBytes(ClusterSecret.Length)), key.Fingerprint, Now + request.TtlSeconds, request.Uses);
+        IssuedInvitation issued = new(new(RandomNumberGenerator.GetBytes(ClusterSecret.Length)), key.Term, Now + request.TtlSeconds, request.Uses);
         lock (_gate)
         {
             List<IssuedInvitation> stored = Stored();
@@ -92,7 +106,7 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 
     public async Task<InvitationRow[]> ListAsync(CancellationToken cancellation)
     {
-        ClusterSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
+        JoinSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
         return
         [
             .. Stored().Where(issued => issued.StateAt(Now, key) == InvitationState.Valid).OrderBy(issued => issued.Expires)
@@ -105,7 +119,8 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
         lock (_gate)
         {
             IssuedInvitation issued = Stored().Find(known => known.Id.Equals(id, StringComparison.OrdinalIgnoreCase))
-                ?? throw ControlException.NotFound("this host has issued no invitation with that id: find its issuer with 'meshnet token ls --all', and revoke it there");
+                ?? throw ControlException.NotFound(
+                    "no valid token has that id, and this host has issued no invitation with it: find its issuer with 'meshnet token ls --all', and revoke it there");
             _context.Store.Commit([Row(issued with { IsRevoked = true })]);
             return $"revoked {issued.Id}";
         }
@@ -113,6 +128,8 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _context.System.EventStream.Unsubscribe(_watch);
+        _context.System.Stop(_watch);
         _requests.Writer.TryComplete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (Entry entry in Interlocked.Exchange(ref _entries, []))
@@ -122,6 +139,16 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     }
 
     private static StoreWrite Row(IssuedInvitation issued) => new(Bucket, Convert.FromHexString(issued.Id), issued.Encode());
+
+    private void UseTokens(ImmutableArray<TokenKey> tokens)
+    {
+        lock (_gate)
+        {
+            _tokens = tokens;
+        }
+
+        Load();
+    }
 
     private List<IssuedInvitation> Stored()
     {
@@ -141,9 +168,9 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
         return stored;
     }
 
-    private async Task<ClusterSecret> KeyAsync(CancellationToken cancellation) =>
+    private async Task<JoinSecret> KeyAsync(CancellationToken cancellation) =>
         await _presence.GossipAsync(cancellation).ConfigureAwait(false) is { Removed: false } && !_presence.Rows.IsErasable
-            ? (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)).Secret
+            ? await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)
             : throw ControlException.Conflict("this host is still joining its mesh or was removed from it, so it cannot invite others: use a member", RefusalCode.NotReady);
 
     private bool Receive(IPEndPoint source, ReadOnlySpan<byte> packet)
@@ -168,23 +195,49 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
             {
                 if (InvitationExchange.ReadRequest(request.Plain) is { } joiner)
                 {
-                    Answer(request, joiner, await KeyAsync(CancellationToken.None).ConfigureAwait(false));
+                    JoinSecret key = await KeyAsync(CancellationToken.None).ConfigureAwait(false);
+                    if (!TryAnswerInvitation(request, joiner, key))
+                    {
+                        await AnswerTokenAsync(request, joiner, key.Secret).ConfigureAwait(false);
+                    }
                 }
             }
             catch (Exception error) when (error is ControlException or StoreException)
             {
-                _context.System.Log.Warning("the invitation of {0} cannot be answered now: {1}", request.Source.Address, error.Message);
+                _context.System.Log.Warning("the token or invitation of {0} cannot be answered now: {1}", request.Source.Address, error.Message);
             }
         }
     }
 
-    private void Answer(Request request, PublicKey joiner, ClusterSecret key)
+    /// <summary>Removed hosts know the channel too, so the key is wrapped only for the public key in the log, whose private half is the token.</summary>
+    private async Task AnswerTokenAsync(Request request, PublicKey joiner, ClusterSecret key)
+    {
+        // Asked after the key, so that a token which a rotation has ended never gets that rotation's key.
+        KeyReport report = await _presence.AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false);
+        bool isValid = report.Admission?.Admits(request.Entry.Secret, joiner) == true;
+        _context.System.Log.Info(isValid ? "{0} used token {1}" : "{0} was refused with token {1}", request.Source.Address, Invitation.IdOf(request.Entry.Secret));
+        Send(request, isValid ? InvitationExchange.Grant(joiner, request.Entry.Secret, key, new CryptoRandom()) : InvitationExchange.Refuse(joiner, InvitationState.Revoked));
+    }
+
+    /// <summary>Nothing is sent if the channel was closed while the request waited.</summary>
+    private void Send(Request request, byte[] reply)
+    {
+        lock (_gate)
+        {
+            if (_entries.Contains(request.Entry))
+            {
+                _context.SidePort.Send(request.Source, request.Entry.Channel.Seal(reply));
+            }
+        }
+    }
+
+    private bool TryAnswerInvitation(Request request, PublicKey joiner, JoinSecret key)
     {
         lock (_gate)
         {
             if (Stored().Find(known => known.Secret.Equals(request.Entry.Secret)) is not { } issued)
             {
-                return;
+                return false;
             }
 
             (InvitationState verdict, IssuedInvitation next) = issued.Redeem(joiner, Now, key);
@@ -194,8 +247,10 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
                 _context.System.Log.Info("{0} used invitation {1} ({2} of {3})", request.Source.Address, next.Id, next.Joiners.Length, next.Uses);
             }
 
-            _context.SidePort.Send(request.Source, request.Entry.Channel.Seal(
-                verdict == InvitationState.Valid ? InvitationExchange.Grant(joiner, issued.Secret, key, new CryptoRandom()) : InvitationExchange.Refuse(joiner, verdict)));
+            Send(
+                request,
+                verdict == InvitationState.Valid ? InvitationExchange.Grant(joiner, issued.Secret, key.Secret, new CryptoRandom()) : InvitationExchange.Refuse(joiner, verdict));
+            return true;
         }
     }
 

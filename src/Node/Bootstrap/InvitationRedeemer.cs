@@ -5,7 +5,7 @@ using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Node.Bootstrap;
 
-/// <summary>Exchanges an invitation for the mesh's token. Not thread-safe.</summary>
+/// <summary>Exchanges an invitation, or a token that only admits, for the mesh's key. Not thread-safe.</summary>
 internal sealed class InvitationRedeemer
 {
     private const int Tries = 10;
@@ -22,25 +22,59 @@ internal sealed class InvitationRedeemer
     /// <returns>The token, and the address at which the issuer answered.</returns>
     public async Task<(JoinToken Token, IPEndPoint Issuer)> RedeemAsync(Invitation invitation, IEnumerable<IPEndPoint> others, CancellationToken cancellation)
     {
-        KeyPair own = _ephemeral ??= KeyPair.Make(new CryptoRandom());
-        using SideChannel channel = new(invitation.Cluster, invitation.Secret);
         IPEndPoint[] all = [.. others.Where(other => other.AddressFamily == invitation.Issuer.AddressFamily).Prepend(invitation.Issuer).Distinct()];
+        Asking asking = new(invitation.Cluster, invitation.Secret, _ephemeral ??= KeyPair.Make(new CryptoRandom()), verdict => Refusal(invitation, verdict));
+        (ClusterSecret? key, IPEndPoint issuer, string cause) = await AskAsync(asking, all, cancellation).ConfigureAwait(false);
+        return key is not null ? (new(invitation.Cluster, key), issuer) : throw ControlException.Conflict(
+            $"no answer from {invitation.Issuer}{cause}, which issued invitation {invitation.Id} and alone can accept it: check that it is in its mesh and that UDP port "
+            + $"{invitation.Issuer.Port} is open, or run 'meshnet token create' on another member",
+            RefusalCode.HostUnreachable);
+    }
+
+    /// <returns>The token that holds the mesh's key, and the contact that answered.</returns>
+    public static async Task<(JoinToken Token, IPEndPoint Member)> RedeemAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, CancellationToken cancellation)
+    {
+        Asking asking = new(mesh, token.Channel, KeyPair.Of(token), _ => ControlException.Forbidden(
+            $"token {token.Id} was revoked, by itself, by a key rotation or by the removal of the host that printed it: run 'meshnet token' on a member for a new one"));
+        string causes = "";
+        foreach (IGrouping<AddressFamily, IPEndPoint> family in contacts.GroupBy(contact => contact.AddressFamily))
+        {
+            (ClusterSecret? key, IPEndPoint member, string cause) = await AskAsync(asking, [.. family], cancellation).ConfigureAwait(false);
+            if (key is not null)
+            {
+                return (new(mesh, key), member);
+            }
+
+            causes += cause;
+        }
+
+        throw ControlException.Conflict(
+            $"no answer from {string.Join<IPEndPoint>(", ", contacts)}{causes}: check that it is a member with version 0.3.0 or later, and that UDP port {contacts[0].Port} is "
+            + "open. If so, the token is outdated or of another mesh: run 'meshnet token' there for the current one",
+            RefusalCode.HostUnreachable);
+    }
+
+    /// <param name="all">Of one address family. The first is asked alone for a second.</param>
+    /// <returns>Without an answer, no key, and the socket's error if there was one.</returns>
+    private static async Task<(ClusterSecret? Key, IPEndPoint Source, string Cause)> AskAsync(Asking asking, IPEndPoint[] all, CancellationToken cancellation)
+    {
+        using SideChannel channel = new(asking.Mesh, asking.Channel);
         string cause = "";
         try
         {
-            using Socket socket = new(invitation.Issuer.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            using Socket socket = new(all[0].AddressFamily, SocketType.Dgram, ProtocolType.Udp);
             socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0));
             for (int tries = 0; tries < Tries; tries++)
             {
                 foreach (IPEndPoint to in all.Take(tries < 2 ? 1 : all.Length))
                 {
-                    cause = Send(socket, to, channel.Seal(InvitationExchange.Request(own.Public))) ?? cause;
+                    cause = Send(socket, to, channel.Seal(InvitationExchange.Request(asking.Own.Public))) ?? cause;
                 }
 
-                if (await ReplyAsync(socket, channel, invitation, own, cancellation).ConfigureAwait(false) is { } reply)
+                if (await ReplyAsync(socket, channel, asking, cancellation).ConfigureAwait(false) is { } reply)
                 {
                     // A host with several addresses may answer from one that it does not advertise.
-                    return (new(invitation.Cluster, reply.Key), all.Contains(reply.Source) ? reply.Source : invitation.Issuer);
+                    return (reply.Key, all.Contains(reply.Source) ? reply.Source : all[0], "");
                 }
             }
         }
@@ -49,10 +83,7 @@ internal sealed class InvitationRedeemer
             cause = $" ({error.Message})";
         }
 
-        throw ControlException.Conflict(
-            $"no answer from {invitation.Issuer}{cause}, which issued invitation {invitation.Id} and alone can accept it: check that it is in its mesh and that UDP port "
-            + $"{invitation.Issuer.Port} is open, or run 'meshnet token create' on another member",
-            RefusalCode.HostUnreachable);
+        return (null, all[0], cause);
     }
 
     /// <returns>Why the datagram was not sent; null if it was.</returns>
@@ -70,8 +101,7 @@ internal sealed class InvitationRedeemer
     }
 
     /// <summary>Null if no reply comes before the next try is due.</summary>
-    private static async Task<(ClusterSecret Key, IPEndPoint Source)?> ReplyAsync(
-        Socket socket, SideChannel channel, Invitation invitation, KeyPair own, CancellationToken cancellation)
+    private static async Task<(ClusterSecret Key, IPEndPoint Source)?> ReplyAsync(Socket socket, SideChannel channel, Asking asking, CancellationToken cancellation)
     {
         using CancellationTokenSource due = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         due.CancelAfter(s_retry);
@@ -80,10 +110,10 @@ internal sealed class InvitationRedeemer
         {
             while (true)
             {
-                SocketReceiveFromResult received = await socket.ReceiveFromAsync(buffer, invitation.Issuer, due.Token).ConfigureAwait(false);
-                if (channel.Open(buffer.AsSpan(0, received.ReceivedBytes)) is { } plain && InvitationExchange.ReadReply(plain, own, invitation.Secret) is { } reply)
+                SocketReceiveFromResult received = await socket.ReceiveFromAsync(buffer, socket.LocalEndPoint!, due.Token).ConfigureAwait(false);
+                if (channel.Open(buffer.AsSpan(0, received.ReceivedBytes)) is { } plain && InvitationExchange.ReadReply(plain, asking.Own, asking.Channel) is { } reply)
                 {
-                    return (reply.Key ?? throw Refusal(invitation, reply.Verdict), (IPEndPoint)received.RemoteEndPoint);
+                    return (reply.Key ?? throw asking.Refusal(reply.Verdict), (IPEndPoint)received.RemoteEndPoint);
                 }
             }
         }
@@ -103,4 +133,6 @@ internal sealed class InvitationRedeemer
         };
         return ControlException.Forbidden($"invitation {invitation.Id} {reason}: run 'meshnet token create' on a member for a new one");
     }
+
+    private sealed record Asking(ClusterId Mesh, ClusterSecret Channel, KeyPair Own, Func<InvitationState, ControlException> Refusal);
 }

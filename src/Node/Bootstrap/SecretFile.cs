@@ -20,6 +20,11 @@ internal sealed record SecretFile(string Text, bool IsExposed)
 
     public JoinToken? Token { get; private init; }
 
+    /// <summary>What the mesh is told of this file; null if it holds an invitation, or a token that is the mesh's key.</summary>
+    public UseSecretFile? Use => Shared is not null ? new(AdmissionToken.OfShared(Shared), IsShared: true)
+        : Token is not null && AdmissionToken.Find(Token.Secret) is { } token ? new(token, IsShared: false)
+        : null;
+
     public static string Generate() => RandomNumberGenerator.GetHexString(2 * ClusterSecret.Length, lowercase: true);
 
     /// <exception cref="FormatException">The file cannot be used; the message names it, and the file and line of the setting.</exception>

@@ -57,6 +57,10 @@ public sealed record NodeRow(
     /// <summary>Only for this host, behind NAT: where the others see its packets come from.</summary>
     public string PublicAddress { get; init => field = value ?? ""; } = "";
 
+    /// <summary>The credential that it joined with. Absent for the founder, and for a host that joined with the mesh's key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CredentialRow? AdmittedWith { get; init; }
+
     public bool IsOutboundOnly() => Inbound is not ("" or "open");
 
     /// <summary>False once it has left or was removed, also while its removal is pending.</summary>

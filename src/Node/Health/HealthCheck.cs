@@ -41,6 +41,7 @@ internal sealed class HealthCheck(DaemonContext context)
         .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
         .. answers.View is { } view ? OfView(view) : [],
         .. answers.Key is { } key ? Rows.Key(key).Problems() : [],
+        .. answers.Key?.Exposures ?? [],
         answers.Key?.Error,
     ];
 

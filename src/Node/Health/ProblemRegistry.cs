@@ -37,7 +37,7 @@ public static class ProblemRegistry
         new("Keys",
         [
             KeyProblems.LeftOut, KeyProblems.UnknownMaker, KeyProblems.Forged, KeyProblems.Stranger, KeyProblems.RotationStuck, KeyProblems.HostLockedOut, KeyProblems.Rotating,
-            KeyProblems.HostsAway, KeyProblems.PublicKeyChanged, KeyProblems.PublicKeyInvalid,
+            KeyProblems.HostsAway, KeyProblems.PublicKeyChanged, KeyProblems.PublicKeyInvalid, KeyProblems.RemovedHasKey, KeyProblems.RemovedHasSecret,
         ]),
         new("Daemon",
         [

@@ -63,7 +63,9 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         if (token is not null)
         {
             IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted).ConfigureAwait(false);
-            return await JoinAnyAsync(token, contacts, command.Advertise, interrupted).ConfigureAwait(false);
+            return AdmissionToken.Find(token.Secret) is { } admission
+                ? await JoinAdmittedAsync(token.Cluster, admission, contacts, command.Advertise, interrupted).ConfigureAwait(false)
+                : await JoinAnyAsync(token, contacts, command.Advertise, interrupted).ConfigureAwait(false);
         }
 
         // A wrong --advertise must fail before it costs a use.
@@ -72,7 +74,53 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         (JoinToken redeemed, IPEndPoint issuer) = await _redeemer.RedeemAsync(invitation, others.Addresses, interrupted).ConfigureAwait(false);
         string former = await JoinAnyAsync(redeemed, [issuer], command.Advertise, interrupted).ConfigureAwait(false);
         _redeemer.Forget();
+        await NoteAdmissionAsync(invitation.Id, [invitation.Issuer, issuer]).ConfigureAwait(false);
         return former;
+    }
+
+    /// <summary>A removal may rotate the key between the exchange and the join. The join is then repeated with the new key.</summary>
+    private async Task<string> JoinAdmittedAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, string advertise, CancellationToken interrupted)
+    {
+        long began = Stopwatch.GetTimestamp();
+        context.Adapters.FindUnderlay(advertise, contacts[0].Address);
+        (JoinToken key, IPEndPoint member) = await InvitationRedeemer.RedeemAsync(mesh, token, contacts, interrupted).ConfigureAwait(false);
+        while (true)
+        {
+            try
+            {
+                string former = await JoinAnyAsync(key, [.. contacts.Prepend(member).Distinct()], advertise, interrupted).ConfigureAwait(false);
+                await NoteAdmissionAsync(token.Id, []).ConfigureAwait(false);
+                return former;
+            }
+            catch (ControlException failed) when (failed.Code == RefusalCode.JoinFailed && Stopwatch.GetElapsedTime(began) < s_furtherContacts)
+            {
+                JoinToken tried = key;
+                (key, member) = await InvitationRedeemer.RedeemAsync(mesh, token, contacts, interrupted).ConfigureAwait(false);
+                if (key == tried)
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <summary>The join stands even if this fails.</summary>
+    /// <param name="issuer">The addresses of an invitation's issuer; none for a token.</param>
+    private async Task NoteAdmissionAsync(string id, IPEndPoint[] issuer)
+    {
+        try
+        {
+            if ((await presence.AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false)).Admission is not null)
+            {
+                MembershipView members = await presence.MembersAsync(CancellationToken.None).ConfigureAwait(false);
+                Member? by = members.Members.Values.FirstOrDefault(member => member.Status == MemberStatus.Alive && member.Id != members.Self && issuer.Contains(member.Address));
+                await presence.AskAsync<Acknowledged>(new NoteAdmission(id, by?.Id), CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+        catch (ControlException late)
+        {
+            _log.Warning("the mesh was not told that this host joined with {0}: {1}", id, late.Message);
+        }
     }
 
     private async Task<string> JoinAnyAsync(JoinToken token, IPEndPoint[] contacts, string advertise, CancellationToken interrupted)

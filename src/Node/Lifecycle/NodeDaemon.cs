@@ -39,6 +39,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     private readonly MeshEntry _entry;
     private readonly NodeRemoval _removal;
     private readonly InvitationIssuer _invitations;
+    private readonly MeshTokens _tokens;
     private readonly Exposures _exposures;
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
@@ -52,6 +53,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         _entry = new MeshEntry(context, _presence);
         _removal = new NodeRemoval(context.Adapters, _presence);
         _invitations = new InvitationIssuer(context, _presence);
+        _tokens = new MeshTokens(context, _presence);
         _exposures = new Exposures(_presence, context.Times.Answer);
         Hosts = new MeshHosts(_presence);
     }
@@ -61,6 +63,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public IMeshHosts Hosts { get; }
 
     public IMeshInvitations Invitations => _invitations;
+
+    public IMeshTokens Tokens => _tokens;
 
     /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
     public async Task ResumeAsync()
@@ -154,8 +158,9 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         try
         {
             MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
+            KeyReport keys = await AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false);
             // Record the join here: hosts that have just joined themselves record no event for it.
-            _context.Events.Add([MemberEvents.Joined(members.Members[members.Self])]);
+            _context.Events.Add([MemberEvents.Joined(members.Members[members.Self], keys.Admission?.Hosts.GetValueOrDefault(members.Self))]);
             string twins = string.Concat(HostNamesActor.Duplicates(members).Where(same => same.Subject == members.Members[members.Self].Name).Select(same => $"; {same}"));
             return $"joined: {members.Members.Values.Count(member => member.Status == MemberStatus.Alive)} hosts are in the mesh{twins}";
         }
@@ -198,13 +203,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         return $"this host's tunnel has the new public key {key}";
     }
 
-    public async Task<string> JoinLineAsync(CancellationToken cancellation)
-    {
-        RunningMesh mesh = _presence.Mesh();
-        JoinSecret secret = await AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false);
-        MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
-        return JoinAdvice.TokenLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), members, mesh.Underlay.Address, _context.Settings.GossipPort);
-    }
+    public Task<string> JoinLineAsync(CancellationToken cancellation) => _tokens.LineAsync(cancellation);
 
     public Task<MembershipView> MembersAsync(CancellationToken cancellation) => _presence.MembersAsync(cancellation);
 

@@ -228,7 +228,7 @@ public sealed class RunningMesh : IAsyncDisposable
                 MembersMax = settings.Membership.MembersMax,
             }),
             settings.Membership,
-            settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
+            settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster), FoundsWithLockout = true },
             settings.Driver,
             settings.GatewayBridge.Bridges,
             new DockerOptions { LabelPrefixes = settings.DockerApi.LabelPrefixes },

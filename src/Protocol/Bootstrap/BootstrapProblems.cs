@@ -66,11 +66,12 @@ public static class BootstrapProblems
 
     public static readonly ProblemType<string> SecretOutdated = new(
         "bootstrap-secret-outdated", Severity.Warning,
-        "the bootstrap secret is not the key of mesh {mesh}, so no host can join with it: put the token that 'meshnet token' prints on a member into the secret file",
+        "the bootstrap secret is not valid in mesh {mesh}, so no host can join with it: put the mesh's current secret into the secret file, or the token that 'meshnet token' "
+            + "prints on a member",
         Remedy.Fix("meshnet token --json"))
     {
         MessageHasAdvice = true,
-        Help = "A key rotation revokes the secret. Replace the file on all hosts; no restart is needed.",
+        Help = "A key rotation revokes the secret, and 'meshnet token replace-secret' makes a new one valid. No restart is needed.",
     };
 
     public static readonly ProblemType<string> SecretUnusable = new("bootstrap-secret-unusable", Severity.Warning, "{error}", Remedy.Fix("meshnet token generate"))

@@ -4,9 +4,9 @@ using System.Security.Cryptography;
 namespace MeshNet.Protocol.Bootstrap;
 
 /// <summary>The issuer's record of an invitation. No other host has it, so its uses are counted exactly without any agreement between hosts.</summary>
-/// <param name="Key">The fingerprint of the mesh's key when it was issued. A key rotation revokes it.</param>
+/// <param name="Term">The <see cref="JoinSecret.Term"/> in which it was issued. An operator's key rotation revokes it.</param>
 /// <param name="Expires">In Unix seconds, by the issuer's clock.</param>
-public sealed record IssuedInvitation(ClusterSecret Secret, ulong Key, long Expires, int Uses)
+public sealed record IssuedInvitation(ClusterSecret Secret, ulong Term, long Expires, int Uses)
 {
     /// <limit of="Hosts" beyond="refused">Uses of an invitation</limit>
     public const int UsesMax = 10_000;
@@ -18,14 +18,14 @@ public sealed record IssuedInvitation(ClusterSecret Secret, ulong Key, long Expi
 
     public string Id => Invitation.IdOf(Secret);
 
-    public InvitationState StateAt(long now, ClusterSecret key) =>
-        IsRevoked || key.Fingerprint != Key ? InvitationState.Revoked
+    public InvitationState StateAt(long now, JoinSecret key) =>
+        IsRevoked || key.Term != Term ? InvitationState.Revoked
         : now >= Expires ? InvitationState.Expired
         : Joiners.Length >= Uses ? InvitationState.UsedUp
         : InvitationState.Valid;
 
     /// <returns>The verdict, and the record that must be committed before the key is sent.</returns>
-    public (InvitationState Verdict, IssuedInvitation Next) Redeem(PublicKey joiner, long now, ClusterSecret key)
+    public (InvitationState Verdict, IssuedInvitation Next) Redeem(PublicKey joiner, long now, JoinSecret key)
     {
         UInt128 hash = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(joiner.Bytes));
         return StateAt(now, key) switch
@@ -40,7 +40,7 @@ public sealed record IssuedInvitation(ClusterSecret Secret, ulong Key, long Expi
     {
         WireWriter writer = new();
         writer.Raw(Secret.Bytes);
-        writer.UInt64(Key);
+        writer.UInt64(Term);
         writer.UInt64((ulong)Expires);
         writer.Varint((ulong)Uses);
         writer.Boolean(IsRevoked);

@@ -34,6 +34,9 @@ public sealed class EpochService
     /// <summary>A removed host's blocks and networks have not passed to its successor yet.</summary>
     public bool HasUnsettled => _logs.Unsettled.Any();
 
+    /// <summary>Those hosts.</summary>
+    public IEnumerable<NodeId> Unsettled => _logs.Unsettled.Select(removal => removal.Node);
+
     /// <summary>Why this node refuses everything, if it was removed.</summary>
     public string? Removed => _withdrawal.Reason;
 

@@ -72,7 +72,8 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             {
                 _decided.Remove(answer);
                 IEnumerable<string> left = answer.Removal.Left.Select(target => $"{target.Name} has left the mesh already, and needs no removal");
-                context.Outbox.Reply(answer.Removal.Request, new NodesRemoved(string.Join("; ", answer.Removal.Targets.Select(Describe).Concat(left))));
+                IEnumerable<string> sentences = answer.Removal.Targets.Select(Describe).Concat(left).Concat(answer.Removal.Targets.SelectMany(Admitted));
+                context.Outbox.Reply(answer.Removal.Request, new NodesRemoved(string.Join("; ", sentences)));
             }
         }
     }
@@ -127,6 +128,11 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         string when = missing.Length == 0 ? "" : $" after {string.Join(", ", missing)}";
         return $"{target.Name} was removed (epoch {removal.Epoch}); {successor} takes over its addresses and networks{when}";
     }
+
+    private IEnumerable<string> Admitted(RemovalTarget target) =>
+        context.Admissions.AdmittedBy(target.Node).Select(context.Table.NameOf).Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } hosts
+            ? [$"{target.Name} let in {string.Join(", ", hosts)}: remove any that you do not know"]
+            : [];
 
     private string NoMajority(PendingRemoval wanted)
     {

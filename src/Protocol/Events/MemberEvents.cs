@@ -18,8 +18,9 @@ public static class MemberEvents
         }
     }
 
-    /// <summary>A host's own join event, worded as on the other hosts.</summary>
-    public static MeshEvent Joined(Member member) => new(EventKind.MemberJoined, member.Name, $"{member.Name} ({member.Address}) {JoinedTheMesh}");
+    /// <summary>A host's own join event, worded as on the other hosts, and with its credential if it had one that only admits.</summary>
+    public static MeshEvent Joined(Member member, HostAdmission? admission) =>
+        new(EventKind.MemberJoined, member.Name, $"{member.Name} ({member.Address}) {JoinedTheMesh}{(admission is null ? "" : $" with {admission}")}");
 
     /// <summary>Events for the unreachable members, on a node that has just started and has no earlier view.</summary>
     public static IEnumerable<MeshEvent> Lost(MembershipView view) =>

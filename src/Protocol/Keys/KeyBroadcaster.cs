@@ -34,7 +34,8 @@ internal sealed class KeyBroadcaster(MeshContext context, KeyMembers members)
 
         void Send(NodeId member) => context.Outbox.Effects.Add(new Effect.Send(member, news)
         {
-            Under = members.Record(member) is { } record ? ring.Find(record.Newest)?.Id : null,
+            // If the member has a key that this host never got, any older one may be the last that both hold.
+            Under = members.Record(member) is { } record ? (ring.Find(record.Newest.Fingerprint) ?? ring.Keys[context.Random.Next(ring.Keys.Length)]).Id : null,
         });
     }
 }

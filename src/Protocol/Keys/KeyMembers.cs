@@ -10,6 +10,9 @@ internal sealed class KeyMembers(MeshContext context)
     /// <summary>The highest key stamp in any log.</summary>
     public ulong Stamp { get; private set; }
 
+    /// <summary>The highest <see cref="KeyId.Generation"/> in any log.</summary>
+    public uint Generation { get; private set; }
+
     /// <summary>Members that have neither left nor been removed: a new key must not readmit a removed host.</summary>
     public IEnumerable<NodeId> All =>
         context.Replicas.Logs.Where(log => log.Value(RecordKey.Node) is not null && !context.Epochs.IsRemoved(log.Owner)).Select(log => log.Owner);
@@ -28,6 +31,7 @@ internal sealed class KeyMembers(MeshContext context)
 
         KeyRecord record = KeyRecord.Decode(change.New);
         Stamp = Math.Max(Stamp, record.Newest.Stamp);
+        Generation = Math.Max(Generation, record.Newest.Generation);
         Known.Hear(change.Owner, record.Own);
     }
 
@@ -49,8 +53,8 @@ internal sealed class KeyMembers(MeshContext context)
         return null;
     }
 
-    public ImmutableSortedDictionary<NodeId, PublicKey> PublicKeys() =>
-        All.ToImmutableSortedDictionary(member => member, member => Known.Of(member)!);
+    public ImmutableSortedDictionary<NodeId, PublicKey> PublicKeys(Func<NodeId, bool> isEntitled) =>
+        All.Where(isEntitled).ToImmutableSortedDictionary(member => member, member => Known.Of(member)!);
 
     public ImmutableArray<HostKey> Progress(KeyId key, KeyNews? news) =>
     [

@@ -35,9 +35,12 @@ public sealed class KeyPair
     /// <summary>Only for this host's store.</summary>
     public ReadOnlySpan<byte> Private => _private;
 
-    public static KeyPair Make(IRandomSource random)
+    public static KeyPair Make(IRandomSource random) => OfRandom(random.NextBytes(PrivateBytes));
+
+    public static KeyPair Of(AdmissionToken token) => OfRandom(token.PrivateKey);
+
+    private static KeyPair OfRandom(byte[] number)
     {
-        byte[] number = random.NextBytes(PrivateBytes);
         // Between 1 and the order of the curve, which is a little below 2^256.
         number[0] &= 0x7F;
         number[^1] |= 1;

@@ -64,6 +64,27 @@ public static class KeyProblems
         Help = "See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
+    public static readonly ProblemType<string> RemovedHasKey = new(
+        "removed-host-has-key",
+        Severity.Warning,
+        "the mesh's key is still on the disk of {hosts}, and lets whoever has it join again in spite of the removal: run 'meshnet key rotate', which also replaces the token",
+        Remedy.Fix("meshnet key rotate"))
+    {
+        MessageHasAdvice = true,
+        Help = "After 'meshnet token upgrade', every removal rotates the key by itself and leaves other hosts' tokens valid.",
+    };
+
+    public static readonly ProblemType<string> RemovedHasSecret = new(
+        "removed-host-has-secret",
+        Severity.Warning,
+        "the bootstrap secret is still on the disk of {hosts}, and lets whoever has it join again in spite of the removal: write a new one into the secret file and run "
+            + "'meshnet token replace-secret', or run 'meshnet token accept-secret' if the disk is wiped",
+        Remedy.Inspect("meshnet token ls"))
+    {
+        MessageHasAdvice = true,
+        Help = "See /usr/share/doc/meshnet/docs/operations/remove-a-host.md.",
+    };
+
     public static readonly ProblemType<string> Rotating = new(
         "key-rotating", Severity.Notice, "{progress}", Remedy.None)
     {
@@ -73,11 +94,10 @@ public static class KeyProblems
     public static readonly ProblemType<string> HostsAway = new(
         "key-not-delivered",
         Severity.Notice,
-        "the mesh's key was rotated while {hosts} could not be reached: a host that comes back within seven days, and has missed no more than four rotations, gets it "
-            + "automatically",
+        "the mesh's key was rotated while {hosts} could not be reached: a host that comes back within seven days gets it automatically",
         Remedy.None)
     {
-        Help = "A host that comes back later must rejoin.",
+        Help = "A host that comes back later must rejoin. So must one that missed five rotations in a mesh whose token is its key.",
     };
 
     public static readonly ProblemType<string> PublicKeyChanged = new(

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Replication;
 
 namespace MeshNet.Protocol.Keys;
@@ -27,6 +28,10 @@ public sealed class KeyService
     private readonly KeyBroadcaster _broadcaster;
     private readonly KeyError _error;
     private readonly KeyPair _own;
+    private readonly Lockout _lockout;
+    private readonly LateWithdrawal _withdrawal;
+    private readonly EpochService _epochs;
+    private readonly KeyDeadlines _deadlines;
     private readonly TimeSpan _started;
     private Keyring _ring;
     private KeyNews? _news;
@@ -36,11 +41,13 @@ public sealed class KeyService
     private TimeSpan? _allSwitchedAt;
     private TimeSpan? _refusedSince;
     private TimeSpan _nextAge;
+    private int _removals;
+    private bool _hasNewTokens;
 
     /// <param name="first">The secret that this host joined with.</param>
-    public KeyService(MeshContext context, ReadBucket read, ClusterSecret first)
+    public KeyService(MeshContext context, EpochService epochs, ReadBucket read, ClusterSecret first)
     {
-        _context = context;
+        (_context, _epochs) = (context, epochs);
         _members = new KeyMembers(context);
         _members.Known.Load(read);
         _broadcaster = new KeyBroadcaster(context, _members);
@@ -59,34 +66,58 @@ public sealed class KeyService
             Write(KeyRows.ToRow(_own));
         }
 
+        _deadlines = new KeyDeadlines(context);
+        _lockout = new Lockout(context, _members);
+        _withdrawal = new LateWithdrawal(context, _members.Known, _own);
+        Tokens = new TokenService(context, this, _own);
         Use();
     }
+
+    internal TokenService Tokens { get; }
+
+    /// <summary>Only tokens and invitations of this generation are valid.</summary>
+    internal uint Generation => Math.Max(_members.Generation, _ring.Keys.Max(key => key.Id.Generation));
+
+    internal bool IsSettled => _ring.IsSettled;
 
     /// <summary>The key was rotated without this host, so no peer accepts its messages.</summary>
     public bool IsLeftOut => _error.IsLeftOut;
 
     public void Request(long request, RotateKey _)
     {
-        string? reason = _ring.IsSettled
-            ? _members.ReasonNotToRotate()
-            : "the mesh's key is already being rotated: try again a few seconds after 'meshnet key status' shows that all hosts use the new one";
-        if (reason is not null)
+        if (ReasonNotToRotate() is { } reason)
         {
             _context.Outbox.Refuse(request, reason, RefusalCode.NotReady);
             return;
         }
 
-        ClusterSecret secret = new(_context.Random.NextBytes(ClusterSecret.Length));
-        HeldKey key = new(new KeyId(Math.Max(_members.Stamp, _ring.Newest.Id.Stamp) + 1, secret.Fingerprint), secret);
-        Install(key, KeyWrapping.Write(key, _context.Self, _own, _context.Random, _members.PublicKeys()));
+        Rotate(endsTokens: true);
         _context.Outbox.Reply(request, Report());
+    }
+
+    /// <summary>An operator need not wait for an automatic rotation to end.</summary>
+    internal string? ReasonNotToRotate() => _ring.Keys.All(key => key.IsRetired || key.Id.Generation == _ring.Newest.Id.Generation) && (IsSettled || _context.Admissions.IsOn)
+        ? _members.ReasonNotToRotate()
+        : "the mesh's key is already being rotated: try again a few seconds after 'meshnet key status' shows that all hosts use the new one";
+
+    /// <summary>A host that was off gets the new key before it learns of the removal, and must not give it to the removed host's token meanwhile.</summary>
+    internal bool WasLeftOut(NodeId member) => _news is not null && _news.For(member) is null && !_context.Replicas.HasLeft(member)
+        && _members.Record(member)?.Newest.Fingerprint != _ring.Newest.Id.Fingerprint && _context.Settings.Sabotage != Sabotage.KeepTokenOfRemoved;
+
+    internal void Rotate(bool endsTokens)
+    {
+        ClusterSecret secret = new(_context.Random.NextBytes(ClusterSecret.Length));
+        uint generation = Generation;
+        ulong stamp = (Math.Max(Math.Max(_members.Stamp, _lockout.Rival), _ring.Newest.Id.Stamp) >> 32 << 32) + generation + (endsTokens ? 1 : 1UL << 32);
+        HeldKey key = new(new KeyId(stamp, secret.Fingerprint), secret);
+        Install(key, KeyWrapping.Write(key, _context.Self, _own, _context.Random, _members.PublicKeys(member => _lockout.IsEntitled(member, _ring, _news, generation))));
     }
 
     public void Request(long request, GetJoinSecret _)
     {
         if (_ring.Primary == _ring.Newest.Id)
         {
-            _context.Outbox.Reply(request, new JoinSecret(_ring.Newest.Secret));
+            _context.Outbox.Reply(request, new JoinSecret(_ring.Newest.Secret) { Generation = _context.Admissions.IsOn ? Generation : null });
         }
         else
         {
@@ -105,7 +136,27 @@ public sealed class KeyService
         _news is null ? "" : _context.Table.NameOf(_news.By),
         _context.Now - _installedAt,
         _error.Current,
-        _members.Progress(_ring.Newest.Id, _news));
+        _members.Progress(_ring.Newest.Id, _news))
+    {
+        Admission = Tokens.Report(),
+        Exposures = _epochs.Removed is null ? [.. Tokens.Problems().Prepend(_lockout.Problem(_ring, _news)).OfType<Problem>()] : [],
+    };
+
+    /// <returns>False if the message is not about a lockout.</returns>
+    public bool Receive(NodeId from, IWireMessage message)
+    {
+        if (message is LockoutNotice notice && notice.Removed == _context.Self && !_context.Epochs.IsRemoved(from))
+        {
+            _epochs.OnRemovalNotice(from);
+            _withdrawal.Told(from);
+        }
+        else if (message is Withdrawal withdrawal)
+        {
+            _withdrawal.Receive(from, withdrawal);
+        }
+
+        return message is LockoutNotice or Withdrawal;
+    }
 
     /// <param name="isRetired">The message was encrypted with a retired key, which does not authenticate its sender.</param>
     public void Receive(KeyNews news, bool isRetired)
@@ -123,6 +174,10 @@ public sealed class KeyService
         {
             _error.End();
             Install(new HeldKey(news.Key, secret), news);
+        }
+        else if (news.Key > _ring.Newest.Id)
+        {
+            _lockout.Outbid(news, _ring);
         }
     }
 
@@ -155,11 +210,24 @@ public sealed class KeyService
         if (change.Key.Kind == RecordKind.Key)
         {
             _members.Apply(change);
+            _lockout.Notice();
+        }
+        else if (change.Key.Kind == RecordKind.Admission)
+        {
+            _lockout.Notice();
+            _hasNewTokens |= _context.Admissions.Apply(change);
         }
     }
 
     public void Tick()
     {
+        if (_context.Now >= _started + StartGrace && _epochs.Removed is null && !IsLeftOut && _context.Journal.Value(RecordKey.Node) is not null
+            && _lockout.IsDue(_ring, _news, Generation) && _members.ReasonNotToRotate() is null && _context.Settings.Sabotage != Sabotage.KeepKeyAtRemoval)
+        {
+            Rotate(endsTokens: false);
+        }
+
+        _withdrawal.Tick();
         _broadcaster.Tick(_ring, _news);
         _refusedSince = _members.Reachable.Count > 0 ? null : _refusedSince;
         if (_context.Now >= _nextAge)
@@ -177,15 +245,17 @@ public sealed class KeyService
     /// <summary>Takes the next rotation step if allowed, and publishes it in this host's log.</summary>
     public void Advance()
     {
-        if (_ring.Primary != _ring.Newest.Id && MaySwitch())
+        if (_ring.Primary != _ring.Newest.Id && (MaySwitch() || _deadlines.MustSwitch(_ring)))
         {
+            _deadlines.Switched(_ring, RetireDelay);
             Change(_ring.Switch());
             _context.Outbox.Tell($"this host uses the mesh's key {_ring.Primary} now");
         }
 
-        if (!_ring.IsSettled && MayRetire())
+        KeyId? below = !_ring.IsSettled && MayRetire() ? _ring.Newest.Id : _deadlines.TakeRetirement();
+        if (below is { } oldest && _ring.Keys.Any(key => !key.IsRetired && key.Id < oldest))
         {
-            Change(_ring.Retire());
+            Change(_ring.Retire(oldest));
             _context.Outbox.Tell("the mesh's old key is retired: it is kept only so that hosts that were offline can catch up");
         }
 
@@ -194,6 +264,30 @@ public sealed class KeyService
         {
             _context.Journal.Put(RecordKey.Key, record.Encode());
             _published = record;
+        }
+
+        FollowAdmissions();
+    }
+
+    private void FollowAdmissions()
+    {
+        Admissions admissions = _context.Admissions;
+        if (admissions.IsOn && admissions.Of(_context.Self) is null && _context.Journal.Value(RecordKey.Node) is not null)
+        {
+            admissions.Put(admissions.Own);
+        }
+
+        if (admissions.IsOn && _removals != _context.Epochs.Removals.Count)
+        {
+            _removals = _context.Epochs.Removals.Count;
+            _lockout.Notice();
+            Use();
+        }
+
+        if (_hasNewTokens)
+        {
+            _hasNewTokens = false;
+            _context.Outbox.Effects.Add(new Effect.UseTokens([.. admissions.Tokens.Select(token => token.Key).OrderByDescending(key => key.Generation).Distinct()]));
         }
     }
 
@@ -227,7 +321,10 @@ public sealed class KeyService
 
     private void Install(HeldKey key, KeyNews news)
     {
-        _ring = _context.Settings.Sabotage == Sabotage.ForgetOldKey ? new Keyring(key) : _ring.Install(key);
+        _ring = _context.Settings.Sabotage == Sabotage.ForgetOldKey
+            ? new Keyring(key)
+            : _ring.Install(key, _context.Admissions.IsOn ? _lockout.KeysInDemand(_ring, _epochs.Unsettled) : null);
+        _lockout.Restart();
         _installedAt = _context.Now;
         Keep(news);
         _broadcaster.Tell(_ring, news);
@@ -249,7 +346,10 @@ public sealed class KeyService
         Use();
     }
 
-    private void Use() => _context.Outbox.Effects.Add(new Effect.UseKeys(_ring, _news));
+    private void Use() => _context.Outbox.Effects.Add(new Effect.UseKeys(_ring, _news)
+    {
+        LockedOut = _context.Admissions.IsOn ? [.. _context.Epochs.Removals.Keys] : [],
+    });
 
     private void Write(StoreWrite row) => _context.Outbox.Write(row.Bucket, row.Key, row.Value);
 

@@ -4,14 +4,14 @@ namespace MeshNet.Protocol.Keys;
 /// <param name="HoursLeft">For a retired key, the hours of daemon uptime until it is deleted. Null while in use.</param>
 public sealed record HeldKey(KeyId Id, ClusterSecret Secret, int? HoursLeft = null)
 {
-    /// <summary>A retired key is accepted only for <see cref="KeyNews"/>.</summary>
+    /// <summary>A retired key is accepted only for <see cref="KeyNews"/> and <see cref="Withdrawal"/>.</summary>
     public bool IsRetired => HoursLeft is not null;
 }
 
 /// <summary>The mesh secrets that this host holds, and the one that it encrypts with. Immutable; the state machine decides when it changes.</summary>
 public sealed record Keyring
 {
-    /// <summary>The key in use and four before it: a host that missed more rotations must rejoin.</summary>
+    /// <summary>The key in use and four before it: a host that missed more rotations must rejoin, unless its key is kept for it.</summary>
     public const int KeysMax = 5;
 
     /// <summary>Seven days of daemon uptime: the state machine has no other clock across restarts.</summary>
@@ -45,17 +45,19 @@ public sealed record Keyring
 
     public HeldKey? Find(KeyId id) => Keys.FirstOrDefault(key => key.Id == id);
 
+    /// <summary>A host that has just joined knows its key's fingerprint, but not its stamp.</summary>
+    public HeldKey? Find(ulong fingerprint) => Keys.FirstOrDefault(key => key.Id.Fingerprint == fingerprint);
+
     /// <summary>Whether a message type is accepted under one of these keys. Joins need the newest, so old tokens stop working.</summary>
     public bool Accepts(HeldKey key, WireType type) =>
-        type == WireType.KeyNews || (!key.IsRetired && (type != WireType.JoinRequest || key == Newest));
+        type is WireType.KeyNews or WireType.Withdrawal || (!key.IsRetired && (type != WireType.JoinRequest || key == Newest));
 
-    public Keyring Install(HeldKey key)
+    /// <param name="inDemand">The fingerprints of keys that are kept beyond <see cref="KeysMax"/>, until they expire.</param>
+    public Keyring Install(HeldKey key, IReadOnlySet<ulong>? inDemand = null)
     {
         List<HeldKey> keys = [.. Keys.Append(key).OrderByDescending(held => held.Id)];
-        if (keys.Count > KeysMax)
-        {
-            keys.Remove(keys.Last(held => held.Id != Primary));
-        }
+        HeldKey[] counted = [.. keys.Where(held => held.Id != Primary && inDemand?.Contains(held.Id.Fingerprint) != true)];
+        keys.RemoveAll(counted.Skip(KeysMax - 1).Contains);
 
         return new([.. keys], Primary);
     }
@@ -63,8 +65,10 @@ public sealed record Keyring
     /// <summary>Encrypts with the newest key from now on.</summary>
     public Keyring Switch() => new(Keys, Newest.Id);
 
-    /// <summary>From now on, older keys are accepted only for <see cref="KeyNews"/>.</summary>
-    public Keyring Retire() => new([Newest, .. Keys.Skip(1).Select(key => key with { HoursLeft = key.HoursLeft ?? HoursRetired })], Primary);
+    /// <summary>From now on, older keys are accepted only for <see cref="KeyNews"/> and <see cref="Withdrawal"/>.</summary>
+    /// <param name="below">The oldest key that stays in use; the newest if left out.</param>
+    public Keyring Retire(KeyId? below = null) =>
+        new([.. Keys.Select(key => key.Id < (below ?? Newest.Id) ? key with { HoursLeft = key.HoursLeft ?? HoursRetired } : key)], Primary);
 
     /// <summary>An hour has passed.</summary>
     public Keyring Age() => new(

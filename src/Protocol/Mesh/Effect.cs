@@ -18,7 +18,15 @@ public abstract record Effect
 
     /// <summary>Encrypt and decrypt with these keys from now on.</summary>
     /// <param name="News">The reply to peers that still use a retired key; null while there is none.</param>
-    public sealed record UseKeys(Keyring Keys, KeyNews? News) : Effect;
+    public sealed record UseKeys(Keyring Keys, KeyNews? News) : Effect
+    {
+        /// <summary>Removed hosts, which are told so if they use a retired key.</summary>
+        public ImmutableSortedSet<NodeId> LockedOut { get; init; } = [];
+    }
+
+    /// <summary>Listen for joiners with these tokens from now on. Invalid ones are included, so that their holders get a refusal.</summary>
+    /// <param name="Tokens">The newest generation first.</param>
+    public sealed record UseTokens(ImmutableArray<TokenKey> Tokens) : Effect;
 
     /// <summary>The one answer to a request that came in under <paramref name="Request"/>.</summary>
     public sealed record Reply(long Request, object Answer) : Effect;

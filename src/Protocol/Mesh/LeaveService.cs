@@ -166,8 +166,8 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
         }
     }
 
-    /// <summary>Records kept after leaving: the floor (R8), the successor, and accepted grant numbers, for donors with grants in flight.</summary>
-    private static bool Outlives(RecordKind kind) => kind is RecordKind.Head or RecordKind.GrantTaken or RecordKind.Leaving;
+    /// <summary>Records kept after leaving: the floor (R8), the successor, accepted grant numbers, for donors with grants in flight, and its token.</summary>
+    private static bool Outlives(RecordKind kind) => kind is RecordKind.Head or RecordKind.GrantTaken or RecordKind.Leaving or RecordKind.Admission;
 
     /// <summary>Names the reachable node with the smallest id that stays; if none stays, the smallest of all.</summary>
     private void NameSuccessor()

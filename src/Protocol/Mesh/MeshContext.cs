@@ -1,6 +1,7 @@
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Ipam;
+using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Ownership;
 using MeshNet.Protocol.Replication;
@@ -13,7 +14,7 @@ public sealed class MeshContext
     /// <summary>Leaves room below the first stamp: each takeover of a name needs a smaller one (<see cref="EndpointNames"/>).</summary>
     private const ulong LamportMin = 10_000;
 
-    public MeshContext() => Epochs = new EpochHistory(this);
+    public MeshContext() => (Epochs, Admissions) = (new EpochHistory(this), new Admissions(this));
 
     public required MeshSettings Settings { get; init; }
 
@@ -46,6 +47,8 @@ public sealed class MeshContext
 
     /// <summary>Who votes, and who was removed.</summary>
     public EpochHistory Epochs { get; }
+
+    internal Admissions Admissions { get; }
 
     public NodeId Self => Journal.Log.Owner;
 

@@ -28,7 +28,7 @@ internal sealed class MeshServices
         Endpoints = new EndpointService(context, Networks, Addresses);
         Exposures = new ExposeService(context, Endpoints, Addresses);
         Epochs = new EpochService(context, epoch, Networks, Endpoints);
-        Keys = new KeyService(context, read, secret);
+        Keys = new KeyService(context, Epochs, read, secret);
         Leaving = new LeaveService(context, Networks, Epochs, Keys);
         Join = new PendingJoin(context);
     }

@@ -144,6 +144,11 @@ public sealed class MeshStateMachine
         _context.Ledger.Found(SpaceId.AutomaticPool, _context.Settings.AutomaticPool);
         _context.Ledger.Found(SpaceId.Vni, VniSpace.Root);
         _epochs.Found();
+        if (_context.Settings.FoundsWithLockout)
+        {
+            _context.Admissions.Put(_context.Admissions.Own);
+        }
+
         Finish();
     }
 
@@ -236,7 +241,7 @@ public sealed class MeshStateMachine
                 _context.Requester.Receive(from, answer, now);
                 break;
             default:
-                if (!_epochs.Receive(from, message))
+                if (!_epochs.Receive(from, message) && !_keys.Receive(from, message))
                 {
                     Apply(_replicator.Receive(from, message));
                 }

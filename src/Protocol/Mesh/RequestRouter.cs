@@ -22,7 +22,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         {
             context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'", RefusalCode.NotInMesh);
         }
-        else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or RotateKey)
+        else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or RotateKey or UpgradeTokens)
         {
             context.Outbox.Refuse(request, "this host is leaving the mesh: use another host", RefusalCode.NotInMesh);
         }
@@ -165,6 +165,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case RemoveNodes removal: services.Epochs.Request(request, removal); break;
             case RotateKey rotation: services.Keys.Request(request, rotation); break;
             case GetJoinSecret secret: services.Keys.Request(request, secret); break;
+            case ITokenRequest token: services.Keys.Tokens.Request(request, token); break;
             case GetKeyReport: context.Outbox.Reply(request, services.Keys.Report()); break;
             case GetEpoch: context.Outbox.Reply(request, services.Epochs.Report()); break;
             case GetAddressSpace space: context.Outbox.Reply(request, AddressSpaceReporter.Report(context, space)); break;

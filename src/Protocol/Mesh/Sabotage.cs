@@ -68,6 +68,12 @@ public enum Sabotage
     /// <summary>R25: a host that gets a new key forgets the old one, and uses the new one at once.</summary>
     ForgetOldKey,
 
+    /// <summary>R27: a removal does not rotate the key.</summary>
+    KeepKeyAtRemoval,
+
+    /// <summary>R27: a removed host's token stays valid.</summary>
+    KeepTokenOfRemoved,
+
     /// <summary>R23: every change goes down one tree, always the same.</summary>
     OnePushTree,
 

@@ -89,7 +89,9 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
 
         foreach (LabHost through in lab.Hosts.Where(other => other != host && !_removed.Contains(other.Number) && !troubles.IsIn(other.Number)))
         {
-            CommandResult join = await host.Exec(Timeout, ["meshnet", "join", "--token", "-", through.Address], $"{lab.Token}\n");
+            // The token that founded the lab ends with its host's removal.
+            string line = (await through.MeshNet("token")).Stdout;
+            CommandResult join = await host.Exec(Timeout, ["meshnet", "join", "--token", "-", through.Address], line);
             journal.Write($"{host.Name}: {(join.Ok ? join.Stdout : join.Stderr).Trim()}");
             if (join.Ok)
             {

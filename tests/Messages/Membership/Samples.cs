@@ -76,6 +76,8 @@ internal static class Samples
         new BlockAsk(SpaceId.Vni, 3, null, 32, new LogVersion(7, 8)) { Within = [new Block(0x0A000000, 16), new Block(0x0A020000, 24)] },
         new BlockAnswer(SpaceId.Vni, 3, "", Delta),
         new KeyNews(new KeyId(3, 4), Alice, new PublicKey(new byte[PublicKey.Length]), [WrappedFor(Alice), WrappedFor(Bob)]),
+        new LockoutNotice(Alice),
+        new Withdrawal(UInt128.MaxValue - 7),
         new PathAsk(5, PathStage.Offer, 100) { Path = ProbePath.WireGuard },
         new PathAnswer(5, PathStage.Report, DatagramHeard: true, VxlanHeard: false, 0, DateTimeOffset.UnixEpoch),
         new ClusterFrame(6, ClusterFrameKind.Data, new byte[] { 1, 2, 3 }),

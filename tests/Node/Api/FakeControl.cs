@@ -9,7 +9,7 @@ using MeshNet.Node.Paths;
 namespace MeshNet.Node.Tests.Api;
 
 /// <summary>A daemon whose members are the test's.</summary>
-internal sealed class FakeControl : IMeshControl, IMeshInvitations
+internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
 
@@ -106,6 +106,20 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations
     public Task<InvitationRow[]> ListAsync(CancellationToken cancellation) => Task.FromResult<InvitationRow[]>([new("3f9a1c07b2e4", DateTime.UnixEpoch, 2, 1)]);
 
     public string Revoke(string id) => $"revoked {id}";
+
+    public IMeshTokens Tokens => this;
+
+    public Task<string> LegacyLineAsync(CancellationToken cancellation) => JoinLineAsync(cancellation);
+
+    public Task<InvitationRow[]> ListTokensAsync(CancellationToken cancellation) => Task.FromResult<InvitationRow[]>([]);
+
+    public Task<string?> RevokeTokenAsync(string id, CancellationToken cancellation) => Task.FromResult<string?>(null);
+
+    public Task<string> UpgradeAsync(CancellationToken cancellation) => Record("upgrade tokens");
+
+    public Task<string> ReplaceSecretAsync(CancellationToken cancellation) => Record("replace secret");
+
+    public Task<string> AcceptSecretAsync(CancellationToken cancellation) => Record("accept secret");
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => Record("leave");
 

@@ -14,7 +14,7 @@ public sealed class InvitationFuzzTests
         (ClusterSecret key, ClusterSecret secret, KeyPair joiner) = (new(keys.NextBytes(32)), new(keys.NextBytes(32)), KeyPair.Make(keys));
         Invitation invitation = new(new(5), secret, IPEndPoint.Parse("192.0.2.1:7947"));
         byte[] grant = InvitationExchange.Grant(joiner.Public, secret, key, keys);
-        byte[] row = new IssuedInvitation(secret, key.Fingerprint, 100, 2).Redeem(joiner.Public, 0, key).Next.Encode();
+        byte[] row = new IssuedInvitation(secret, key.Fingerprint, 100, 2).Redeem(joiner.Public, 0, new(key)).Next.Encode();
         foreach (System.Random random in Fuzz.Rounds())
         {
             Fuzz.Takes<FormatException>(

@@ -48,21 +48,21 @@ public sealed class InvitationTests
     [Fact]
     public void A_use_survives_a_restart_and_a_repeated_request_is_the_same_use()
     {
-        (InvitationState verdict, IssuedInvitation next) = Issued.Redeem(First.Public, 99, Key);
+        (InvitationState verdict, IssuedInvitation next) = Issued.Redeem(First.Public, 99, new(Key));
         IssuedInvitation stored = IssuedInvitation.Decode(next.Encode());
 
         Assert.Equal(InvitationState.Valid, verdict);
-        Assert.Equal((InvitationState.Valid, stored), stored.Redeem(First.Public, 99, Key));
-        Assert.Equal((InvitationState.UsedUp, stored), stored.Redeem(Second.Public, 99, Key));
+        Assert.Equal((InvitationState.Valid, stored), stored.Redeem(First.Public, 99, new(Key)));
+        Assert.Equal((InvitationState.UsedUp, stored), stored.Redeem(Second.Public, 99, new(Key)));
     }
 
     [Fact]
     public void Expiry_revocation_and_a_key_rotation_stop_even_a_joiner_that_has_asked_before()
     {
-        IssuedInvitation used = (Issued with { Uses = 5 }).Redeem(First.Public, 0, Key).Next;
+        IssuedInvitation used = (Issued with { Uses = 5 }).Redeem(First.Public, 0, new(Key)).Next;
 
-        Assert.Equal(InvitationState.Expired, used.Redeem(First.Public, 100, Key).Verdict);
-        Assert.Equal(InvitationState.Revoked, IssuedInvitation.Decode((used with { IsRevoked = true }).Encode()).Redeem(First.Public, 0, Key).Verdict);
-        Assert.Equal(InvitationState.Revoked, used.Redeem(First.Public, 0, Secret).Verdict);
+        Assert.Equal(InvitationState.Expired, used.Redeem(First.Public, 100, new(Key)).Verdict);
+        Assert.Equal(InvitationState.Revoked, IssuedInvitation.Decode((used with { IsRevoked = true }).Encode()).Redeem(First.Public, 0, new(Key)).Verdict);
+        Assert.Equal(InvitationState.Revoked, used.Redeem(First.Public, 0, new(Secret)).Verdict);
     }
 }

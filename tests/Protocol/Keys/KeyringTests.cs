@@ -24,7 +24,7 @@ public sealed class KeyringTests
     {
         Keyring ring = First.Install(Key(1)).Switch().Retire();
         HeldKey retired = ring.Keys[1];
-        Assert.Equal([WireType.KeyNews], Enum.GetValues<WireType>().Where(type => ring.Accepts(retired, type)));
+        Assert.Equal([WireType.KeyNews, WireType.Withdrawal], Enum.GetValues<WireType>().Where(type => ring.Accepts(retired, type)));
         Assert.All(Enum.GetValues<WireType>(), type => Assert.True(ring.Accepts(ring.Newest, type)));
     }
 

@@ -273,7 +273,11 @@ internal sealed class StateMachineCluster
         if (key is null || !keys.Accepts(key, message.Type))
         {
             Unheard++;
-            if (key is not null && news?.For(from) is not null)
+            if (key is not null && _keys[to].LockedOut.Contains(from))
+            {
+                _wire.Add((to, from, sealedWith, MessageCodec.Encode(new LockoutNotice(from))));
+            }
+            else if (key is not null && news?.For(from) is not null)
             {
                 _wire.Add((to, from, sealedWith, MessageCodec.Encode(news)));
             }

@@ -14,6 +14,7 @@ internal sealed record WorldOptions
 
     public MeshSettings Mesh { get; init; } = new()
     {
+        FoundsWithLockout = true,
         HoldTime = TimeSpan.FromSeconds(3),
         ReservationTimeout = TimeSpan.FromSeconds(8),
         TombstoneRetention = TimeSpan.FromSeconds(16),

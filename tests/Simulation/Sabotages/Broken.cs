@@ -5,7 +5,7 @@ using MeshNet.Simulation.Scenarios;
 namespace MeshNet.Simulation.Sabotages;
 
 /// <summary>One rule broken on purpose, and the faults that lead to where it shows.</summary>
-/// <param name="Rule">Of design rules R1–R26.</param>
+/// <param name="Rule">Of design rules R1–R27.</param>
 /// <param name="Text">What is done wrong.</param>
 /// <param name="Machine">What is broken in the protocol; the rest is broken in the world around it.</param>
 /// <param name="LyingDisks">Disks say "synced" before they are.</param>

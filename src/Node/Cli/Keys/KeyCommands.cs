@@ -8,12 +8,12 @@ namespace MeshNet.Node.Cli.Keys;
 public static class KeyCommands
 {
     public static Command Create(CliContext context) =>
-        new("key", "Manage the mesh key, which is part of every join token, without downtime") { Rotate(context), Status(context) };
+        new("key", "Manage the mesh key, which encrypts gossip, without downtime") { Rotate(context), Status(context) };
 
     private static Command Rotate(CliContext context)
     {
         Option<bool> tunnel = new("--tunnel") { Description = "Instead, give this host a new WireGuard key pair for encrypted networks" };
-        Command command = new("rotate", "Rotate the mesh key on all hosts, which invalidates the old token") { tunnel };
+        Command command = new("rotate", "Rotate the mesh key on all hosts, which invalidates all tokens and invitations") { tunnel };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);

@@ -9,12 +9,38 @@ internal static class TokenCommands
 {
     public static Command Create(CliContext context)
     {
-        Command command = new("token", "Print the command that adds another host") { context.Json, Generate(), Invite(context), List(context), Revoke(context) };
+        Option<bool> legacy = new("--legacy") { Description = "For a host of version 0.2.0: print a token that is the mesh's key, and ends at the next removal" };
+        Command command = new("token", "Print the command that adds another host")
+        {
+            context.Json,
+            legacy,
+            Generate(),
+            Invite(context),
+            List(context),
+            Revoke(context),
+            Post(context, "upgrade", "Switch a mesh from version 0.2.0 to tokens that only admit; ends its old token", "/meshnet/token/upgrade"),
+            Post(context, "replace-secret", "Make this host's secret file the mesh's bootstrap secret, and revoke the former one", "/meshnet/secret/replace"),
+            Post(context, "accept-secret", "Keep the bootstrap secret although removed hosts had it", "/meshnet/secret/accept"),
+        };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            JoinLine line = LineOf(await daemon.GetAsync("/meshnet/token", ModelJson.Default.Answer, cancellation).ConfigureAwait(false));
+            Answer answer = await daemon.GetAsync(parsed.GetValue(legacy) ? "/meshnet/token/legacy" : "/meshnet/token", ModelJson.Default.Answer, cancellation)
+                .ConfigureAwait(false);
+            JoinLine line = LineOf(answer);
             context.Show(parsed, line, ModelJson.Default.JoinLine, output => output.WriteLine(line.Command));
+            Array.ForEach(answer.Message.Split('\n')[1..], parsed.InvocationConfiguration.Error.WriteLine);
+        }));
+        return command;
+    }
+
+    private static Command Post(CliContext context, string name, string description, string path)
+    {
+        Command command = new(name, description);
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            parsed.InvocationConfiguration.Output.WriteLine((await daemon.PostAsync(path, cancellation).ConfigureAwait(false)).Message);
         }));
         return command;
     }
@@ -43,21 +69,27 @@ internal static class TokenCommands
 
     private static Command List(CliContext context)
     {
-        Command command = new("ls", "List the valid invitations that this host has issued") { context.Json };
+        Command command = new("ls", "List this host's valid invitations, and the mesh's tokens") { context.Json };
         AllHosts hosts = AllHosts.AddTo(command);
         command.SetAction(CliContext.Run((parsed, cancellation) => hosts.ListAsync(context, parsed, "invitations", ModelJson.Default.InvitationRowArray, Print, cancellation)));
         return command;
 
         static void Print(TextWriter output, InvitationRow[] rows) => Table.Print(
             output,
-            ["ID", "EXPIRES", "USED"],
-            rows.Select(row => new[] { row.Id, row.Expires.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture), $"{row.Used} of {row.Uses}" }));
+            ["ID", "EXPIRES", "USED", "KIND"],
+            rows.Select(row => new[]
+            {
+                row.Id,
+                row.Expires == InvitationRow.Never ? "never" : row.Expires.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
+                row.Uses == 0 ? $"{row.Used}" : $"{row.Used} of {row.Uses}",
+                row.Issuer.Length == 0 ? row.Kind : $"{row.Kind} of {row.Issuer}",
+            }));
     }
 
     private static Command Revoke(CliContext context)
     {
-        Argument<string> id = new("id") { Description = "From 'token ls', or the invitation itself" };
-        Command command = new("revoke", "Revoke an invitation that this host has issued") { id };
+        Argument<string> id = new("id") { Description = "From 'token ls', or the token or invitation itself" };
+        Command command = new("revoke", "Revoke a token, or an invitation that this host has issued") { id };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
@@ -72,9 +104,10 @@ internal static class TokenCommands
     {
         try
         {
-            return Invitation.Find(text)?.Id ?? (text.Length > 0 && text.All(char.IsAsciiHexDigit)
+            AdmissionToken? token = JoinToken.IsComplete(text) ? AdmissionToken.Find(JoinToken.Parse(text).Secret) : null;
+            return token?.Id ?? Invitation.Find(text)?.Id ?? (text.Length > 0 && text.All(char.IsAsciiHexDigit)
                 ? text
-                : throw new CliException("this is neither an invitation nor its id: see 'meshnet token ls'. The mesh's token is revoked by 'meshnet key rotate'"));
+                : throw new CliException("this is no token, invitation or id: see 'meshnet token ls'. A token that is the mesh's key is revoked by 'meshnet key rotate'"));
         }
         catch (FormatException damaged)
         {

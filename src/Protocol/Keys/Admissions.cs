@@ -1,0 +1,55 @@
+using MeshNet.Protocol.Replication;
+
+namespace MeshNet.Protocol.Keys;
+
+/// <summary>The <see cref="AdmissionRecord"/>s of all logs, and which tokens they make valid.</summary>
+internal sealed class Admissions(MeshContext context)
+{
+    private readonly SortedDictionary<NodeId, AdmissionRecord> _records = [];
+
+    /// <summary>The mesh's tokens only admit, and a removal rotates its key.</summary>
+    public bool IsOn => _records.Count > 0;
+
+    public IReadOnlyDictionary<NodeId, AdmissionRecord> Records => _records;
+
+    public AdmissionRecord Own => Of(context.Self) ?? new(_records.Values.Select(record => record.Rank).DefaultIfEmpty().Max() + 1);
+
+    /// <summary>Every token in any log, valid or not.</summary>
+    public IEnumerable<(NodeId Owner, TokenKey Key, bool IsShared)> Tokens => _records.SelectMany(
+        pair => new[] { pair.Value.Own, pair.Value.Shared }.OfType<TokenKey>().Select(key => (pair.Key, key, ReferenceEquals(key, pair.Value.Shared))));
+
+    public AdmissionRecord? Of(NodeId node) => _records.GetValueOrDefault(node);
+
+    /// <returns>Whether the record's tokens have changed.</returns>
+    public bool Apply(RecordChange change)
+    {
+        if (change.New is null)
+        {
+            return false;
+        }
+
+        AdmissionRecord record = _records[change.Owner] = AdmissionRecord.Decode(change.New);
+        return record.Own is not null || record.Shared is not null;
+    }
+
+    public void Put(AdmissionRecord record)
+    {
+        _records[context.Self] = record;
+        context.Journal.Put(RecordKey.Admission, record.Encode());
+    }
+
+    public HashSet<string> Revoked() => [.. _records.Values.SelectMany(record => record.Revoked)];
+
+    public IEnumerable<(NodeId Owner, TokenKey Key, bool IsShared)> Valid(uint generation)
+    {
+        HashSet<string> revoked = Revoked();
+        return Tokens
+            .Where(token => token.Key.Generation == generation && (!context.Epochs.IsRemoved(token.Owner) || context.Settings.Sabotage == Sabotage.KeepTokenOfRemoved))
+            .DistinctBy(token => token.Key.Channel)
+            .Where(token => !revoked.Contains(token.Key.Id));
+    }
+
+    /// <summary>The members that joined with a credential of this host.</summary>
+    public IEnumerable<NodeId> AdmittedBy(NodeId issuer) =>
+        _records.Where(pair => pair.Value.AdmittedWith?.Issuer == issuer && context.Table.Nodes.ContainsKey(pair.Key)).Select(pair => pair.Key);
+}

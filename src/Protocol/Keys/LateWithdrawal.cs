@@ -1,0 +1,48 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace MeshNet.Protocol.Keys;
+
+/// <summary>The withdrawal (R20) of a host that learns of its removal only after it was locked out.</summary>
+internal sealed class LateWithdrawal(MeshContext context, KnownKeys known, KeyPair own)
+{
+    private const int Tries = 10;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private NodeId _to;
+    private int _triesLeft = Tries;
+    private TimeSpan _nextAt = TimeSpan.MaxValue;
+
+    /// <summary>A member has told this host of its removal. Nothing acknowledges a withdrawal, so each notice has it sent a few more times.</summary>
+    public void Told(NodeId by) => (_to, _triesLeft, _nextAt) = (by, Tries, _nextAt == TimeSpan.MaxValue ? context.Now : _nextAt);
+
+    public void Tick()
+    {
+        if (context.Now >= _nextAt && _triesLeft > 0 && context.Journal.Value(RecordKey.Withdrawn) is not null && known.Of(_to) is { } key)
+        {
+            (_triesLeft, _nextAt) = (_triesLeft - 1, context.Now + Interval);
+            context.Outbox.Effects.Add(new Effect.Send(_to, new Withdrawal(Proof(key, context.Self))));
+        }
+    }
+
+    /// <summary>Records the withdrawal in this host's log, in the form that every version takes as the end of the removed host's claims.</summary>
+    public void Receive(NodeId from, Withdrawal withdrawal)
+    {
+        if (context.Epochs.Removals.TryGetValue(from, out Removal? removal) && context.Journal.Value(RecordKey.Node) is not null
+            && context.Journal.Value(RecordKey.AssertedOff(from)) is null && known.Of(from) is { } key && withdrawal.Proof == Proof(key, from))
+        {
+            context.Journal.Put(RecordKey.AssertedOff(from), new AssertedOff(removal.Name).Encode());
+        }
+    }
+
+    private UInt128 Proof(PublicKey other, NodeId removed)
+    {
+        using ECDiffieHellman mine = own.Agreement();
+        using ECDiffieHellman theirs = KeyPair.Import(other);
+        WireWriter statement = new();
+        statement.Raw("meshnet withdrawal 1"u8);
+        statement.Node(removed);
+        return BinaryPrimitives.ReadUInt128BigEndian(HMACSHA256.HashData(mine.DeriveRawSecretAgreement(theirs.PublicKey), statement.Written));
+    }
+}

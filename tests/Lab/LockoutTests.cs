@@ -1,0 +1,155 @@
+using System.Text.Json.Nodes;
+using MeshNet.Lab.Tests.Compatibility;
+
+namespace MeshNet.Lab.Tests;
+
+/// <summary>A host is stolen with its state directory, and removed.</summary>
+[Trait("Category", "Lab")]
+public sealed class LockoutTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    private DockerLab _lab = null!;
+
+    private LabHost First => _lab.Hosts[0];
+
+    private LabHost Second => _lab.Hosts[1];
+
+    private LabHost Stolen => _lab.Hosts[2];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _lab.DisposeAsync();
+
+    [LongFact]
+    public Task Nothing_on_its_disk_gets_it_back_on_a_lan() => StealAndReturn();
+
+    [LongFact]
+    public Task Nothing_on_its_disk_gets_it_back_behind_nat() => StealAndReturn("--site", "home=3");
+
+    [LongFact]
+    public async Task A_shared_secret_survives_the_removal_is_reported_and_is_replaced_without_a_restart()
+    {
+        await Up();
+        string secret = (await First.MeshNet("token", "generate")).Output;
+        foreach (LabHost host in _lab.Hosts)
+        {
+            await Shell(host, $"umask 077; echo {secret} >/etc/meshnet/secret");
+            await Shell(host, $"echo 'meshnet.bootstrap {{ seeds = [\"{First.Address}\"], secret-file = /etc/meshnet/secret }}' >>/etc/meshnet/meshnet.conf");
+            await Blank(host);
+        }
+
+        await Says(First, "3 voters", "node", "ls");
+        await Says(First, "\"Kind\": \"secret\"", "node", "ls", "--json");
+        await RemoveStolen();
+        await Says(Second, "[removed-host-has-secret]", "status");
+        await Blank(Stolen);
+        await Says(First, "3 voters", "node", "ls");
+
+        await RemoveStolen();
+        (await First.MeshNet("token", "replace-secret")).Complains("meshnet token generate");
+        await Shell(First, "meshnet token generate >/etc/meshnet/secret; meshnet token replace-secret");
+        await Says(Second, "[bootstrap-secret-outdated]", "status");
+        Assert.DoesNotContain("removed-host-has-secret", await Second.Status(), StringComparison.Ordinal);
+        await Blank(Stolen);
+        await Says(Stolen, "waits for the seeds", "status");
+        await Shell(Stolen, $"echo {await Shell(First, "cat /etc/meshnet/secret")} >/etc/meshnet/secret");
+        await Says(First, "3 voters", "node", "ls");
+    }
+
+    [LongFact]
+    public async Task A_mesh_of_the_last_release_warns_until_it_is_upgraded_and_then_admits_that_release_by_flag()
+    {
+        await Up();
+        await Release.Last.Install(_lab);
+        await Task.WhenAll(_lab.Hosts.Select(host => Blank(host, isRelease: true)));
+        string line = (await First.MeshNet("init")).Output;
+        await Task.WhenAll(Shell(Second, line), Shell(Stolen, line));
+        await Says(First, "3 voters", "node", "ls");
+        await Restart(First);
+        Assert.Contains((await First.MeshNet("token")).Output, line, StringComparison.Ordinal);
+        await Says(First, "3 voters", "node", "ls");
+        await RemoveStolen();
+        await Says(First, "[removed-host-has-key]", "status");
+        (await First.MeshNet("token", "upgrade")).Complains(Second.Name, Release.Last.Version);
+
+        await Restart(Second);
+        await Eventually.Prints("the upgrade is accepted", () => First.MeshNet("token", "upgrade"), _ => true, Timeout);
+        Assert.DoesNotContain("removed-host-has-key", await First.Status(), StringComparison.Ordinal);
+        await Blank(Stolen, isRelease: true);
+        (await Stolen.Exec("sh", "-c", line)).Complains("token");
+        await Shell(Stolen, (await First.MeshNet("token", "--legacy")).Output);
+        await Says(Second, "3 voters", "node", "ls");
+    }
+
+    private static async Task<string> Shell(LabHost host, string script) => (await host.Exec("sh", "-ec", script)).Output;
+
+    private static async Task Says(LabHost host, string words, params string[] command) => await Eventually.Becomes(
+        $"{host.Name} says '{words}'", () => host.MeshNet(command), printed => printed.Stdout.Contains(words, StringComparison.Ordinal), Timeout);
+
+    private async Task StealAndReturn(params string[] options)
+    {
+        await Up(options);
+        _ = (await First.CreateNetwork("secret", "-o", "encrypted")).Output;
+        await Eventually.Becomes("the network is there", Second.Networks, networks => networks.Contains("secret"));
+        await First.RunIdle("db", "--network", "secret");
+        await Second.RunIdle("web", "--network", "secret");
+        await Eventually.Prints("the containers talk", () => Second.In("web", "ping", "-c", "1", "-W", "1", "db"), _ => true, Timeout);
+        await Says(First, "3 voters", "node", "ls");
+        string[] loot = [(await Stolen.MeshNet("token")).Output.Split(' ')[1], (await Stolen.MeshNet("token", "--legacy")).Output.Split(' ')[1]];
+        string invitation = (await First.MeshNet("token", "create")).Output;
+        await Says(Second, $"token of {Stolen.Name}", "token", "ls");
+
+        await using (PingStream ping = await PingStream.Start(Second, "web", await First.AddressOf("db", "secret")))
+        {
+            await RemoveStolen(assertsOff: false);
+            await Eventually.Becomes("the old key is retired", () => Task.FromResult(Second.Log), log => log.Contains("old key is retired", StringComparison.Ordinal), Timeout);
+            await ping.LostNothing("a removal");
+        }
+
+        // It boots from its own disk, hears of its removal under the retired key, and withdraws.
+        _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+        await Says(Stolen, "was removed from the mesh", "status");
+        await Eventually.Prints("its addresses pass on", () => First.MeshNet("node", "ls"), text => !text.Contains("withdrawal", StringComparison.Ordinal), Timeout);
+        (await Stolen.MeshNet("token")).Complains("was removed");
+        await Blank(Stolen);
+        (await Stolen.Join(loot[0])).Complains("was revoked");
+        (await Stolen.Join(loot[1])).Complains("token");
+
+        await Shell(Stolen, invitation + "\nmeshnet leave");
+        _ = (await Stolen.Join()).Output;
+        Assert.Equal(_lab.Token, (await First.MeshNet("token")).Output.Split(' ')[1]);
+        JsonNode row = JsonNode.Parse((await Stolen.MeshNet("node", "ls", "--json")).Output)!.AsArray().Single(host => (bool)host!["Self"]!)!;
+        Assert.Equal(("token", First.Name), ($"{row["AdmittedWith"]!["Kind"]}", $"{row["AdmittedWith"]!["Issuer"]}"));
+        string events = (await Stolen.Exec("timeout", "3", "meshnet", "events", "--since", "1h")).Stdout;
+        Assert.Contains($"joined the mesh with token {row["AdmittedWith"]!["Id"]} of {First.Name}", events, StringComparison.Ordinal);
+    }
+
+    private Task Up(params string[] options) => (_lab = DockerLab.Another(hosts: 3, options)).InitializeAsync();
+
+    private async Task Stop(LabHost host)
+    {
+        CommandResult stopped = await _lab.Script("stop", [$"{host.Number}", LabHost.MeshNetDaemon]);
+        Assert.True(stopped.Ok || stopped.Stderr.Contains("is not running", StringComparison.Ordinal), stopped.Stderr);
+    }
+
+    private async Task RemoveStolen(bool assertsOff = true)
+    {
+        await Stop(Stolen);
+        await Eventually.Prints("it is removed", () => First.MeshNet("node", "rm", Stolen.Name, assertsOff ? "--assert-off" : "--force"), _ => true, Timeout);
+    }
+
+    private async Task Restart(LabHost host)
+    {
+        await Stop(host);
+        await Release.Start(_lab, host, isRelease: false);
+        await Says(host, "ready", "status");
+    }
+
+    private async Task Blank(LabHost host, bool isRelease = false)
+    {
+        await Stop(host);
+        await Shell(host, "rm -rf /var/lib/meshnet/*");
+        await Release.Start(_lab, host, isRelease);
+    }
+}

@@ -1,0 +1,153 @@
+using MeshNet.Protocol.Keys;
+
+namespace MeshNet.Protocol.Tests.Keys;
+
+/// <summary>A removal ends the host's key and token, and nobody else's (R27).</summary>
+public sealed class Removal_locks_out
+{
+    private static readonly AdmissionToken Shared = AdmissionToken.OfShared(new(new byte[ClusterSecret.Length]));
+
+    [Fact]
+    public void Its_key_and_token_end_within_ten_seconds_and_other_tokens_stay()
+    {
+        LockoutMesh mesh = new(3);
+        (AdmissionToken kept, AdmissionToken stolen) = (mesh.Token(1), mesh.Token(2));
+        ulong term = mesh.Cluster.Ask<JoinSecret>(0, GetJoinSecret.Instance).Term;
+        Assert.True(mesh.Admits(0, stolen));
+        mesh.Cluster.Stop(2);
+        mesh.Remove(1, 2);
+        mesh.Pass(10);
+
+        Assert.True(mesh.HaveOneKey(0, 1));
+        Assert.All([0, 1], host => Assert.Equal((false, false, true), (mesh.ListensTo(host, 2), mesh.Admits(host, stolen), mesh.Admits(host, kept))));
+        Assert.Equal((kept, term, 1u), (mesh.Token(1), mesh.Cluster.Ask<JoinSecret>(0, GetJoinSecret.Instance).Term, mesh.Report(0).Key.Lockouts));
+        Assert.Empty(mesh.Report(0).Exposures);
+        Assert.False(mesh.Report(0).Admission!.Admits(kept.Channel, KeyPair.Of(stolen).Public));
+    }
+
+    [Fact]
+    public void A_host_that_learns_of_its_removal_late_still_withdraws()
+    {
+        LockoutMesh mesh = new(3);
+        mesh.Cluster.Stop(2);
+        mesh.Remove(0, 2, assertOff: false);
+        mesh.Pass(15);
+        mesh.Cluster.Machine(0).Receive(mesh.Cluster.Nodes[2], new Withdrawal(7), mesh.Cluster.Now);
+        mesh.Pass(5);
+        Assert.False(mesh.Cluster.Ask<EpochReport>(0, GetEpoch.Instance).Removals.Single().Settled);
+
+        mesh.Boot(2);
+        mesh.Pass(15);
+        Assert.True(mesh.Cluster.Machine(2).IsRemoved);
+        Assert.True(mesh.Cluster.Ask<EpochReport>(0, GetEpoch.Instance).Removals.Single().Settled);
+        Assert.False(mesh.ListensTo(0, 2));
+    }
+
+    [Fact]
+    public void A_host_that_was_off_returns_after_any_number_of_removals()
+    {
+        LockoutMesh mesh = new(3);
+        AdmissionToken token = mesh.Token(0);
+        mesh.Cluster.Stop(1);
+        for (int round = 0; round < 3 * Keyring.KeysMax; round++)
+        {
+            int guest = mesh.Join(2, token);
+            mesh.Pass(3);
+            mesh.Cluster.Stop(guest);
+            mesh.Remove(2, guest);
+            mesh.Pass(8);
+        }
+
+        Assert.Equal(3u * Keyring.KeysMax, mesh.Report(0).Key.Lockouts);
+        mesh.Boot(1);
+        mesh.Pass(20);
+        Assert.True(mesh.HaveOneKey(0, 1, 2));
+    }
+
+    [Fact]
+    public void Of_the_hosts_that_joined_beyond_a_partition_only_those_with_a_valid_token_get_the_key()
+    {
+        LockoutMesh mesh = new(5);
+        (AdmissionToken good, AdmissionToken stolen) = (mesh.Token(0), mesh.Token(4));
+        mesh.Cluster.Stop(4);
+        mesh.Cluster.CutBetween([0, 1, 2], [3]);
+        mesh.Remove(0, 4);
+        mesh.Pass(10);
+        (int honest, int thief) = (mesh.Join(3, good), mesh.Join(3, stolen));
+        mesh.Cluster.Heal();
+        mesh.Pass(40);
+
+        Assert.True(mesh.HaveOneKey(0, 1, 2, 3, honest));
+        Assert.False(mesh.ListensTo(3, thief));
+    }
+
+    [Fact]
+    public void A_token_ends_when_it_is_revoked_or_an_operator_rotates_but_not_when_its_host_leaves()
+    {
+        LockoutMesh mesh = new(3);
+        (AdmissionToken revoked, AdmissionToken left) = (mesh.Token(0), mesh.Token(2));
+        mesh.Cluster.Ask<Acknowledged>(1, new RevokeToken(revoked.Id));
+        mesh.Cluster.Send(2, LeaveMesh.Instance);
+        mesh.Pass(10);
+        mesh.Cluster.Stop(2);
+        AdmissionToken next = mesh.Token(0);
+        int joiner = mesh.Join(1, left);
+        Assert.Equal((false, true, true), (mesh.Admits(joiner, revoked), mesh.Admits(joiner, next), mesh.Admits(joiner, left)));
+
+        mesh.Cluster.Ask<KeyReport>(1, RotateKey.Instance);
+        mesh.Pass(10);
+        Assert.Empty(mesh.Report(0).Admission!.Tokens);
+        Assert.True(mesh.Admits(joiner, mesh.Token(0)));
+    }
+
+    [Fact]
+    public void The_removal_names_the_hosts_that_it_let_in()
+    {
+        LockoutMesh mesh = new(3);
+        mesh.Join(0, mesh.Token(2));
+        mesh.Pass(3);
+        mesh.Cluster.Stop(2);
+        long removal = mesh.Remove(0, 2);
+        mesh.Pass(5);
+        Assert.Contains("host3 let in host4", Assert.IsType<NodesRemoved>(mesh.Cluster.Answer(removal)).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_shared_secret_on_a_removed_host_is_a_problem_until_it_is_replaced_or_accepted(bool replaces)
+    {
+        LockoutMesh mesh = new(3);
+        Assert.All([0, 1, 2], host => mesh.Cluster.Ask<Acknowledged>(host, new UseSecretFile(Shared, IsShared: true)));
+        mesh.Cluster.Stop(0);
+        mesh.Remove(1, 0);
+        mesh.Pass(10);
+        Assert.Equal(KeyProblems.RemovedHasSecret, mesh.Report(2).Exposures.Single().Type);
+        mesh.Cluster.Ask<Refused>(1, new UseSecretFile(Shared, IsShared: true, Replaces: true));
+
+        AdmissionToken fresh = AdmissionToken.OfShared(Shared.Channel);
+        mesh.Cluster.Ask<Acknowledged>(1, replaces ? new UseSecretFile(fresh, IsShared: true, Replaces: true) : new AcceptSecretFile());
+        mesh.Cluster.Ask<Acknowledged>(2, new UseSecretFile(Shared, IsShared: true));
+        Assert.Empty(mesh.Report(2).Exposures);
+        Assert.Equal((!replaces, replaces), (mesh.Admits(2, Shared), mesh.Admits(2, fresh)));
+    }
+
+    [Fact]
+    public void A_mesh_whose_token_is_its_key_has_a_problem_until_it_rotates_and_can_be_upgraded()
+    {
+        LockoutMesh mesh = new(4, locksOut: false);
+        mesh.Cluster.Stop(3);
+        mesh.Remove(0, 3);
+        mesh.Pass(10);
+        Assert.Equal((KeyProblems.RemovedHasKey, true), (mesh.Report(1).Exposures.Single().Type, mesh.ListensTo(1, 3)));
+        mesh.Cluster.Ask<Refused>(0, new GetOwnToken());
+
+        mesh.Cluster.Ask<KeyReport>(1, new UpgradeTokens());
+        mesh.Pass(10);
+        Assert.Empty(mesh.Report(0).Exposures);
+        mesh.Cluster.Stop(2);
+        mesh.Remove(0, 2);
+        mesh.Pass(10);
+        Assert.Equal((false, false, true), (mesh.ListensTo(1, 3), mesh.ListensTo(1, 2), mesh.Admits(1, mesh.Token(0))));
+    }
+}
