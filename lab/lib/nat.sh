@@ -22,4 +22,19 @@ talks_across_nat() {
   expect "the two hosts have punched a hole through both NATs" printed_line "docker-node2 .* punched"
 }
 
+# shellcheck disable=SC2154 # common.sh sets $lab and $repository
+a_laptop_joins() {
+  step "A laptop at home reaches a container in the office, with nothing but wg-quick"
+  echo 'docker-node1# meshnet client add laptop --network wide >laptop.conf'
+  meshnet_on 1 client add laptop --network wide >"$lab/laptop.conf" || true
+  echo 'laptop# wg-quick up ./laptop.conf && ping office.wide.meshnet.internal'
+  expect "wg-quick takes the configuration" on_laptop up "$lab/laptop.conf"
+  expect "the laptop reaches the container by name" wait_until 10 laptop_pings office.wide.meshnet.internal
+  on 3 meshnet client rm laptop
+  expect "another host removes the client ($took)" succeeded
+}
+
+on_laptop() { "$repository/lab/device" --prefix "$prefix" 2 laptop "$@"; }
+laptop_pings() { on_laptop run ping -c 1 -W 1 "$1" >/dev/null 2>&1; }
+
 has_punched() { [ "$(meshnet_on 3 node ls --json | jq -r '.[] | select(.Name == "docker-node2").Path')" = punched ]; }

@@ -22,7 +22,7 @@ public sealed class Layers
         ["Node"] =
         [
             "Akka", "Docker.DotNet.Enhanced", "Docker.DotNet.Enhanced.NativeHttp", "Microsoft.Data.Sqlite.Core", "OpenTelemetry",
-            "OpenTelemetry.Exporter.Prometheus.AspNetCore", "SQLitePCLRaw.provider.sqlite3",
+            "OpenTelemetry.Exporter.Prometheus.AspNetCore", "QRCoder", "SQLitePCLRaw.provider.sqlite3",
             "System.CommandLine", "Tmds.LibC",
         ],
     };

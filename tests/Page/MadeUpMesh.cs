@@ -78,6 +78,14 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>As with <c>admin.enabled = off</c>.</summary>
     public void StopAsking() => _control.Status = _control.Status! with { Admin = null };
 
+    public void AddClient()
+    {
+        NetworkView network = View.Networks.Values.First();
+        EndpointRecord record = new("laptop", 1, network.Record.Subnet.Last - 1, MacAddress.Zero, 1, 1, "", [], EndpointHealth.None) { Kind = EndpointKind.Client };
+        EndpointView client = new(new EndpointId(UInt128.MaxValue), Members[0].Id, record);
+        _control.Mesh = View with { Networks = View.Networks.SetItem(network.Id, network with { Endpoints = network.Endpoints.Put(client) }) };
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _server!.DisposeAsync();

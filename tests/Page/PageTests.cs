@@ -36,6 +36,21 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     }
 
     [BrowserFact]
+    public async Task Clients_are_shown_once_there_is_one()
+    {
+        IPage page = await browser.OpenAsync(_mesh);
+        await Expect(page.Locator("#verdict")).ToHaveTextAsync("3 problems");
+        await Expect(page.Locator("#clients")).ToBeHiddenAsync();
+
+        _mesh.AddClient();
+        await page.ReloadAsync();
+
+        await Expect(page.Locator("#client-list tr > *")).ToHaveTextAsync(["laptop", "docker-node1", "demo", "10.0.0.9", "never", "2 kB in, 1 kB out", "never"]);
+        await Expect(page.Locator("#clients")).ToBeVisibleAsync();
+        await Expect(page.Locator("#facts")).ToContainTextAsync("24 containers");
+    }
+
+    [BrowserFact]
     public async Task The_picture_shows_hosts_that_do_not_answer_and_ways_that_are_broken()
     {
         IPage page = await browser.OpenAsync(_mesh);

@@ -33,7 +33,7 @@ internal static class EngineComparison
     public static IEnumerable<(NetworkView Network, EndpointView Endpoint)> Missing(MeshView before, ReconcileEngine listing) =>
         from network in before.Networks.Values
         from endpoint in network.Endpoints.Values
-        where endpoint.Owner == before.Self && !listing.Endpoints.Contains(endpoint.Id) && !endpoint.IsHost
+        where endpoint.Owner == before.Self && !listing.Endpoints.Contains(endpoint.Id) && endpoint.IsContainer
         select (network, endpoint);
 
     /// <summary>Includes the gateway, which is reserved; it defaults to the subnet's first address.</summary>

@@ -23,6 +23,9 @@ internal sealed class LocalPorts
     /// <inheritdoc cref="OverlayPlan.Host"/>
     public OverlayLink? Host { get; private set; }
 
+    /// <inheritdoc cref="OverlayPlan.Clients"/>
+    public ImmutableArray<OverlayLink> Clients { get; private set; } = [];
+
     /// <param name="locals">The endpoints whose veths belong on this host.</param>
     /// <param name="claimed">Those of them that Docker has asked for, whether the replica has them or not.</param>
     public void Follow(NetworkView network, ImmutableSortedSet<EndpointId> locals, ImmutableSortedDictionary<EndpointId, OverlayLink> claimed)
@@ -54,6 +57,7 @@ internal sealed class LocalPorts
                select link with { AllowEntries = policy.Of(endpoint) },
         ];
         Host = known.FirstOrDefault(endpoint => endpoint.IsHost) is { } host ? Links.First(link => link.Endpoint == host.Id) : null;
+        Clients = [.. Links.IntersectBy(known.Where(endpoint => endpoint.IsClient).Select(endpoint => endpoint.Id), link => link.Endpoint)];
     }
 
     private bool Concerns(ItemChange<EndpointId, EndpointView> change) =>

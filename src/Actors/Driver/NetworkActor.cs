@@ -71,7 +71,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
             Log.Info("network {0}: overlay is up on this host; remote endpoints: {1}", Say(_network.ToShortString()), desired.Remotes.Count);
         }
 
-        if (desired.Host is not null && result.Count > 0)
+        if ((desired.Host is not null || !desired.Clients.IsEmpty) && result.Count > 0)
         {
             Context.System.EventStream.Publish(new HostLinksChanged());
         }
@@ -194,8 +194,8 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         _hasPorts = _state.Ports.Any(port => !review.Obsolete.Contains(port.Name));
         RemoveObsoletePorts();
 
-        // A missing veth may belong to a container that is just ending; only one that stays missing is recreated. The host's own comes with a resync.
-        _missing = review.Missing.Where(endpoint => endpoint != _plan?.Host?.Endpoint)
+        // A missing veth may belong to a container that is just ending; only one that stays missing is recreated. The host's and clients' come with a resync.
+        _missing = review.Missing.Where(endpoint => endpoint != _plan?.Host?.Endpoint).Except(_plan?.Clients.Select(client => client.Endpoint) ?? [])
             .ToImmutableSortedDictionary(endpoint => endpoint, endpoint => _missing.GetValueOrDefault(endpoint, ""));
         if (!_missing.IsEmpty)
         {

@@ -32,10 +32,11 @@ public sealed class NetworkPlanner
         _localPorts.Follow(network, locals, claimed ?? ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty);
         ImmutableArray<ReachedHost> hosts = _remotes.Hosts;
         ILookup<bool, NodeRecord> byTunnel = hosts.ToLookup(host => host.IsTunnelled, host => host.Record);
-        return new(network.Id, network.Record.Name, network.Record.Ipv4Subnets, network.Record.Vni, self.Vtep, Mtu(view, network, options))
+        return new(network.Id, network.Record.Name, network.Record.Ipv4Subnets, network.Record.Vni, self.Vtep, Mtu(view, network))
         {
             Locals = _localPorts.Links,
             Host = _localPorts.Host,
+            Clients = _localPorts.Clients,
             Remotes = _remotes.Reached,
             Withheld = _remotes.Withheld,
             TunnelSource = _remotes.TunnelSource,
@@ -62,9 +63,10 @@ public sealed class NetworkPlanner
     /// Direct mode bypasses the routes that limit narrow paths, so it takes the smallest MTU. The kernel answers oversized packets that fall back to VXLAN with
     /// "packet too big".
     /// </summary>
-    private static int Mtu(MeshView view, NetworkView network, DriverOptions options)
+    public static int Mtu(MeshView view, NetworkView network)
     {
-        int most = options.IsDirect ? new MeshMtus(view).Smallest : network.IsEncrypted ? MtuOver(view) - OverlayPlan.TunnelOverhead : MtuOver(view);
+        int most = network.Record.DriverOptions.IsDirect ? new MeshMtus(view).Smallest
+            : network.IsEncrypted ? MtuOver(view) - OverlayPlan.TunnelOverhead : MtuOver(view);
         return network.Record.Mtu > 0 ? Math.Min(network.Record.Mtu, most) : most;
     }
 

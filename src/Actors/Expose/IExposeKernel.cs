@@ -26,7 +26,7 @@ public interface IExposeKernel : IBlockingAdapter
     KernelResult Remove();
 }
 
-/// <summary>Published by the driver: the veth of an exposed network may be new.</summary>
+/// <summary>Published by the driver: the veth of an exposed network or of a WireGuard client may be new.</summary>
 public sealed record HostLinksChanged;
 
 /// <summary>To the expose actor. Answer: <see cref="ExposeStatus"/>, once the host is as this view says or some seconds have passed.</summary>

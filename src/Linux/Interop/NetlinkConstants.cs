@@ -98,6 +98,8 @@ internal static class WireGuardConstants
     public const ushort WGPEER_A_ENDPOINT = 4;
     public const ushort WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL = 5;
     public const ushort WGPEER_A_LAST_HANDSHAKE_TIME = 6;
+    public const ushort WGPEER_A_RX_BYTES = 7;
+    public const ushort WGPEER_A_TX_BYTES = 8;
     public const ushort WGPEER_A_ALLOWEDIPS = 9;
 
     public const uint WGPEER_F_REMOVE_ME = 1;
@@ -228,6 +230,7 @@ internal static class RouteConstants
     public const ushort RTA_DPORT = 29;
     public const ushort RTA_NH_ID = 30;
 
+    public const ushort FRA_SRC = 2;
     public const ushort FRA_IIFNAME = 3;
     public const ushort FRA_PRIORITY = 6;
     public const ushort FRA_FWMARK = 10;

@@ -18,6 +18,7 @@ public sealed class RoutingNetlink : IDisposable
         Links = new LinkOperations(socket);
         Addresses = new AddressOperations(socket);
         Routes = new RouteOperations(socket);
+        Rules = new RuleOperations(socket);
         Neighbours = new NeighbourOperations(socket);
         Fdb = new FdbOperations(socket);
         Groups = new GroupOperations(socket);
@@ -38,6 +39,8 @@ public sealed class RoutingNetlink : IDisposable
     public GroupOperations Groups { get; }
 
     public NamespaceOperations Namespaces { get; }
+
+    internal RuleOperations Rules { get; }
 
     internal ClsactHook Clsact { get; }
 

@@ -24,6 +24,7 @@ public static class OverlayCleanup
 
         result.Add(new TransitLinks(host).Remove());
         result.TryEdit(KernelObject.Link, "tunnel", () => host.Tunnel.Delete() ? "removed the tunnel of encrypted overlays" : null);
+        result.TryEdit(KernelObject.Link, "clients", () => host.Clients.Delete() ? "removed the namespace of WireGuard clients" : null);
         foreach (Link link in host.Netlink.Links.List().Where(link => OverlayNames.IsOurs(link, prefix)))
         {
             Remove($"link {link.Name}", () => host.Netlink.Links.Delete(link.Index));

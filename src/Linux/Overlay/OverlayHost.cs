@@ -1,3 +1,4 @@
+using MeshNet.Linux.Clients;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.WireGuard;
@@ -21,6 +22,7 @@ public sealed class OverlayHost : IDisposable
         NamespaceDirectory = namespaceDirectory;
         Netlink = RoutingNetlink.Open(hostNamespace);
         Tunnel = new TunnelEnd(this, wireGuard ?? new KernelWireGuard(), tunnelDevice);
+        Clients = new ClientGateway(this, wireGuard ?? new KernelWireGuard());
     }
 
     public string NamespaceDirectory { get; }
@@ -33,6 +35,8 @@ public sealed class OverlayHost : IDisposable
     /// <summary>The underlay of encrypted overlays.</summary>
     public TunnelEnd Tunnel { get; }
 
+    public ClientGateway Clients { get; }
+
     internal PeerRedirect PeerRedirect { get; set; } = PeerRedirect.OfThisKernel;
 
     /// <summary>The host that the calling thread is on.</summary>
@@ -40,7 +44,7 @@ public sealed class OverlayHost : IDisposable
 
     /// <summary>The names of the overlays that this host has a namespace for, sorted.</summary>
     public IReadOnlyList<string> ListNetworks() => Directory.Exists(NamespaceDirectory)
-        ? [.. Directory.GetFiles(NamespaceDirectory).Select(path => Path.GetFileName(path)).Where(name => name != TunnelEnd.Device).Order(StringComparer.Ordinal)]
+        ? [.. Directory.GetFiles(NamespaceDirectory).Select(path => Path.GetFileName(path)).Except([TunnelEnd.Device, ClientGateway.Device]).Order(StringComparer.Ordinal)]
         : [];
 
     /// <summary>A handle on the overlay of that name. Opening it creates nothing.</summary>
@@ -50,6 +54,7 @@ public sealed class OverlayHost : IDisposable
     public void Dispose()
     {
         Tunnel.Dispose();
+        Clients.Dispose();
         Netlink.Dispose();
         Namespace.Dispose();
     }

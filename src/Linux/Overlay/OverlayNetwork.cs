@@ -74,7 +74,13 @@ public sealed class OverlayNetwork : IDisposable
             });
             if (plan.Host is { } own)
             {
-                result.Try(KernelObject.Link, own.Name, () => EnsureHostVeth(own, plan.Mtu, result));
+                result.Try(KernelObject.Link, own.Name, () => EnsureOwnVeth(own, OverlayLinks.HostPrefix, _host.Namespace, _host.Netlink.Links, result));
+            }
+
+            foreach (OverlayLink client in plan.Clients)
+            {
+                result.Try(KernelObject.Link, client.Name, () =>
+                    _host.Clients.Use(result, (place, netlink) => EnsureOwnVeth(client, OverlayLinks.ClientPrefix, place, netlink.Links, result)));
             }
 
             return result;
@@ -340,17 +346,17 @@ public sealed class OverlayNetwork : IDisposable
         ? _hidden
         : throw new InvalidOperationException($"Overlay {Name} has not been created: call Apply first.");
 
-    /// <summary>The host's end is created down, and stays so until its firewall rules are in place (<see cref="ExposedLink"/>).</summary>
-    private void EnsureHostVeth(OverlayLink endpoint, int mtu, KernelResult result)
+    /// <summary>The veth of the host or of a client. Its far end is created down, and stays so until the firewall rules of that namespace are in place.</summary>
+    private void EnsureOwnVeth(OverlayLink endpoint, string prefix, NetworkNamespace place, LinkOperations outside, KernelResult result)
     {
-        string name = OverlayLinks.HostEndOf(endpoint.Endpoint);
-        (LinkOperations inside, LinkOperations outside) = (_hidden!.Netlink.Links, _host.Netlink.Links);
+        string name = OverlayLinks.NameOf(endpoint.Endpoint, prefix);
+        (LinkOperations inside, int mtu) = (_hidden!.Netlink.Links, Plan!.Mtu);
         (Link? port, Link? end) = (inside.Find(endpoint.Name), outside.Find(name));
         if (port is null || end is null || port.PeerIndex != end.Index || end.Mac != endpoint.Mac)
         {
             inside.DeleteAll(port is null ? [] : [port.Index]);
             outside.DeleteAll(outside.Find(name) is { } stale ? [stale.Index] : []);
-            CreateVeth(endpoint, name, _host.Namespace);
+            CreateVeth(endpoint, name, place);
             result.Edited($"created {name}");
         }
         else if (port.Mtu != mtu || end.Mtu != mtu)

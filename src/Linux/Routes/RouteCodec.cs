@@ -71,6 +71,12 @@ internal static class RouteCodec
     public static bool TryReadOfAnyTable(in NetlinkMessage message, [MaybeNullWhen(false)] out Route route) =>
         TryRead(message, table => table != RT_TABLE_LOCAL, out route) && route.Refusal is null;
 
+    public static bool TryReadOwn(in NetlinkMessage message, [MaybeNullWhen(false)] out Route route)
+    {
+        route = TryReadOfAnyTable(message, out Route? any) && any.IsOurs && TryReadAttributes(message, out _, out RouteAttributes read) ? any with { Table = read.Table } : null;
+        return route is not null;
+    }
+
     /// <summary>The kernel gives each link such routes when it comes up: to fe80::… and to ff00::/8.</summary>
     public static bool IsOfEveryLink(in NetlinkMessage message) =>
         TryReadAttributes(message, out _, out RouteAttributes attributes) && attributes.Destination is { IsIPv6LinkLocal: true } or { IsIPv6Multicast: true };

@@ -15,6 +15,9 @@ public sealed class RouteOperations(NetlinkSocket socket)
     /// <summary>The unicast routes of all tables except the local table.</summary>
     public IReadOnlyList<Route> ListAllTables() => Dump<Route>(RouteCodec.TryReadOfAnyTable);
 
+    /// <summary>MeshNet's unicast routes, each with its table.</summary>
+    internal IReadOnlyList<Route> ListOwn() => Dump<Route>(RouteCodec.TryReadOwn);
+
     /// <summary>The main table's routes that match a destination, including reject routes, best match first.</summary>
     public ImmutableArray<Route> ListTo(IPAddress destination) =>
     [

@@ -89,7 +89,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 result.Try(KernelObject.Rules, TunnelTraffic.Table, () => new TunnelTraffic(inside.Namespace).Ensure(plan, result));
                 return own.ToPublic();
             }
-            catch (IOException refusal) when (((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE)
+            catch (IOException refusal) when (IsPortTaken(refusal))
             {
                 throw new IOException($"UDP port {plan.Port} is taken: find the process with 'ss -lunp', or set another meshnet.overlay.wireguard-port", refusal);
             }
@@ -227,6 +227,8 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
 
         routes.EnsureRoutes();
     }
+
+    public static bool IsPortTaken(IOException refusal) => ((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE;
 
     /// <summary>The /32 or /128 prefix of one address.</summary>
     public static IPNetwork Whole(IPAddress address)

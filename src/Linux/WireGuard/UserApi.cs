@@ -94,6 +94,8 @@ internal static class UserApi
         "endpoint" => peer with { Endpoint = IPEndPoint.Parse(value) },
         "persistent_keepalive_interval" => peer with { Keepalive = TimeSpan.FromSeconds(ushort.Parse(value, CultureInfo.InvariantCulture)) },
         "last_handshake_time_sec" => peer with { LastHandshake = WireGuardCodec.ToTime(long.Parse(value, CultureInfo.InvariantCulture)) },
+        "rx_bytes" => peer with { Received = long.Parse(value, CultureInfo.InvariantCulture) },
+        "tx_bytes" => peer with { Sent = long.Parse(value, CultureInfo.InvariantCulture) },
         "allowed_ip" => peer with { Allowed = peer.Allowed.Add(IPNetwork.Parse(value)) },
         _ => peer,
     };

@@ -59,6 +59,8 @@ internal static class WireGuardCodec
                 WGPEER_A_ENDPOINT => peer with { Endpoint = ReadEndpoint(attribute.Data) },
                 WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL => peer with { Keepalive = TimeSpan.FromSeconds(attribute.As<ushort>()) },
                 WGPEER_A_LAST_HANDSHAKE_TIME => peer with { LastHandshake = ToTime(attribute.As<long>()) },
+                WGPEER_A_RX_BYTES => peer with { Received = attribute.As<long>() },
+                WGPEER_A_TX_BYTES => peer with { Sent = attribute.As<long>() },
                 WGPEER_A_ALLOWEDIPS => peer with { Allowed = ReadAllowed(attribute.Nested) },
                 _ => peer,
             };

@@ -73,6 +73,12 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     /// <summary>The time of the last handshake; null: never. Peers rekey every two minutes while there is traffic.</summary>
     public DateTimeOffset? LastHandshake { get; init; }
 
+    /// <summary>Bytes from the peer. Only read, never set.</summary>
+    public long Received { get; init; }
+
+    /// <summary>Bytes to the peer. Only read, never set.</summary>
+    public long Sent { get; init; }
+
     /// <summary>The persistent keepalive interval; zero: off.</summary>
     public TimeSpan Keepalive { get; init; }
 
@@ -94,7 +100,7 @@ public sealed record WireGuardPeer(WireGuardKey Key)
     /// <summary>A keepalive without an endpoint counts as an attempt at a handshake, and would delay the first real one by five seconds.</summary>
     internal WireGuardPeer Unheard() => Endpoint is null ? this with { Keepalive = TimeSpan.Zero } : this;
 
-    internal bool HasSession(DateTimeOffset now) => now - LastHandshake < SessionLife;
+    public bool HasSession(DateTimeOffset now) => now - LastHandshake < SessionLife;
 
     internal WireGuardPeer Without(Func<IPNetwork, bool> isLost) => Allowed.Any(isLost) ? this with { Allowed = [.. Allowed.Where(address => !isLost(address))] } : this;
 

@@ -29,6 +29,9 @@ public static class OverlayLinks
     /// <summary>The name prefix of the host's end of its own endpoint's veth.</summary>
     public const string HostPrefix = "mnh";
 
+    /// <summary>The name prefix of the end of a WireGuard client's veth that is in the clients' namespace.</summary>
+    public const string ClientPrefix = "mnu";
+
     private const string Prefix = "mn";
     private const int Digits = 9;
 

@@ -25,6 +25,9 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>The one of <see cref="Locals"/> that is the host's own; null unless the network is exposed. Its veth is part of the overlay.</summary>
     public OverlayLink? Host { get; init; }
 
+    /// <summary>Those of <see cref="Locals"/> that are WireGuard clients'. Their veths are part of the overlay too.</summary>
+    public ImmutableArray<OverlayLink> Clients { get; init; } = [];
+
     /// <summary>By address, with no MAC twice: one FDB entry each, and one neighbour entry per IP version.</summary>
     public SharedDictionary<uint, RemoteEndpoint> Remotes { get; init; } = RemoteEndpoint.None;
 
@@ -156,6 +159,7 @@ public sealed record OverlayChange(ImmutableArray<RemoteEndpoint> Added, Immutab
     /// <summary>True if the difference needs a full reconcile rather than edits of single entries.</summary>
     public static bool IsStructural(OverlayPlan from, OverlayPlan to) =>
         (from.KeepsUnknown, from.Vni, from.Mtu, from.Host?.Endpoint) != (to.KeepsUnknown, to.Vni, to.Mtu, to.Host?.Endpoint)
+        || !from.Clients.Select(client => client.Endpoint).SequenceEqual(to.Clients.Select(client => client.Endpoint))
         || !from.Vtep.Equals(to.Vtep)
         || !Equals(from.OtherSource, to.OtherSource)
         || !Equals(from.TunnelSource, to.TunnelSource)

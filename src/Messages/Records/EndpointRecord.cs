@@ -40,6 +40,9 @@ public sealed record EndpointRecord(
     /// <summary>The containers in its container's network stack, by id. Written only if there are any; an earlier version relays them unread.</summary>
     public ImmutableArray<StackSharer> Sharers { get; init; } = [];
 
+    /// <summary>Set for <see cref="EndpointKind.Client"/>; an earlier version relays it unread.</summary>
+    public ClientRecord? Client { get; init; }
+
     /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
     public static string ShortId(string containerId) => containerId[..Math.Min(ShortIdLength, containerId.Length)];
 
@@ -99,7 +102,11 @@ public sealed record EndpointRecord(
             Kind = reader.AtEnd ? EndpointKind.Container : (EndpointKind)reader.Byte(),
             Sharers = reader.AtEnd ? [] : StackSharer.ReadAll(ref reader),
         };
-        return reader.AtEnd ? record : record with { Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)) };
+        return reader.AtEnd ? record : record with
+        {
+            Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)),
+            Client = reader.AtEnd ? null : ClientRecord.Read(ref reader),
+        };
     }
 
     /// <summary>Decodes only the name.</summary>
@@ -163,7 +170,7 @@ public sealed record EndpointRecord(
     /// <summary>Ends after the last field that differs from its default.</summary>
     private void WriteOptional(WireWriter writer)
     {
-        int fields = Ingress.Any(port => port.Hosts is not null) ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
+        int fields = Client is not null || Ingress.Any(port => port.Hosts is not null) ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
         if (fields >= 1)
         {
             Labels.Write(writer);
@@ -182,6 +189,7 @@ public sealed record EndpointRecord(
         if (fields >= 4)
         {
             WriteIngress(writer, hasHosts: true);
+            Client?.Write(writer);
         }
     }
 
@@ -201,6 +209,9 @@ public enum EndpointKind : byte
 
     /// <summary>The host itself, after <c>meshnet network expose</c>. Docker does not know the endpoint.</summary>
     Host = 2,
+
+    /// <summary>A WireGuard client, after <c>meshnet client add</c>. Docker does not know the endpoint.</summary>
+    Client = 3,
 }
 
 /// <summary>Docker's health of the container behind an endpoint.</summary>

@@ -64,6 +64,12 @@ public sealed record NetworkRecord(
     /// <summary>The IPv4 subnets in CIDR notation; none on a network without IPv4.</summary>
     public IEnumerable<string> Ipv4Texts => HasIpv4 ? Ipv4Subnets.All.Select(subnet => subnet.ToString()) : [];
 
+    /// <summary>Its subnets of both families.</summary>
+    public IEnumerable<IPNetwork> Prefixes => Ipv4Subnets.All.Where(_ => HasIpv4).Select(subnet => subnet.ToNetwork()).Concat(Ipv6 is { } ipv6 ? [ipv6.ToNetwork()] : []);
+
+    /// <summary>An endpoint's IP addresses: IPv4, IPv6 or one of each.</summary>
+    public IEnumerable<IPAddress> AddressesOf(uint address) => new[] { HasIpv4 ? Ipv4.ToAddress(address) : null, Ipv6Of(address) }.OfType<IPAddress>();
+
     public bool Overlaps(Block subnet) => Ipv4Subnets.All.Any(subnet.Overlaps);
 
     public bool Overlaps(NetworkRecord other) =>

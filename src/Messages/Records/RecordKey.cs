@@ -45,6 +45,8 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
     public static RecordKey Endpoint(NetworkId network, EndpointId endpoint) =>
         new(RecordKind.Endpoint, network.Value, endpoint.Value);
 
+    public static RecordKey ClientRevoked(NetworkId network, EndpointId endpoint) => new(RecordKind.ClientRevoked, network.Value, endpoint.Value);
+
     public static RecordKey Block(SpaceId space, Block block) =>
         new(RecordKind.Block, space.Value, ((UInt128)block.Start << 8) | block.PrefixLength);
 
@@ -175,4 +177,7 @@ public enum RecordKind : byte
 
     /// <summary>Whether the mesh encrypts the paths between public addresses.</summary>
     Encryption = 30,
+
+    /// <summary>Asks the host of a WireGuard client to delete one of its endpoints.</summary>
+    ClientRevoked = 34,
 }

@@ -102,6 +102,11 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     /// <summary>The endpoint is the host's own, not a container's.</summary>
     public bool IsHost => Record.Kind == EndpointKind.Host;
 
+    public bool IsClient => Record.Kind == EndpointKind.Client;
+
+    /// <summary>Docker knows the endpoint.</summary>
+    public bool IsContainer => Record.Kind is not (EndpointKind.Host or EndpointKind.Client);
+
     /// <inheritdoc cref="EndpointHealth.Exited"/>
     public bool HasExited => Record.Health == EndpointHealth.Exited;
 

@@ -25,6 +25,7 @@ internal static class AskableRoutes
         ("GET", "/meshnet/policy"),
         ("GET", "/meshnet/ingress"),
         ("GET", "/meshnet/bridges"),
+        ("GET", "/meshnet/clients"),
         ("GET", "/meshnet/invitations"),
         ("POST", "/meshnet/log-level"),
         ("GET", "/meshnet/trace/*/*/half"),

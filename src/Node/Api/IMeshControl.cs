@@ -21,6 +21,8 @@ public interface IMeshControl
 
     IMeshTokens Tokens { get; }
 
+    IMeshClients Clients { get; }
+
     /// <summary>How long ago a host was last reachable; null while it is, and if it has not been since this daemon started.</summary>
     TimeSpan? LastSeen(NodeId host);
 

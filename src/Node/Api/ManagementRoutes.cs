@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Paths;
 using MeshNet.Node.Policy;
@@ -93,6 +94,7 @@ public static class ManagementRoutes
                 RouteParameter.From, RouteParameter.To, new("port", "A port of the second container", "53/udp") { IsRequired = true });
         MapChanges(routes, control);
         MapExposures(routes, control);
+        ClientRoutes.MapWriting(routes, control.Clients);
         TokenRoutes.Map(routes, control);
     }
 
@@ -278,7 +280,7 @@ public static class ManagementRoutes
     internal static Task WriteAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>
         context.Response.WriteAsJsonAsync(value, type, cancellationToken: context.RequestAborted);
 
-    private static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
+    internal static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
         where T : class
     {
         HttpRequest request = context.Request;

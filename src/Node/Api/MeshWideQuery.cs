@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Events;
 using MeshNet.Node.Trace;
@@ -26,11 +27,13 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
 
     private readonly ServiceQuery _services = new(control);
+    private readonly ClientRoutes _clients = new(control);
     private readonly RecentEvents _events = new(control);
 
     public void Map(IEndpointRouteBuilder routes)
     {
         _services.Map(routes);
+        _clients.MapReading(routes);
         EventRoutes.MapRecent(routes, _events);
         ManagementRoutes.Get(routes, "/meshnet/survey/problems", ModelJson.Default.ProblemRowArray, context =>
             _problems.GetAsync("", () => ProblemsAsync(context.RequestAborted), context.RequestAborted))
@@ -58,6 +61,7 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
         _paths.Dispose();
         _traces.Dispose();
         _services.Dispose();
+        _clients.Dispose();
         _events.Dispose();
     }
 

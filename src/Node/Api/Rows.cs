@@ -133,6 +133,7 @@ public static class Rows
                NodeDead = endpoint.IsOnDeadHost,
                QualifiedName = endpoint.IsHost || endpoint.Name.Length == 0 ? endpoint.Name : hosts.Qualify(endpoint.Name, endpoint.Owner),
                IsHost = endpoint.IsHost,
+               IsClient = endpoint.IsClient,
                Services = [.. NameIndex.NamesOf(endpoint).Where(services.Contains)],
            },
     ];
@@ -215,12 +216,12 @@ public static class Rows
             StringComparer.Ordinal);
 
     /// <summary>Docker and Compose list a container's own name and short id as aliases too. That name is a service only where names are shared.</summary>
-    private static IEnumerable<string> ServiceNames(NetworkRecord network, EndpointRecord record) => record.Kind == EndpointKind.Host ? [] :
+    private static IEnumerable<string> ServiceNames(NetworkRecord network, EndpointRecord record) => record.Kind is EndpointKind.Host or EndpointKind.Client ? [] :
         record.Aliases.Select(NameComparer.Fold).Except([NameComparer.Fold(record.Name), EndpointRecord.ShortId(record.ContainerId)], StringComparer.Ordinal)
             .Concat(network.DriverOptions.SharesNames ? [NameComparer.Fold(record.Name)] : []);
 
     private static string State(NetworkView network) => network.Closing ? "closing" : network.NameLoses ? "name taken" : "open";
 
-    private static string NameOf(MeshView view, NodeId node) =>
+    public static string NameOf(MeshView view, NodeId node) =>
         view.Nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : node.ToShortString();
 }

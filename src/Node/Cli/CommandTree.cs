@@ -35,6 +35,7 @@ public static class CommandTree
             PolicyCommands.Create(context),
             IngressCommand.Create(context),
             BridgeCommands.Create(context),
+            ClientCommands.Create(context),
             ConfigCommand.Create(context),
             ImportCommand.Create(),
             LogLevelCommand.Create(context),

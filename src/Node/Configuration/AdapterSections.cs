@@ -47,7 +47,7 @@ internal static class AdapterSections
         int port = section.Port("wireguard-port");
         return port == gossipPort || port == vxlanPort
             ? throw section.RefuseBeside("wireguard-port", "different from", port == gossipPort ? "gossip-port" : "vxlan-port")
-            : new(port, section.Choice("wireguard", ("kernel", false), ("go", true)));
+            : new(port, section.Choice("wireguard", ("kernel", false), ("go", true)), section.Port("client-port"));
     }
 
     public static NatSettings ReadNat(SettingsReader section) => new(section.Flag("relay"), section.Flag("hole-punching"));

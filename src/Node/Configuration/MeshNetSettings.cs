@@ -83,7 +83,8 @@ public sealed record DockerApiSettings(string Socket, ImmutableArray<string> Lab
 /// <summary>The tunnels of encrypted networks: <c>meshnet.overlay</c>.</summary>
 /// <param name="Port">Their UDP port on this host.</param>
 /// <param name="UsesProgram">Use wireguard-go instead of in-kernel WireGuard.</param>
-public sealed record TunnelSettings(int Port, bool UsesProgram);
+/// <param name="ClientPort">The UDP port for WireGuard clients.</param>
+public sealed record TunnelSettings(int Port, bool UsesProgram, int ClientPort);
 
 /// <summary>NAT traversal: <c>meshnet.nat</c>.</summary>
 /// <param name="Relays">This host forwards the containers' packets of others.</param>

@@ -41,6 +41,9 @@ public sealed record EndpointRow(string Id, string Network, string Name, string 
     /// <summary>It is the host's own address on an exposed network, not a container's.</summary>
     public bool IsHost { get; init; }
 
+    /// <summary>It is a WireGuard client's address, not a container's.</summary>
+    public bool IsClient { get; init; }
+
     /// <summary>Its services on this network, in lower case: from <c>meshnet.service</c>, Compose, <c>--network-alias</c> or <c>names=shared</c>.</summary>
     public ImmutableArray<string> Services { get; init => field = value.IsDefault ? [] : value; } = [];
 }

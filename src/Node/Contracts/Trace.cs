@@ -35,7 +35,17 @@ public sealed record TraceHalf(
     TraceContainer Container,
     TraceOverlay Overlay,
     TraceUnderlay? Underlay,
-    TraceProbe? Probe);
+    TraceProbe? Probe)
+{
+    /// <summary>Set if this end is a WireGuard client, which has no container and sends no probe.</summary>
+    public TraceClient? Client { get; init; }
+}
+
+/// <param name="IsConfigured">It is a peer of its host's WireGuard device.</param>
+/// <param name="Port">The UDP port of that device.</param>
+/// <param name="IsConnected">Its last handshake was less than three minutes ago.</param>
+/// <param name="Endpoint">Where its last packet came from; empty if there was none.</param>
+public sealed record TraceClient(bool IsConfigured, int Port, bool IsConnected, string Endpoint);
 
 /// <param name="Mtu">The containers' MTU on this host.</param>
 /// <param name="AllowsSpoofing">Its containers may send from other MACs and addresses than their own.</param>
@@ -52,6 +62,9 @@ public sealed record TraceNetwork(string Id, string Name, string Subnet, uint Vn
 public sealed record TraceStation(
     string Name, string Node, string Vtep, string Address, string Mac, ImmutableArray<string> Names, [property: JsonPropertyName("Obstacle")] string Error)
 {
+    /// <summary>It is a WireGuard client.</summary>
+    public bool IsClient { get; init; }
+
     /// <summary>Its policy restricts traffic from the other container.</summary>
     public bool RefusesPings { get; init; }
 }

@@ -1,21 +1,25 @@
+using MeshNet.Linux.Namespaces;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Dns;
 
-/// <summary>The DNS server for the host's own programs. It listens on the loopback interface only, and refuses the names that are not the mesh's.</summary>
+/// <summary>A DNS server outside of containers: for the host's own programs, or for its WireGuard clients.</summary>
 internal sealed class HostDnsServer : IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-    private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly Socket _socket;
+    private readonly Socket _listener;
     private readonly SandboxResolver _resolver;
     private readonly DatagramService _datagrams;
     private readonly Task _streams;
 
+    /// <param name="clients">The clients' namespace. Null for the host's server, which refuses the names that are not the mesh's.</param>
     /// <exception cref="IOException">The port is taken, or the kernel refused.</exception>
-    public HostDnsServer(IPEndPoint address, NameTable table, SharedParts shared)
+    public HostDnsServer(IPEndPoint address, NameTable table, SharedParts shared, NetworkNamespace? clients = null)
     {
-        _resolver = new(shared.Settings, shared.Counters, table, engine: null, upstreams: null, () => Task.FromResult(("", "")), _stopping.Token);
+        _socket = clients?.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram) ?? new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        _listener = clients?.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream) ?? new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        _resolver = new(shared.Settings, shared.Counters, table, engine: null, clients is null ? null : shared.Upstreams, () => Task.FromResult(("", "")), _stopping.Token);
         _datagrams = new(_socket, _resolver, shared.Counters, _stopping.Token);
         try
         {

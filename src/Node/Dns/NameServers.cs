@@ -55,6 +55,10 @@ public sealed class NameServers : INameServers, IAsyncDisposable
     /// <exception cref="IOException">The port is taken, or the kernel refused.</exception>
     internal HostDnsServer StartForHost(IPEndPoint address, NameTable table) => new(address, table, _shared);
 
+    /// <summary>Starts a server for WireGuard clients, which the caller disposes of first.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    internal HostDnsServer StartForClients(NetworkNamespace inside, IPEndPoint address, NameTable table) => new(address, table, _shared, inside);
+
     public async Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(sandbox);

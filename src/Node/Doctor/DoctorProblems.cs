@@ -77,6 +77,9 @@ public static class DoctorProblems
     public static readonly ProblemType<(string cause, Ports ports, string command)> PortsUntested = new(
         "ports-untested", Severity.Notice, "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"));
 
+    public static readonly ProblemType<(string cause, int port, string command)> ClientPortUntested = new(
+        "client-port-untested", Severity.Notice, "{cause}, and no client is connected to show that UDP {port} is open", Remedy.Fix("{command}"));
+
     public static readonly ProblemType<(string cause, int port, string command)> PortClosed = new(
         "port-closed", Severity.Critical, "{cause}, and UDP {port} arrives from no other host", Remedy.Fix("{command}"));
 
@@ -160,5 +163,6 @@ public static class DoctorProblems
     [
         KernelFeature, TableRefused, NoWireGuard, NoSystemd, NoUnit, UnitDisabled, UnitUnordered, UnitHidesMounts, ClockUnsynchronized, ClockOffset, Networkd,
         StaleObjects, FirewallUntested, PortsUntested, PortClosed, NeedsRelay, GossipTcpBlocked, PeerLate, PingsBlocked, NarrowPath, GossipLostInbound,
+        ClientPortUntested,
     ];
 }

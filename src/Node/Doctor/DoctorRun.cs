@@ -1,9 +1,11 @@
+using MeshNet.Actors;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Driver;
@@ -33,6 +35,11 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
             .ConfigureAwait(false);
         (Diagnosis firewall, InputFilter input) = await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false);
         all.Add(firewall);
+        if (mesh.Endpoints.Any(endpoint => endpoint.IsClient && endpoint.Node == mesh.Name))
+        {
+            all.Add(Clients(host, input));
+        }
+
         all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
         all.Add(BootCheck.Evaluate(HostProbe.Unit()));
         all.AddRange(NetworkdCheck.Evaluate(HostProbe.Networkd(), host.Netlink.Routes.List().Any(route => route.IsOurs), host.Netlink.Routes.HasOwnRules()));
@@ -76,6 +83,18 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         catch (Exception refusal) when (refusal is IOException or TimeoutException)
         {
             return (Diagnosis.Of("firewall", "", DoctorProblems.FirewallUntested.Raise("", refusal.Message)), InputFilter.Open);
+        }
+    }
+
+    private Diagnosis Clients(OverlayHost host, InputFilter input)
+    {
+        try
+        {
+            return ClientChecks.Port(host.Clients.ReadPeers(), settings.Tunnel.ClientPort, input);
+        }
+        catch (IOException refusal)
+        {
+            return Diagnosis.Of("clients", "", ReconcilerProblems.KernelError.Raise("", (part: "WireGuard clients", error: refusal.Message)));
         }
     }
 

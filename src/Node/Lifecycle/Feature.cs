@@ -1,4 +1,5 @@
 using Akka.Actor;
+using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Configuration;
@@ -30,7 +31,8 @@ internal sealed record StatusQuestion(string Whom, Func<MeshNodeParts, IActorRef
 /// <param name="Opened">Takes what must be closed when the host leaves the mesh or the daemon stops.</param>
 /// <param name="Warn">Receives warnings for the operator, on any thread.</param>
 internal sealed record HostResources(
-    MeshNetSettings Settings, EngineAdapter Engine, OverlayHost Overlays, GatewayHost Gateway, NameServers NameServers, DisposeStack Opened, Action<Problem> Warn)
+    MeshNetSettings Settings, IDurableStore Store, EngineAdapter Engine, OverlayHost Overlays, GatewayHost Gateway, NameServers NameServers, DisposeStack Opened,
+    Action<Problem> Warn)
 {
     public ContainerProcesses Processes { get; } = ContainerProcesses.OfThisHost(Settings.Driver.StartTimeout);
 }

@@ -1,4 +1,5 @@
 using MeshNet.Node.Bridges;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
@@ -17,6 +18,6 @@ internal static class Features
     public static ImmutableArray<Feature> All { get; } =
     [
         DriverFeature.Overlays, GatewayFeature.Egress, DnsFeature.Names, HostSubnetsFeature.Routes, DockerFeature.Events, TransitFeature.Links, IngressFeature.Ports,
-        BridgesFeature.Routes, PathsFeature.Paths, ExposeFeature.Networks, DriverFeature.Spoofing,
+        BridgesFeature.Routes, PathsFeature.Paths, ExposeFeature.Networks, ClientsFeature.Access, DriverFeature.Spoofing,
     ];
 }

@@ -74,7 +74,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         };
         NameServers nameServers = opened.Add(new NameServers(dns, handover));
         _nameServers = nameServers;
-        HostResources host = new(_current, engine, overlayHost, gatewayHost, nameServers, opened, warn);
+        HostResources host = new(_current, store, engine, overlayHost, gatewayHost, nameServers, opened, warn);
         return new(store, network, [.. Features.All.Select(feature => feature.Open(host))], new ProcessTable());
     }
 

@@ -4,6 +4,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Api;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Docker;
@@ -30,9 +31,15 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
         try
         {
             using OverlayHost host = OverlayHosts.Open(settings());
+            TraceReader reader = new(host, (ushort)settings().VxlanPort);
+            if (path.ClientKey is { } key)
+            {
+                TraceClient client = ClientChecks.Read(host.Clients, key, settings().Tunnel.ClientPort);
+                return await reader.ReadAsync(path, processId: 0, cancellation).ConfigureAwait(false) with { Client = client };
+            }
+
             Task<bool> paused = IsPausedAsync(path.ContainerId, cancellation);
             int process = await new CgroupProcesses(Running, TimeProvider.System).FindAsync(path.ContainerId, cancellation).ConfigureAwait(false);
-            TraceReader reader = new(host, (ushort)settings().VxlanPort);
             TraceHalf half = await reader.ReadAsync(path, process, cancellation).ConfigureAwait(false);
             return half with { Container = half.Container with { IsPaused = await paused.ConfigureAwait(false) } };
         }

@@ -9,6 +9,7 @@ using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Bridges;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
@@ -55,12 +56,15 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         _invitations = new InvitationIssuer(context, _presence);
         _tokens = new MeshTokens(context, _presence);
         _exposures = new Exposures(_presence, context.Times.Answer);
+        Clients = new MeshClients(_presence, context.Settings.Tunnel.ClientPort, context.Times.Answer);
         Hosts = new MeshHosts(_presence);
     }
 
     public EventJournal Events => _context.Events;
 
     public IMeshHosts Hosts { get; }
+
+    public IMeshClients Clients { get; }
 
     public IMeshInvitations Invitations => _invitations;
 

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Node.Bootstrap;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Storage;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Mesh;
@@ -14,7 +15,7 @@ public static class StateEraser
     [
         NodeIdentityStore.Bucket, "peers", "node", Buckets.Log, Buckets.Replica, Buckets.Watermark, Buckets.Binding, Buckets.Pool,
         Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine, Buckets.Keyring, Buckets.PublicKey,
-        InvitationIssuer.Bucket,
+        InvitationIssuer.Bucket, ClientKernel.Bucket,
     ];
 
     public static void Erase(IDurableStore store, string stateDirectory)

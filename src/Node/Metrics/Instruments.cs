@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using MeshNet.Actors.Clients;
 using MeshNet.Linux.Netlink;
 using MeshNet.Node.Contracts;
 using MeshNet.Protocol.AdminCluster;
@@ -18,6 +19,8 @@ public static class Instruments
     private const string Endpoints = "meshnet.endpoints";
     private const string PeerPaths = "meshnet.peer.path";
     private const string PeerRoundTrips = "meshnet.peer.round_trip";
+    private const string ClientBytes = "meshnet.client";
+    private const string ClientHandshakes = "meshnet.client.last_handshake";
     private const string Seconds = "s";
     private const string Bytes = "By";
 
@@ -54,6 +57,7 @@ public static class Instruments
         FigureReader read = new(meter, latest);
         ObserveMesh(read);
         ObservePaths(read);
+        ObserveClients(read);
         ObserveAdmin(read);
         ObserveGossip(read);
         ObserveHost(read);
@@ -62,7 +66,7 @@ public static class Instruments
     /// <summary>Whether the instrument has series per network, and so a high cardinality.</summary>
     internal static bool IsPerNetwork(Instrument instrument) => instrument.Name is Addresses or Endpoints;
 
-    internal static bool IsPerPeer(Instrument instrument) => instrument.Name is PeerPaths or PeerRoundTrips;
+    internal static bool IsPerPeer(Instrument instrument) => instrument.Name is PeerPaths or PeerRoundTrips or ClientBytes or ClientHandshakes;
 
     private static void ObserveMesh(FigureReader read)
     {
@@ -103,6 +107,17 @@ public static class Instruments
             Values.Of(Listed(now), known => new() { { (long?)(known.Path.RoundTripMs * 1000), "peer", known.Peer.Name, "id", known.Peer.Id.ToShortString() } }));
 
         static IEnumerable<(Member Peer, PathSummary Path)> Listed(Figures now) => now.Paths.Where(known => now.Paths.Length <= PlainPeersMax || !known.Path.IsPlain());
+    }
+
+    private static void ObserveClients(FigureReader read)
+    {
+        read.Counter(ClientBytes, "Bytes received from and sent to each WireGuard client of this host.", now => Values.Of(now.Told?.Of<ClientsStatus>()?.Traffic, client => new()
+        {
+            { client.Value.Received, "client", client.Key, "direction", "received" },
+            { client.Value.Sent, "client", client.Key, "direction", "sent" },
+        }), Bytes);
+        read.Duration(ClientHandshakes, "Unix time of each client's last handshake; 0 if it has had none.", now => Values.Of(
+            now.Told?.Of<ClientsStatus>()?.Traffic, client => new() { { (client.Value.LastHandshake?.ToUnixTimeMilliseconds() ?? 0) * 1000, "client", client.Key } }));
     }
 
     private static void ObserveAdmin(FigureReader read)

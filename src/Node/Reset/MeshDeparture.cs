@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Clients;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 
@@ -78,7 +79,7 @@ internal sealed class MeshDeparture(MeshNetSettings settings, IEnumerable<string
 
     private async Task ReleaseAsync(DaemonClient daemon, EndpointRow[] own, CancellationToken cancellation)
     {
-        string[] containers = [.. own.Where(endpoint => !endpoint.IsHost).Select(endpoint => endpoint.Name).Distinct().Order(StringComparer.Ordinal)];
+        string[] containers = [.. own.Where(endpoint => endpoint is { IsHost: false, IsClient: false }).Select(endpoint => endpoint.Name).Distinct().Order(StringComparer.Ordinal)];
         if (containers.Length > 0)
         {
             output.WriteLine($"these containers keep running, but are about to be disconnected from the mesh's networks: {KernelResult.Summary(", ", containers)}");
@@ -94,9 +95,9 @@ internal sealed class MeshDeparture(MeshNetSettings settings, IEnumerable<string
             output.WriteLine(line);
         }
 
-        foreach (EndpointRow exposure in own.Where(endpoint => endpoint.IsHost))
+        foreach (string route in own.Where(endpoint => endpoint.IsHost).Select(exposure => $"/meshnet/exposures/{Uri.EscapeDataString(exposure.Network)}")
+            .Union(own.Where(endpoint => endpoint.IsClient).Select(client => $"{ClientRoutes.Path}/{Uri.EscapeDataString(client.Name)}")))
         {
-            string route = $"/meshnet/exposures/{Uri.EscapeDataString(exposure.Network)}";
             output.WriteLine((await RetryAsync(limit => daemon.DeleteAsync(route, limit), cancellation).ConfigureAwait(false)).Message);
         }
     }

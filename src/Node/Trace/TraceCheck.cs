@@ -1,3 +1,4 @@
+using MeshNet.Node.Clients;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 
@@ -14,6 +15,8 @@ public static class TraceCheck
         .. Arrive(to, from),
         .. Missing(from, to),
         .. Probes(from, to),
+        .. ClientChecks.Policy(from.Half, to.Half),
+        .. ClientChecks.Policy(to.Half, from.Half),
     ];
 
     /// <summary>Out of the container, through its host, and on to the underlay.</summary>
@@ -24,7 +27,9 @@ public static class TraceCheck
             yield break;
         }
 
-        yield return TraceStep.Of(half.Node, half.Own.Name, Describe(half.Container), EndpointCheck.Container(half) ?? EndpointCheck.Port(half));
+        yield return half.Client is { } client
+            ? ClientChecks.Tunnel(half, client)
+            : TraceStep.Of(half.Node, half.Own.Name, Describe(half.Container), EndpointCheck.Container(half) ?? EndpointCheck.Port(half));
         yield return TraceStep.Of(half.Node, $"network {half.Network.Name}", DescribeNetwork(half), EndpointCheck.Peer(half, to.Half));
         if (half.Underlay is { } underlay)
         {

@@ -19,6 +19,9 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
 
     public required TraceStation PeerTraceEndpoint { get; init; }
 
+    /// <summary>Set if the local end is a WireGuard client.</summary>
+    public WireGuardKey? ClientKey { get; init; }
+
     /// <summary>Where VXLAN packets for the peer's host go; null if the peer is local, or there is no path to its host.</summary>
     public IPAddress? PeerVtep { get; init; }
 
@@ -47,7 +50,12 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
             throw ControlException.BadRequest($"{(from.IsHost ? name : to.Name)} is a host's own address, and only containers can be traced: name a container on that host");
         }
 
-        if (from.Record.ContainerId.Length == 0)
+        if (from.IsClient && to.IsClient)
+        {
+            throw ControlException.BadRequest($"{name} and {to.Name} are clients, which cannot reach each other: name a container");
+        }
+
+        if (from.IsContainer && from.Record.ContainerId.Length == 0)
         {
             throw ControlException.Conflict(
                 $"Docker has not yet reported which container has endpoint {name}: try again in a moment, or see 'meshnet status'", RefusalCode.NotReady);
@@ -62,6 +70,7 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
         TraceStation peer = Endpoint(view, plan, names, to);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
         {
+            ClientKey = from.Record.Client?.Key,
             OwnTraceEndpoint = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.AllowsAll(to, from) },
             PeerTraceEndpoint = peer with { RefusesPings = !policy.AllowsAll(from, to), Error = (path as VxlanRoute.None)?.Reason ?? peer.Error },
             PeerVtep = (path as VxlanRoute.Plain)?.Vtep ?? (path as VxlanRoute.Tunnelled)?.Vtep,
@@ -83,6 +92,9 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
             plan.AddressOf(endpoint.Address).ToString(),
             endpoint.Mac.ToString(),
             names.NamesOf(endpoint),
-            plan.Withheld.GetValueOrDefault(endpoint.Id) ?? "");
+            plan.Withheld.GetValueOrDefault(endpoint.Id) ?? "")
+        {
+            IsClient = endpoint.IsClient,
+        };
     }
 }

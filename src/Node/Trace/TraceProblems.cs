@@ -76,6 +76,19 @@ public static class TraceProblems
     public static readonly ProblemType<(string peer, string container, int bytes, string advice)> LargePingsLost = new(
         DoctorProblems.NarrowPath, "{peer} answers small pings from {container}, but none of {bytes} bytes", Remedy.Steps("{advice}"));
 
+    public static readonly ProblemType<string> ClientNotConfigured = new(
+        "client-not-configured", Severity.Critical, "the WireGuard device of its host does not have client {client}", Remedy.Inspect("meshnet status"))
+    {
+        Help = "The status of that host names the kernel's error.",
+    };
+
+    public static readonly ProblemType<(string client, int port)> ClientNotConnected = new(
+        "client-not-connected", Severity.Critical, "client {client} has had no handshake for 3 minutes",
+        Remedy.Steps("switch its tunnel on, and open UDP {port} in the firewalls before its host"));
+
+    public static readonly ProblemType<string> ClientSilent = new(
+        "client-silent", Severity.Warning, "client {client} does not answer pings", Remedy.Steps("wake the device, and allow pings in its firewall"));
+
     public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
         "pings-denied", Severity.Warning,
         "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
@@ -169,6 +182,6 @@ public static class TraceProblems
     [
         NotRunning, Paused, NoInterface, InterfaceDown, MacChanged, AddressLost, AddressTaken, NoRoute, StaticNeighbour, MtuChanged, PortRules, LinkBroken, PeerWithheld,
         NotReplicated, EntryMissing, VirtualIpRule, PingsDenied, PingsIgnored, ContainerFirewall, ForeignTable, Unexplained, HostSilent, UnderlayDown, RouteRejects,
-        NoTunnel, HostFirewallOutbound, StaticNextHop, SenderRefused,
+        NoTunnel, HostFirewallOutbound, StaticNextHop, SenderRefused, ClientNotConfigured, ClientNotConnected, ClientSilent,
     ];
 }

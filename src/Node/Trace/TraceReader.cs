@@ -215,7 +215,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
             await theirs.ConfigureAwait(false);
         }
 
-        int fullBytes = Math.Min(container.Mtu, packetBytesMax);
+        int fullBytes = Math.Min(Math.Min(container.Mtu, packetBytesMax), path.PeerTraceEndpoint.IsClient ? ClientsPlan.Mtu : int.MaxValue);
         TimeSpan? full = small is null ? null : await echo.TryAsync(peer, fullBytes, cancellation).ConfigureAwait(false);
         return new(new(SmallPacketBytes, small?.TotalMilliseconds), new(fullBytes, full?.TotalMilliseconds), watch.Heard);
     }

@@ -27,8 +27,11 @@ public sealed class NameTable
 
     public ContainerDns Container { get; }
 
+    /// <summary>A WireGuard client may send all its lookups here, so only names in <see cref="Domain"/> are ours, and all others are forwarded.</summary>
+    public bool IsForClient { get; init; }
+
     /// <summary>Whether queries may be forwarded upstream: not for a sandbox with only internal networks (CVE-2024-29018).</summary>
-    public bool AllowsOutside => _networks.Any(network => !network.Internal);
+    public bool AllowsOutside => IsForClient || _networks.Any(network => !network.Internal);
 
     /// <summary>Whether the address belongs to one of the sandbox's networks.</summary>
     public bool Holds(uint address) => _networks.Any(network => network.Holds(address));
@@ -60,6 +63,11 @@ public sealed class NameTable
         if (ReverseName.Read(question.Name.Span) is { } address)
         {
             return FindHolder(address, question.Type);
+        }
+
+        if (IsForClient && !IsInDomain(question.Name))
+        {
+            return question.Name.Span is Domain ? NameAnswer.NoData : NameAnswer.Unknown;
         }
 
         // Never forward other record types for our names: an upstream AAAA would bypass the overlay.

@@ -247,7 +247,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     {
         foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
         {
-            if (endpoint.Record.Kind != EndpointKind.Host && !listing.Endpoints.Contains(endpoint.Id) && _madeAt.GetValueOrDefault(endpoint.Id) < listing.ListedAt)
+            if (endpoint.Record.Kind is not (EndpointKind.Host or EndpointKind.Client) && !listing.Endpoints.Contains(endpoint.Id)
+                && _madeAt.GetValueOrDefault(endpoint.Id) < listing.ListedAt)
             {
                 End(endpoint);
             }

@@ -74,7 +74,10 @@ public static class ViewEvents
         : null;
 
     private static MeshEvent Of(EndpointView endpoint, EventKind kind, string what) =>
-        new(kind, endpoint.Name, $"{(endpoint.IsHost ? "endpoint" : "container")} {endpoint.Name} {what}") { Correlation = endpoint.Id.ToShortString() };
+        new(kind, endpoint.Name, $"{(endpoint.IsHost ? "endpoint" : endpoint.IsClient ? "client" : "container")} {endpoint.Name} {what}")
+        {
+            Correlation = endpoint.Id.ToShortString(),
+        };
 
     private static string Place(EndpointView endpoint, NetworkView network) => $"{network.Record.TextOf(endpoint.Address)} in {network.Title}";
 

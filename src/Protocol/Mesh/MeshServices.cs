@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Bridges;
+using MeshNet.Protocol.Clients;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Expose;
@@ -27,6 +28,7 @@ internal sealed class MeshServices
         Ipv6Addresses = new Ipv6Addresses(context, Networks);
         Endpoints = new EndpointService(context, Networks, Addresses);
         Exposures = new ExposeService(context, Endpoints, Addresses);
+        Clients = new ClientService(context, Endpoints, Addresses);
         Epochs = new EpochService(context, epoch, Networks, Endpoints);
         Keys = new KeyService(context, Epochs, read, secret);
         Leaving = new LeaveService(context, Networks, Epochs, Keys);
@@ -54,6 +56,8 @@ internal sealed class MeshServices
     public EndpointService Endpoints { get; }
 
     public ExposeService Exposures { get; }
+
+    public ClientService Clients { get; }
 
     public EpochService Epochs { get; }
 

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Clients;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Keys;
@@ -23,6 +24,7 @@ public sealed class MeshStateMachine
     private readonly EpochService _epochs;
     private readonly KeyService _keys;
     private readonly IpamOnlyNetworks _ipamOnly;
+    private readonly ClientService _clients;
     private readonly ClosingService _closing;
     private readonly LeaveService _leaving;
     private readonly SharePrefetcher _shares;
@@ -73,6 +75,7 @@ public sealed class MeshStateMachine
         (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
         _views = new ViewBuilder(_context, services.Networks, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), () => services.Keys.Secret);
         _requests = new RequestRouter(_context, services, _echo, _views, () => IsAwaitingEcho);
+        _clients = services.Clients;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
         _asks = new AskService(_context, services.Addresses);
         _shares = new SharePrefetcher(_context);
@@ -393,6 +396,7 @@ public sealed class MeshStateMachine
         if (!_context.Replicas.HasLeft(Self))
         {
             _ipamOnly.Advance();
+            _clients.Advance();
             _closing.Advance();
             _leaving.Advance();
         }

@@ -22,7 +22,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         {
             context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'", RefusalCode.NotInMesh);
         }
-        else if (services.Leaving.IsLeaving && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or RotateKey or UpgradeTokens)
+        else if (services.Leaving.IsLeaving
+            && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or AddClient or RotateKey or UpgradeTokens)
         {
             context.Outbox.Refuse(request, "this host is leaving the mesh: use another host", RefusalCode.NotInMesh);
         }
@@ -89,7 +90,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     /// <summary>Mirrors of other hosts' networks are not new, and neither are the labelled containers that a starting daemon attaches again.</summary>
     private bool IsNewWork(IMeshRequest asked) => asked switch
     {
-        RequestAddress { ForGateway: false } or CreateNetwork or ExposeNetwork => true,
+        RequestAddress { ForGateway: false } or CreateNetwork or ExposeNetwork or AddClient => true,
         BindNetwork network => services.Mirrors.Find(network) is null,
         AttachContainer container => !services.Endpoints.Has(container.Endpoint),
         _ => false,
@@ -110,7 +111,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         BindAddress endpoint => services.Networks.Find(endpoint.EngineNetworkId) is { Draft: not null },
         RequestAddress { ForGateway: false } address => isAwaitingEcho() || services.Networks.DraftOf(address.PoolId) is not null
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
-        RequestPool or CreateNetwork or AttachContainer or ExposeNetwork when isAwaitingEcho() => true,
+        RequestPool or CreateNetwork or AttachContainer or ExposeNetwork or AddClient when isAwaitingEcho() => true,
         _ => WaitsForEncryption(asked),
     };
 
@@ -159,6 +160,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case AttachContainer container: services.Endpoints.Attach(request, container); break;
             case ExposeNetwork network: services.Exposures.Expose(request, network); break;
             case UnexposeNetwork network: services.Exposures.Unexpose(request, network); break;
+            case AddClient client: services.Clients.Add(request, client); break;
+            case RevokeClients clients: services.Clients.Revoke(request, clients); break;
             case ReconcileEngine listing: Reconcile(request, listing); break;
             case ReportNetworkUses report: services.Networks.Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;

@@ -84,6 +84,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 
     public ImmutableSortedDictionary<NodeId, EncryptionStage> Encryption { get; private set; } = ImmutableSortedDictionary<NodeId, EncryptionStage>.Empty;
 
+    /// <summary>The records of kind <see cref="RecordKind.ClientRevoked"/>, with their writers.</summary>
+    public ImmutableSortedSet<(NodeId Revoker, RecordKey Key)> Revocations { get; private set; } = [];
+
     /// <summary>The nodes that still hold their underlay address. The same instance until one changes.</summary>
     public ImmutableSortedDictionary<NodeId, NodeRecord> Located =>
         _located ??= sabotage == Sabotage.TwoNodesOneVtep ? _nodes : _nodes.RemoveRange(Displaced);
@@ -208,6 +211,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             case RecordKind.Encryption:
                 Encryption = change.New is null ? Encryption.Remove(change.Owner) : Encryption.SetItem(change.Owner, EncryptionRecord.Decode(change.New).Stage);
                 Revision++;
+                break;
+            case RecordKind.ClientRevoked:
+                Revocations = change.New is null ? Revocations.Remove((change.Owner, change.Key)) : Revocations.Add((change.Owner, change.Key));
                 break;
             case RecordKind.Network:
                 ApplyNetwork(change);

@@ -39,19 +39,24 @@ internal static class NetworkUsers
         ILookup<bool, string> byIsHost = (
             from network in context.Table.Networks
             from endpoint in network.Endpoints.Values
-            where endpoint.Owner == context.Self
+            where endpoint.Owner == context.Self && !endpoint.IsClient
             select (endpoint.IsHost, Name: endpoint.IsHost ? network.Record.Name : endpoint.Name)).ToLookup(own => own.IsHost, own => own.Name);
+        string[] clients = [.. context.Table.Networks.SelectMany(network => network.Endpoints.Values)
+            .Where(endpoint => endpoint.Owner == context.Self && endpoint.IsClient).Select(endpoint => endpoint.Name).Distinct().Take(NamedMax)];
         return byIsHost.Contains(false)
                 ? $"this host still has containers on networks of the mesh ({string.Join(", ", byIsHost[false].Take(NamedMax))}): remove them, then try again"
             : byIsHost.Contains(true)
                 ? $"this host still exposes networks ({string.Join(", ", byIsHost[true].Take(NamedMax))}): run 'meshnet network unexpose' for each, then try again"
+            : clients.Length > 0 ? $"this host still has WireGuard clients ({string.Join(", ", clients)}): run 'meshnet client rm' for each, then try again"
             : null;
     }
 
+    /// <summary>Clients do not count: they lose their access with the network.</summary>
     private static string Running(MeshContext context, NetworkView network)
     {
-        string[] named = [.. network.Endpoints.Values.Take(NamedMax).Select(endpoint => Describe(context, network.Record, endpoint))];
-        string more = network.Endpoints.Count > named.Length ? $" and {network.Endpoints.Count - named.Length} more" : "";
+        EndpointView[] users = [.. network.Endpoints.Values.Where(endpoint => !endpoint.IsClient)];
+        string[] named = [.. users.Take(NamedMax).Select(endpoint => Describe(context, network.Record, endpoint))];
+        string more = users.Length > named.Length ? $" and {users.Length - named.Length} more" : "";
         return string.Join(", ", named) + more;
     }
 

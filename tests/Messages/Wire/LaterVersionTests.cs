@@ -34,7 +34,7 @@ public sealed class LaterVersionTests
 
     [Fact]
     public void Every_kind_of_record_with_content_has_a_sample() => Assert.Equal(
-        Enum.GetValues<RecordKind>().Except([RecordKind.Withdrawn, RecordKind.OrphansAdopted]), RecordSample.All.Select(sample => sample.Kind));
+        Enum.GetValues<RecordKind>().Except([RecordKind.Withdrawn, RecordKind.OrphansAdopted, RecordKind.ClientRevoked]), RecordSample.All.Select(sample => sample.Kind));
 
     [Fact]
     public void What_was_appended_to_a_change_that_is_passed_on_goes_along()

@@ -9,7 +9,7 @@ using MeshNet.Node.Paths;
 namespace MeshNet.Node.Tests.Api;
 
 /// <summary>A daemon whose members are the test's.</summary>
-internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens
+internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
 
@@ -98,6 +98,16 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens
     public Task<string> InitAsync(string advertise, CancellationToken cancellation) => Init?.Invoke() ?? Record("init");
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
+
+    public IMeshClients Clients => this;
+
+    Task<ClientConfiguration> IMeshClients.AddAsync(ClientRequest request, CancellationToken cancellation) =>
+        Task.FromResult(new ClientConfiguration(request.Name, ["10.0.0.9/24"], ["10.0.0.1"], 1280, request.PublicKey, "192.0.2.10:7950", ["10.0.0.0/24"]));
+
+    Task<ClientRow[]> IMeshClients.ListAsync(CancellationToken cancellation) => Task.FromResult<ClientRow[]>(
+        [new("laptop", "docker-node1", ["demo"], ["10.0.0.9"], "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=", null) { Traffic = new(null, 1200, 340) }]);
+
+    Task<string> IMeshClients.RemoveAsync(string name, CancellationToken cancellation) => Task.FromResult($"removed client {name}");
 
     public IMeshInvitations Invitations => this;
 

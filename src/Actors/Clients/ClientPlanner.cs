@@ -1,0 +1,73 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Actors.Clients;
+
+/// <summary>Derives the plan and the DNS tables of this host's clients from the replica. A view costs only its changes, and little on a host without clients.</summary>
+internal sealed class ClientPlanner
+{
+    private readonly OwnEndpoints _own = new();
+    private readonly NameTables _tables = new();
+    private readonly SortedSet<EndpointId> _endpoints = [];
+
+    /// <summary>For each network with a client of this host: the addresses of its endpoints that are no container's.</summary>
+    private ImmutableSortedDictionary<NetworkId, (NetworkView View, SortedDictionary<EndpointId, uint> Others)> _networks =
+        ImmutableSortedDictionary<NetworkId, (NetworkView, SortedDictionary<EndpointId, uint>)>.Empty;
+
+    public ImmutableArray<ClientView> Clients { get; private set; } = [];
+
+    public void Follow(MeshView view)
+    {
+        _endpoints.UnionWith(_own.Follow(view).Where(endpoint => endpoint.IsClient).Select(endpoint => endpoint.Id));
+        Clients = _endpoints.Count == 0 ? [] : ClientView.Among(_own.All.Where(own => _endpoints.Contains(own.Endpoint.Id)));
+        _endpoints.IntersectWith(Clients.SelectMany(client => client.Endpoints, (_, own) => own.Endpoint.Id));
+        _networks = Clients.SelectMany(client => client.Endpoints, (_, own) => own.Network).DistinctBy(network => network.Id)
+            .ToImmutableSortedDictionary(network => network.Id, network => (network, OthersIn(network)));
+        if (!Clients.IsEmpty)
+        {
+            _tables.Update(view);
+        }
+    }
+
+    /// <param name="clients">Those of <see cref="Clients"/> that are to have access.</param>
+    /// <param name="links">The indexes of the veths that exist, by name.</param>
+    public (ClientsPlan Plan, SortedDictionary<byte, NameTable> Names) Plan(IEnumerable<ClientView> clients, IReadOnlyDictionary<string, int> links)
+    {
+        List<PlannedClient> planned = [];
+        SortedDictionary<byte, NameTable> names = [];
+        foreach (IGrouping<string, ClientView> alike in clients.OrderBy(client => client.Record.Number)
+            .GroupBy(client => string.Join(' ', client.Endpoints.Select(own => own.Network.Id).Order())))
+        {
+            byte resolver = alike.First().Record.Number;
+            names[resolver] = new(alike.First().Endpoints.Select(own => _tables.Names(own.Network.Id)!)) { IsForClient = true };
+            planned.AddRange(alike.Select(client => new PlannedClient(client.Record, [.. LinksOf(client, links)], resolver)).Where(client => !client.Links.IsEmpty));
+        }
+
+        IEnumerable<IPAddress> denied = _networks.Values.SelectMany(network =>
+            network.Others.Values.Union(network.View.Record.Parts.Select(part => part.Gateway)).Order().SelectMany(network.View.Record.AddressesOf));
+        return (new([.. planned], [.. denied]), names);
+    }
+
+    private static IEnumerable<ClientLink> LinksOf(ClientView client, IReadOnlyDictionary<string, int> links) =>
+        from own in client.Endpoints
+        let link = new ClientLink(own.Network.Record, own.Endpoint.Id, own.Endpoint.Address, 0)
+        where links.ContainsKey(link.Name)
+        select link with { Index = links[link.Name] };
+
+    private SortedDictionary<EndpointId, uint> OthersIn(NetworkView network)
+    {
+        (NetworkView? former, SortedDictionary<EndpointId, uint>? others) = _networks.GetValueOrDefault(network.Id);
+        others ??= [];
+        foreach (ItemChange<EndpointId, EndpointView> change in NetworkView.EndpointChanges(former, network))
+        {
+            others.Remove(change.Key);
+            if (change.New is { IsContainer: false } other)
+            {
+                others[change.Key] = other.Address;
+            }
+        }
+
+        return others;
+    }
+}

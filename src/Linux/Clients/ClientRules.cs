@@ -1,0 +1,61 @@
+namespace MeshNet.Linux.Clients;
+
+/// <summary>
+/// The nftables rules in the clients' namespace. They mark each packet with its client's number for <see cref="ClientRouting"/>. WireGuard has checked the source
+/// address of what a client sends.
+/// </summary>
+internal static class ClientRules
+{
+    public const string Table = "inet meshnet_clients";
+
+    private const string Tunnel = $"\"{ClientGateway.Device}\"";
+
+    /// <summary>
+    /// The kernel enforces expiry, so that it does not depend on the daemon. Some systems send from their first address whatever the destination, so the source
+    /// is translated to the client's address in the destination's network.
+    /// </summary>
+    public static string Body(ClientsPlan plan)
+    {
+        (PlannedClient Client, ClientLink Link, IPAddress Address)[] all =
+            [.. from client in plan.Clients from link in client.Links from address in link.Addresses select (client, link, address)];
+        string[] gateways = [.. all.Select(own => own.Link.Network).Where(network => network.HasIpv4).Select(network => Ipv4.ToText(network.Gateway)).Distinct()];
+        IEnumerable<string> expiries = plan.Clients.Select(client => client.Record).Where(client => client.Expires is not null)
+            .Select(client => string.Create(CultureInfo.InvariantCulture, $"meta mark {client.Number} meta time >= {client.Expires!.Value.ToUnixTimeSeconds()} drop"));
+        string resolvers = string.Join(
+            ", ", all.Where(own => IsIpv4(own.Address)).Select(own => $"{own.Address} : {ClientGateway.ResolverAddress(own.Client.Resolver)}"));
+        string query = $"iifname {Tunnel} ip daddr {{ {string.Join(", ", gateways)} }} meta l4proto {{ tcp, udp }} th dport 53";
+        return $$"""
+            chain prerouting {
+                type filter hook prerouting priority mangle; policy accept;
+                iifname != {{Tunnel}} icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
+                {{ByFamily(all, own => own.Address, own => $"{own.Address} : {own.Client.Record.Number}", (ip, map) => $"iifname {Tunnel} meta mark set {ip} saddr map {map}")}}
+                {{ByFamily(all, own => own.Address, own => $"\"{own.Link.Name}\" . {own.Address} : {own.Client.Record.Number}",
+                    (ip, map) => $"iifname != {Tunnel} meta mark set iifname . {ip} daddr map {map}")}}
+                meta mark 0 drop
+                {{string.Join('\n', expiries)}}
+                {{(gateways.Length == 0 ? "" : $"{query} meta mark set 0")}}
+            }
+            chain queries {
+                type nat hook prerouting priority dstnat; policy accept;
+                {{(gateways.Length == 0 ? "" : $"{query} dnat ip to ip saddr map {{ {resolvers} }}")}}
+            }
+            chain forward {
+                type filter hook forward priority filter; policy accept;
+                {{ByFamily(plan.Denied, address => address, address => $"{address}",
+                    (ip, set) => $"iifname {Tunnel} {ip} daddr {set} drop\niifname != {Tunnel} {ip} saddr {set} drop")}}
+            }
+            chain sources {
+                type nat hook postrouting priority srcnat; policy accept;
+                {{ByFamily(all, own => own.Address, own => $"\"{own.Link.Name}\" : {own.Address}", (ip, map) => $"iifname {Tunnel} snat {ip} to oifname map {map}")}}
+            }
+
+            """;
+    }
+
+    private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+
+    /// <summary>One rule for each address family that has elements.</summary>
+    /// <param name="rule">Gets "ip" or "ip6", and the elements in braces.</param>
+    private static string ByFamily<T>(IEnumerable<T> items, Func<T, IPAddress> address, Func<T, string> element, Func<string, string, string> rule) =>
+        string.Join('\n', items.GroupBy(item => IsIpv4(address(item)) ? "ip" : "ip6", element).Select(family => rule(family.Key, $"{{ {string.Join(", ", family)} }}")));
+}

@@ -1,0 +1,83 @@
+using System.Diagnostics.CodeAnalysis;
+using static MeshNet.Linux.Interop.NetlinkConstants;
+using static MeshNet.Linux.Interop.RouteConstants;
+
+namespace MeshNet.Linux.Routes;
+
+/// <summary>Lists and edits the policy routing rules of a namespace that is entirely MeshNet's. In the host's, see <see cref="RoutingRule"/>.</summary>
+/// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
+internal sealed class RuleOperations(NetlinkSocket socket)
+{
+    public IReadOnlyList<PolicyRule> List(AddressFamily family)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(RTM_GETRULE, 0))
+        {
+            request.Structure(new RouteHeader { Family = NumberOf(family) });
+        }
+
+        return socket.Dump<PolicyRule>(request, "list routing rules", TryRead);
+    }
+
+    public void Add(PolicyRule rule) => Execute(RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, rule, "add");
+
+    public void Delete(PolicyRule rule) => Execute(RTM_DELRULE, 0, rule, "delete");
+
+    private static byte NumberOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? RoutingFamily.IPv6 : RoutingFamily.IPv4;
+
+    /// <summary>The kernel leaves out a priority or a mark of 0.</summary>
+    private static bool TryRead(in NetlinkMessage message, [MaybeNullWhen(false)] out PolicyRule rule)
+    {
+        RouteHeader header = message.Structure<RouteHeader>();
+        rule = new(header.Family == RoutingFamily.IPv6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork, 0, header.Table);
+        foreach (NetlinkAttribute attribute in message.AttributesAfter<RouteHeader>())
+        {
+            rule = attribute.Type switch
+            {
+                FRA_PRIORITY => rule with { Priority = attribute.AsUInt32() },
+                FRA_TABLE => rule with { Table = attribute.AsUInt32() },
+                FRA_FWMARK => rule with { Mark = attribute.AsUInt32() },
+                FRA_FWMASK => rule with { Mark = rule.Mark ?? 0 },
+                FRA_SRC => rule with { Source = new(attribute.AsIPAddress(), header.SourceLength) },
+                _ => rule,
+            };
+        }
+
+        return true;
+    }
+
+    private void Execute(ushort type, int flags, PolicyRule rule, string verb)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(type, flags))
+        {
+            // struct fib_rule_hdr has the layout of struct rtmsg, with the action in place of the type.
+            request.Structure(new RouteHeader { Family = NumberOf(rule.Family), SourceLength = (byte)(rule.Source?.PrefixLength ?? 0), Type = FR_ACT_TO_TBL });
+            request.Attribute(FRA_PRIORITY, rule.Priority);
+            request.Attribute(FRA_TABLE, rule.Table);
+            if (rule.Mark is { } mark)
+            {
+                request.Attribute(FRA_FWMARK, mark);
+                request.Attribute(FRA_FWMASK, uint.MaxValue);
+            }
+
+            if (rule.Source is { } source)
+            {
+                request.Attribute(FRA_SRC, source.BaseAddress);
+            }
+        }
+
+        socket.Execute(request, $"{verb} routing rule {rule}");
+    }
+}
+
+/// <summary>A rule that looks up a table for the packets with a firewall mark or a source.</summary>
+internal sealed record PolicyRule(AddressFamily Family, uint Priority, uint Table)
+{
+    public uint? Mark { get; init; }
+
+    public IPNetwork? Source { get; init; }
+
+    /// <summary>In ip-rule syntax.</summary>
+    public override string ToString() => $"{Priority}: from {Source?.ToString() ?? "all"}{(Mark is null ? "" : $" fwmark {Mark}")} lookup {Table}";
+}

@@ -1,0 +1,33 @@
+namespace MeshNet.Messages;
+
+/// <summary>The desired kernel state for this host's WireGuard clients.</summary>
+/// <param name="Denied">The addresses in their networks that are no container's: gateways, hosts and clients. Sorted.</param>
+public sealed record ClientsPlan(ImmutableArray<PlannedClient> Clients, ImmutableArray<IPAddress> Denied)
+{
+    /// <summary>IPv6's minimum. With WireGuard's overhead it fits mobile networks, PPPoE and most other tunnels.</summary>
+    public const int Mtu = 1280;
+
+    public bool Equals(ClientsPlan? other) => other is not null && Clients.SequenceEqual(other.Clients) && Denied.SequenceEqual(other.Denied);
+
+    public override int GetHashCode() => HashCode.Combine(Clients.Length, Denied.Length);
+}
+
+/// <param name="Links">Its endpoints whose veth exists.</param>
+/// <param name="Resolver">Numbers its DNS server, which the clients with the same networks share.</param>
+public sealed record PlannedClient(ClientRecord Record, ImmutableArray<ClientLink> Links, byte Resolver)
+{
+    public IEnumerable<IPAddress> Addresses => Links.SelectMany(link => link.Addresses);
+
+    public bool Equals(PlannedClient? other) => other is not null && (Record, Resolver) == (other.Record, other.Resolver) && Links.SequenceEqual(other.Links);
+
+    public override int GetHashCode() => Record.GetHashCode();
+}
+
+/// <summary>A client's endpoint on one network.</summary>
+/// <param name="Index">Of the veth's end in the clients' namespace, so that configuring a veth that was made anew counts as a change and not as drift.</param>
+public sealed record ClientLink(NetworkRecord Network, EndpointId Endpoint, uint Address, int Index)
+{
+    public string Name => OverlayLinks.NameOf(Endpoint, OverlayLinks.ClientPrefix);
+
+    public IEnumerable<IPAddress> Addresses => Network.AddressesOf(Address);
+}
