@@ -59,6 +59,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersPr
             _joining.Add(Sender);
             Execute(_swim.Join(Now, join.Contact));
         });
+        Receive<TryAddress>(wanted => Execute(_swim.Try(Now, wanted.Address)));
         Receive<LeaveCluster>(_ =>
         {
             _leaving.Add(Sender);

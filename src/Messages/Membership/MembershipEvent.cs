@@ -109,6 +109,9 @@ public abstract record MembershipEvent : IAbout
     /// <summary><paramref name="Reason"/> is a sentence that says what to check.</summary>
     public sealed record JoinFailed(IPEndPoint Contact, string Reason) : MembershipEvent
     {
+        /// <summary>Nothing at all came back from the contact.</summary>
+        public bool IsUnanswered { get; init; }
+
         public override string Text => Reason;
 
         public override bool IsWarning => true;

@@ -3,6 +3,9 @@ namespace MeshNet.Messages;
 /// <summary>To membership: join the mesh through the contact. Answer: a <see cref="MembershipEvent"/> of success or failure.</summary>
 public sealed record JoinCluster(IPEndPoint Contact);
 
+/// <summary>To membership: ask whoever is at this address for its claim. It may be a member that has moved, or a host that waits to join.</summary>
+public sealed record TryAddress(IPEndPoint Address);
+
 /// <summary>To membership: announce that this node leaves. Answer: <see cref="MembershipEvent.LeaveAnnounced"/>, after some retransmissions.</summary>
 public sealed record LeaveCluster
 {

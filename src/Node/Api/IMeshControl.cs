@@ -32,7 +32,7 @@ public interface IMeshControl
     Task<Figures> FiguresAsync(CancellationToken cancellation);
 
     /// <summary>Creates a mesh and returns the join command.</summary>
-    Task<string> InitAsync(string advertise, CancellationToken cancellation);
+    Task<string> InitAsync(InitRequest request, CancellationToken cancellation);
 
     Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation);
 

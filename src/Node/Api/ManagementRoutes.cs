@@ -118,8 +118,7 @@ public static class ManagementRoutes
 
     private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)
     {
-        Post(routes, "/meshnet/init", RequestJson.Default.InitRequest, """{"Advertise": "192.0.2.10"}""",
-            (request, cancellation) => control.InitAsync(request.Advertise, cancellation))
+        Post(routes, "/meshnet/init", RequestJson.Default.InitRequest, """{"Advertise": "192.0.2.10"}""", control.InitAsync)
             .Describe("Creates a mesh and returns the command that adds another host");
         Post(routes, "/meshnet/join", RequestJson.Default.JoinCommand, """{"Token": "MNET1-…", "Address": "192.0.2.20"}""", control.JoinAsync)
             .Describe("Joins this host to a mesh");

@@ -8,6 +8,7 @@ using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Transport;
+using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Bootstrap;
 
 namespace MeshNet.Node.Bootstrap;
@@ -139,6 +140,11 @@ internal sealed class BootstrapService : IAsyncDisposable
         if (seeds is { Hosts.IsEmpty: true, Error: { } error })
         {
             return [BootstrapProblems.SeedsUnknown.Raise("", error)];
+        }
+
+        if (_context.Settings.AdvertiseExternal is { } external)
+        {
+            _context.Adapters.UseExternal((await ExternalAddress.ResolveAsync(external, former: null, stop).ConfigureAwait(false)).Address);
         }
 
         IPEndPoint self = _context.Adapters.FindUnderlay("", seeds.Route).Address;

@@ -80,7 +80,7 @@ internal sealed class MeshTokens(DaemonContext context, MeshPresence presence) :
         RunningMesh mesh = presence.Mesh();
         JoinSecret secret = await presence.AskAsync<JoinSecret>(request, cancellation).ConfigureAwait(false);
         MembershipView members = await presence.MembersAsync(cancellation).ConfigureAwait(false);
-        return JoinAdvice.TokenLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), members, mesh.Underlay.Address, context.Settings.GossipPort);
+        return JoinAdvice.TokenLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), members, mesh.Contact, context.Settings.GossipPort);
     }
 
     private async Task<AdmissionReport?> AdmissionAsync(CancellationToken cancellation) =>

@@ -15,6 +15,11 @@ public sealed record SeedName(string Host, int Port)
 
     private static readonly char[] s_separators = [' ', '\t', '\r', '\n', ','];
 
+    /// <summary>What <see cref="Parse"/> reads.</summary>
+    public string Text => Port == 0 ? Host : string.Create(CultureInfo.InvariantCulture, $"{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}");
+
+    public static SeedName Of(IPEndPoint address) => new(address.Address.ToString(), address.Port);
+
     /// <summary>Null if the text is neither.</summary>
     public static SeedName? Parse(string text)
     {

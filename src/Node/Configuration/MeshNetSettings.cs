@@ -23,7 +23,7 @@ public sealed record MeshNetSettings
     public BootstrapSettings? Bootstrap { get; init; }
 
     /// <summary>The public address of a host behind 1:1 NAT; else null.</summary>
-    public required IPAddress? AdvertiseExternal { get; init; }
+    public required string? AdvertiseExternal { get; init; }
 
     public required int GossipPort { get; init; }
 

@@ -118,10 +118,11 @@ public static class SettingsLoader
         string text => throw root.Refuse("advertise", $"an IPv4 or IPv6 address, an interface, a subnet in CIDR notation, or nothing{AddressText.Hint(text)}"),
     };
 
-    private static IPAddress? ReadExternal(SettingsReader root) =>
-        root.Address("advertise-external") is not { } external ? null
-        : external.AddressFamily == AddressFamily.InterNetwork ? external
-        : throw root.Refuse("advertise-external", "an IPv4 address: IPv6 needs no NAT");
+    private static string? ReadExternal(SettingsReader root) => root.Text("advertise-external").Trim() switch
+    {
+        "" => null,
+        string text => ExternalAddress.Parse(text) ?? throw root.Refuse("advertise-external", $"{ExternalAddress.Allowed}{AddressText.Hint(text)}"),
+    };
 
     /// <summary>All addresses of the family in which the node is reached; IPv4 when that is left to the routes.</summary>
     private static IPAddress ReadListenAddress(SettingsReader root, IPAddress? advertise)

@@ -3,12 +3,14 @@ using System.Text.Json;
 namespace MeshNet.Node.Contracts;
 
 /// <param name="Advertise">The address that other hosts reach this one at, with an optional port; empty: chosen by the default route.</param>
-public sealed record InitRequest(string Advertise = "");
+/// <param name="AdvertiseExternal">The public IPv4 address of a host behind 1:1 NAT, or a DNS name for it; or empty.</param>
+public sealed record InitRequest(string Advertise = "", string AdvertiseExternal = "");
 
-/// <param name="Token">From <c>meshnet token</c> on a host of the mesh.</param>
+/// <param name="Token">From <c>meshnet token</c> on a host of the mesh. A member needs none.</param>
 /// <param name="Address">Names or addresses of members, with or without a port, separated by white space or commas.</param>
 /// <param name="Replace">The name or id of this machine's former member, which is removed and asserted off; or empty.</param>
-public sealed record JoinCommand(string Token, string Address, string Advertise = "", string Replace = "");
+/// <param name="AdvertiseExternal">The public IPv4 address of a host behind 1:1 NAT, or a DNS name for it; or empty.</param>
+public sealed record JoinCommand(string Token, string Address, string Advertise = "", string Replace = "", string AdvertiseExternal = "");
 
 /// <param name="Subnet">CIDR; empty: allocated from the automatic pool.</param>
 /// <param name="EnableIPv6">Containers get IPv6 addresses as well.</param>

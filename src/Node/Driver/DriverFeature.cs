@@ -11,7 +11,10 @@ internal static class DriverFeature
         host => DriverActor.Feature(
             host.Opened.Add(new OverlayKernel(
                 host.Overlays,
-                new((ushort)host.Settings.VxlanPort, host.Settings.Driver.IsPolicyDryRun, host.Settings.Driver.HasFastPath) { External = host.Settings.AdvertiseExternal },
+                new((ushort)host.Settings.VxlanPort, host.Settings.Driver.IsPolicyDryRun, host.Settings.Driver.HasFastPath)
+                {
+                    IsBehindNat = host.Settings.AdvertiseExternal is not null,
+                },
                 host.Warn)),
             new SandboxLocator(host.Engine)),
         new ProblemFeature(

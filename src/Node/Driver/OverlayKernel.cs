@@ -146,7 +146,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
         UdpPort = settings.UdpPort,
         IsPolicyDryRun = settings.IsPolicyDryRun,
         HasFastPath = settings.HasFastPath && !plan.AllowsSpoofing,
-        IsBehindNat = plan.Vtep.Equals(settings.External),
+        IsBehindNat = settings.IsBehindNat,
     };
 
     private KernelResult LimitNarrowPaths(UnderlayGuard guard) => Try(KernelObject.Entry, "routes", result =>
@@ -157,7 +157,7 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
             _routes?.Ensure();
         }
 
-        IPAddress source = guard.OtherSource ?? (guard.Own.Equals(settings.External) ? IPAddress.Any : guard.Own);
+        IPAddress source = guard.OtherSource ?? (settings.IsBehindNat ? IPAddress.Any : guard.Own);
         result.Add(new NarrowRoutes(host.Netlink).Ensure(source, settings.UdpPort, guard.Narrow, guard.KeepsUnknown));
     });
 
@@ -198,8 +198,8 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
 /// <param name="HasFastPath">Whether the eBPF fast path forwards traffic without using the overlay's bridge.</param>
 public sealed record OverlaySettings(ushort UdpPort, bool IsPolicyDryRun, bool HasFastPath)
 {
-    /// <summary>This host's advertised address if it is behind NAT; otherwise null.</summary>
-    public IPAddress? External { get; init; }
+    /// <summary>The advertised address is a NAT router's, so no packet can have it as its source.</summary>
+    public bool IsBehindNat { get; init; }
 }
 
 /// <summary>Opens the host side of all overlays according to the settings.</summary>

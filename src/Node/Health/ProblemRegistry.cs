@@ -32,7 +32,7 @@ public static class ProblemRegistry
         new("Underlay",
         [
             UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing, UnderlayProblems.Unreadable, UnderlayProblems.NotStored, UnderlayProblems.Unwatched,
-            PathProblems.PathMtuUnknown, UnderlayProblems.SameHostName,
+            PathProblems.PathMtuUnknown, UnderlayProblems.SameHostName, UnderlayProblems.ExternalUnresolved,
         ]),
         new("Keys",
         [

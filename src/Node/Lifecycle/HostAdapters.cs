@@ -22,6 +22,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     private volatile NameServers? _nameServers;
     private volatile Action? _underlayChanged;
     private volatile IPEndPoint? _listen;
+    private volatile IPAddress? _external;
 
     /// <summary>The gossip socket's address family; null while this host is in no mesh.</summary>
     public AddressFamily? Listening => _listen?.AddressFamily;
@@ -29,6 +30,9 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     public SocketHandover Handover => handover;
 
     public IHostDiagnostics Diagnostics => new HostDiagnostics(() => _current, engine);
+
+    /// <summary>The settings with the public address in effect, which a flag or a DNS name may have given.</summary>
+    private MeshNetSettings Resolved => _current with { AdvertiseExternal = _external?.ToString() };
 
     /// <summary>Applies the settings that can change live.</summary>
     public void Use(MeshNetSettings changed)
@@ -41,9 +45,15 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
     /// <summary>Begins the socket handover: the next daemon may need what is closed from now on.</summary>
     public void PrepareToStop() => handover.Begin();
 
-    public UnderlayLink FindUnderlay(string advertise, IPAddress? contact) => UnderlayLink.Find(advertise, contact, _current);
+    public UnderlayLink FindUnderlay(string advertise, IPAddress? contact) => UnderlayLink.Find(advertise, contact, Resolved);
 
-    public UnderlayLink? ResumeUnderlay(string advertise, LastUnderlay? last) => UnderlayLink.Resume(advertise, last, _current, Listening);
+    public UnderlayLink? ResumeUnderlay(string advertise, LastUnderlay? last) => UnderlayLink.Resume(advertise, last, Resolved, Listening);
+
+    public void UseExternal(IPAddress? address)
+    {
+        _external = address;
+        _underlayChanged?.Invoke();
+    }
 
     public IDisposable WatchUnderlay(Func<string> link, Action changed)
     {
@@ -74,7 +84,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         };
         NameServers nameServers = opened.Add(new NameServers(dns, handover));
         _nameServers = nameServers;
-        HostResources host = new(_current, store, engine, overlayHost, gatewayHost, nameServers, opened, warn);
+        HostResources host = new(Resolved, store, engine, overlayHost, gatewayHost, nameServers, opened, warn);
         return new(store, network, [.. Features.All.Select(feature => feature.Open(host))], new ProcessTable());
     }
 

@@ -76,24 +76,23 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
         }
     }
 
-    public async Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellation)
+    public async Task<SocketError> ConnectAsync(IPEndPoint address, CancellationToken cancellation)
     {
-        using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(AnswerTimeout);
         try
         {
+            using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);
-            return true;
+            return SocketError.Success;
         }
-        catch (SocketException)
+        catch (SocketException failed)
         {
-            // Refused or unreachable.
-            return false;
+            return failed.SocketErrorCode;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return false;
+            return SocketError.TimedOut;
         }
     }
 

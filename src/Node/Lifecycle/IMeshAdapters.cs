@@ -23,6 +23,9 @@ public interface IMeshAdapters
     /// <returns>Null while there is no suitable address.</returns>
     UnderlayLink? ResumeUnderlay(string advertise, LastUnderlay? last);
 
+    /// <summary>From now on, this host advertises this public address in place of its own; null: its own.</summary>
+    void UseExternal(IPAddress? address);
+
     /// <summary>Calls back, from any thread, when this host's addresses have changed, or the link of the given name.</summary>
     IDisposable WatchUnderlay(Func<string> link, Action changed);
 
@@ -49,8 +52,8 @@ public interface IHostDiagnostics
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
     ImmutableArray<Refusal> ReadRefusals(NetworkId network);
 
-    /// <summary>Whether another host's gossip address accepts connections now.</summary>
-    Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellation);
+    /// <summary>Opens a TCP connection to another host's gossip address, and closes it again.</summary>
+    Task<SocketError> ConnectAsync(IPEndPoint address, CancellationToken cancellation);
 
     /// <summary>Runs the doctor's checks on this host.</summary>
     Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation);

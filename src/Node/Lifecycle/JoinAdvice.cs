@@ -1,4 +1,7 @@
+using MeshNet.Node.Bootstrap;
+using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
 
@@ -6,13 +9,13 @@ namespace MeshNet.Node.Lifecycle;
 internal static class JoinAdvice
 {
     /// <summary>The command that joins with the mesh's token. Other sites reach a host behind NAT only at its relays, so they come first.</summary>
-    public static string TokenLine(string token, MembershipView members, IPEndPoint own, int gossipPort) =>
-        Line(token, [.. Relays(members).Select(relay => relay.Address), own], gossipPort);
+    public static string TokenLine(string token, MembershipView members, SeedName own, int gossipPort) =>
+        Line(token, [.. Relays(members).Select(relay => SeedName.Of(relay.Address)), own], gossipPort);
 
     /// <summary>The command that joins with an invitation, and a shell comment if that works only at this site: no other host can redeem it.</summary>
     public static string InvitationLine(string invitation, MembershipView members, IPEndPoint own, int gossipPort)
     {
-        string line = Line(invitation, [own], gossipPort);
+        string line = Line(invitation, [SeedName.Of(own)], gossipPort);
         string open = Relays(members).FirstOrDefault()?.Name ?? "a host with a public address";
         return !Self(members).IsOutboundOnly ? line
             : $"{line}\n# this host is behind {Barrier(Self(members))}, so this invitation works only inside its site: for other hosts, run 'meshnet token create' on {open}";
@@ -42,11 +45,18 @@ internal static class JoinAdvice
         string? Error(Member host) => view.Tunnels.GetValueOrDefault(host.Id) is { Error.Length: > 0 } tunnel ? tunnel.Error : null;
     }
 
+    /// <summary>A line for a host with <c>advertise-external</c>; none for others.</summary>
+    public static IEnumerable<string> External(RunningMesh mesh, MeshNetSettings settings) => mesh.ExternalGiven is not { } given ? [] :
+    [
+        $"this host advertises {new ExternalAddress(given, mesh.Underlay.Address.Address)} in place of {mesh.Underlay.Own}, also after a restart: UDP ports "
+        + $"{mesh.Underlay.Address.Port}, {settings.VxlanPort} and {settings.Tunnel.Port} and TCP port {mesh.Underlay.Address.Port} must reach it from there",
+    ];
+
     public static bool HasOutboundOnly(MembershipView members) => members.Members.Values.Any(member => member.Status != MemberStatus.Left && member.IsOutboundOnly);
 
     /// <summary>The addresses form one word, so that the command keeps the form that scripts take apart.</summary>
-    private static string Line(string credential, IPEndPoint[] contacts, int gossipPort) =>
-        new JoinLine(credential, string.Join(',', contacts.Select(contact => contact.Port == gossipPort ? contact.Address.ToString() : contact.ToString()))).Command;
+    private static string Line(string credential, SeedName[] contacts, int gossipPort) =>
+        new JoinLine(credential, string.Join(',', contacts.Select(contact => contact.Port == gossipPort ? contact.Host : contact.Text))).Command;
 
     private static Member Self(MembershipView members) => members.Members[members.Self];
 

@@ -1,5 +1,10 @@
+using Akka.Actor;
+using Akka.Event;
+using MeshNet.Actors.Gossip;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
+using MeshNet.Node.Underlay;
+using MeshNet.Protocol;
 
 namespace MeshNet.Node.Lifecycle;
 
@@ -21,6 +26,32 @@ internal static class JoinContacts
         }
     }
 
+    /// <summary>Stores the hosts of a join that has succeeded, which stands even if they cannot be stored.</summary>
+    public static void Remember(MeshPresence presence, string text, ILoggingAdapter log)
+    {
+        try
+        {
+            presence.Rows.Remember(Parse(text));
+        }
+        catch (StoreException unwritable)
+        {
+            log.Warning("the hosts that this one joined through were not stored: {0}", unwritable.Message);
+        }
+    }
+
+    /// <summary>A join on a member: it calls those addresses now, and again whenever it is cut off.</summary>
+    public static async Task<string> AlsoTryAsync(MeshPresence presence, string text, CancellationToken cancellation)
+    {
+        RunningMesh mesh = presence.Mesh();
+        ImmutableArray<SeedName> names = Parse(text);
+        bool isNew = presence.Rows.Remember(names);
+        mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
+        string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
+        return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
+            ? $"{joined}. It now calls {Printable.List([.. names.Select(name => name.Text)])} for a minute, and again whenever it is cut off: see 'meshnet node ls'"
+            : $"{joined}, and nothing was changed";
+    }
+
     /// <summary>Of several addresses, only those that accept connections: a failed join takes seconds to time out and undo.</summary>
     public static async Task<IPEndPoint[]> ChooseAsync(DaemonContext context, ImmutableArray<SeedName> names, CancellationToken cancellation)
     {
@@ -39,10 +70,10 @@ internal static class JoinContacts
     {
         foreach (IPEndPoint[] chunk in addresses.Chunk(ConnectionsAtOnce))
         {
-            bool[] answers = await Task.WhenAll(chunk.Select(address => adapters.Diagnostics.AnswersAsync(address, cancellation))).ConfigureAwait(false);
-            if (answers.Contains(true))
+            SocketError[] answers = await Task.WhenAll(chunk.Select(address => adapters.Diagnostics.ConnectAsync(address, cancellation))).ConfigureAwait(false);
+            if (answers.Contains(SocketError.Success))
             {
-                return [.. chunk.Where((_, index) => answers[index])];
+                return [.. chunk.Where((_, index) => answers[index] == SocketError.Success)];
             }
         }
 

@@ -25,15 +25,19 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
     private volatile bool _isEntering;
 
+    /// <summary>What <c>--advertise-external</c> gave to the init or join in progress.</summary>
+    private ExternalAddress? _externalFlag;
+
     /// <summary>An init or join is in progress.</summary>
     public bool IsEntering => _isEntering;
 
     private DaemonTimes Times => context.Times;
 
     /// <returns>The <see cref="UnderlayLink.ChoiceNote"/>.</returns>
-    public async Task<string> FoundAsync(string advertise, CancellationToken interrupted)
+    public async Task<string> FoundAsync(string advertise, string external, CancellationToken interrupted)
     {
         RefuseInside();
+        await UseExternalAsync(external, interrupted).ConfigureAwait(false);
         UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact: null);
         ClusterSecret? secret = await BootstrapSecretAsync(interrupted).ConfigureAwait(false);
         await BecomeAsync(NewToken(secret), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
@@ -42,17 +46,22 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
     /// <summary>Founds the mesh that the seeds have agreed on.</summary>
     /// <param name="route">A seed's address, whose route decides which address this host advertises.</param>
-    public Task FoundAsync(ClusterSecret secret, IPAddress? route, CancellationToken interrupted) =>
-        BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), founds: true, () => SettleAsync(interrupted), interrupted);
+    public async Task FoundAsync(ClusterSecret secret, IPAddress? route, CancellationToken interrupted)
+    {
+        RefuseInside();
+        await UseExternalAsync("", interrupted).ConfigureAwait(false);
+        await BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
+    }
 
     /// <returns>This host's former id, if the mesh had removed it; otherwise empty. Null if it is in that mesh already.</returns>
     public async Task<string?> JoinAsync(JoinCommand command, CancellationToken interrupted)
     {
-        (JoinToken? token, Invitation? invitation) = ParseCredential(command.Token);
+        bool needsToken = command.Token.Length > 0 || presence.Inside is null;
+        (JoinToken? token, Invitation? invitation) = needsToken ? ParseCredential(command.Token) : default;
         ImmutableArray<SeedName> names = JoinContacts.Parse(command.Address);
         if (presence.Inside is { } mesh && await presence.GossipAsync(interrupted).ConfigureAwait(false) is { Removed: false } gossip)
         {
-            if (gossip.Quarantine is null && mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster))
+            if (gossip.Quarantine is null && (!needsToken || mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster)))
             {
                 return null;
             }
@@ -60,6 +69,12 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             RefuseInside();
         }
 
+        if (!needsToken)
+        {
+            throw ControlException.BadRequest("this host was removed from its mesh, so it needs a token: paste the line that 'meshnet token' prints on a host of the mesh");
+        }
+
+        await UseExternalAsync(command.AdvertiseExternal, interrupted).ConfigureAwait(false);
         if (token is not null)
         {
             IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted).ConfigureAwait(false);
@@ -145,6 +160,13 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         }
     }
 
+    private async Task UseExternalAsync(string flag, CancellationToken cancellation)
+    {
+        ExternalAddress? external = await ExternalAddress.ChooseAsync(flag, context.Settings.AdvertiseExternal, cancellation).ConfigureAwait(false);
+        context.Adapters.UseExternal(external?.Address);
+        _externalFlag = flag.Length > 0 ? external : null;
+    }
+
     private void RefuseInside()
     {
         if (presence.Inside is { Identity.Node: { } node })
@@ -180,7 +202,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             }
 
             // Earlier versions read only an address here.
-            presence.Rows.Begin(AddressPattern.Parse(advertise) is null ? advertise : underlay.Own.ToString(), founds, underlay.Last);
+            presence.Rows.Begin(AddressPattern.Parse(advertise) is null ? advertise : underlay.Own.ToString(), founds, underlay.Last, _externalFlag);
             NodeId id = new(new CryptoRandom().NextUInt128());
             context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));
             await presence.EnterAsync(interrupted).ConfigureAwait(false);
@@ -225,7 +247,9 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             MembershipEvent outcome = await presence.AskMembershipAsync(new JoinCluster(contact), interrupted).ConfigureAwait(false);
             if (outcome is MembershipEvent.JoinFailed failed)
             {
-                throw ControlException.Conflict(failed.Reason, RefusalCode.JoinFailed);
+                string why = !failed.IsUnanswered ? "" : ". " + JoinFailure.Explain(
+                    contact, presence.Mesh().Underlay.Address, await context.Adapters.Diagnostics.ConnectAsync(contact, interrupted).ConfigureAwait(false));
+                throw ControlException.Conflict(failed.Reason + why, RefusalCode.JoinFailed);
             }
 
             await WaitUntilSyncedAsync(interrupted).ConfigureAwait(false);

@@ -106,11 +106,11 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     /// <summary>Reports "joining" while an init or join can still be rolled back.</summary>
     private StatusReport Entered(StatusReport report) => _entry.IsEntering ? report with { State = HostState.Joining } : report;
 
-    public Task<string> InitAsync(string advertise, CancellationToken cancellation) => ChangeAsync(async interrupted =>
+    public Task<string> InitAsync(InitRequest request, CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
-        string note = await _entry.FoundAsync(advertise, interrupted).ConfigureAwait(false);
+        string note = await _entry.FoundAsync(request.Advertise, request.AdvertiseExternal, interrupted).ConfigureAwait(false);
         string line = await JoinLineAsync(CancellationToken.None).ConfigureAwait(false);
-        return note.Length == 0 ? line : $"{line}\n# {note}";
+        return string.Join("\n# ", JoinAdvice.External(_presence.Mesh(), _context.Settings).Prepend(note).Where(text => text.Length > 0).Prepend(line));
     }, cancellation);
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => ChangeAsync(interrupted => JoinNowAsync(command, interrupted), cancellation);
@@ -119,13 +119,14 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         if (await _entry.JoinAsync(command, interrupted).ConfigureAwait(false) is not { } former)
         {
-            return $"already joined: this host is in mesh {_presence.Mesh().Identity.Node.Cluster.ToShortString()}, and nothing was changed";
+            return await JoinContacts.AlsoTryAsync(_presence, command.Address, interrupted).ConfigureAwait(false);
         }
 
+        JoinContacts.Remember(_presence, command.Address, _context.System.Log);
         string joined = await JoinedAsync().ConfigureAwait(false);
         ImmutableArray<string> replaced = [.. new[] { command.Replace, former }.Where(node => node.Length > 0)];
         string result = replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
-        return string.Join('\n', (await JoinNotesAsync().ConfigureAwait(false)).Prepend(result));
+        return string.Join('\n', (await JoinNotesAsync().ConfigureAwait(false)).Concat(JoinAdvice.External(_presence.Mesh(), _context.Settings)).Prepend(result));
     }
 
     private async Task<IEnumerable<string>> JoinNotesAsync()

@@ -69,7 +69,7 @@ internal sealed class NodeRemoval(IMeshAdapters adapters, MeshPresence presence)
             bool canDial = !member.IsOutboundOnly && !members.Members[members.Self].IsOutboundOnly;
             bool isFormer = member.Address.Equals(own) && (canDial || (isReplacing && nodes.Contains(member.Id.ToString())));
             bool isLively = member.Status is MemberStatus.Alive or MemberStatus.Suspect && !isFormer;
-            if (isLively && (!canDial || await adapters.Diagnostics.AnswersAsync(member.Address, cancellation).ConfigureAwait(false)))
+            if (isLively && (!canDial || await adapters.Diagnostics.ConnectAsync(member.Address, cancellation).ConfigureAwait(false) == SocketError.Success))
             {
                 throw ControlException.Conflict(Ambiguity(members, member, nodes) ?? refusal($"{member.Name} ({member.Address})"), RefusalCode.HostReachable);
             }

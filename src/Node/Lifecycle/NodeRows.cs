@@ -1,5 +1,6 @@
 using System.Text;
 using MeshNet.Actors.Gossip;
+using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol;
 
@@ -8,6 +9,9 @@ namespace MeshNet.Node.Lifecycle;
 /// <summary>The state that the daemon persists so that a restart needs no arguments.</summary>
 public sealed class NodeRows(IDurableStore store)
 {
+    /// <limit of="Hosts" beyond="the oldest are forgotten">Names and addresses given to <c>join</c> that a host remembers</limit>
+    private const int ContactsMax = 16;
+
     private const string Bucket = "node";
 
     private static readonly byte[] AdvertiseKey = "advertise"u8.ToArray();
@@ -15,6 +19,10 @@ public sealed class NodeRows(IDurableStore store)
     private static readonly byte[] JoinedKey = "underlay-joined"u8.ToArray();
     private static readonly byte[] SecondariesKey = "underlay-secondaries"u8.ToArray();
     private static readonly byte[] PathsKey = "underlay-paths"u8.ToArray();
+    private static readonly byte[] FollowsRouteKey = "underlay-follows-route"u8.ToArray();
+    private static readonly byte[] ExternalFlagKey = "external"u8.ToArray();
+    private static readonly byte[] ExternalKey = "external-resolved"u8.ToArray();
+    private static readonly byte[] ContactsKey = "contacts"u8.ToArray();
     private static readonly byte[] FoundsKey = "founds"u8.ToArray();
     private static readonly byte[] ErasableKey = "erasable"u8.ToArray();
 
@@ -23,8 +31,23 @@ public sealed class NodeRows(IDurableStore store)
 
     /// <summary>The last underlay address; null in rows written by an earlier version.</summary>
     public LastUnderlay? Underlay => Read(UnderlayKey) is { } text && LastUnderlay.Parse(text) is { } last
-        ? last with { Joined = ReadAddresses(JoinedKey).FirstOrDefault(), Secondaries = [.. ReadAddresses(SecondariesKey)], Paths = ReadPaths(last.Paths) }
+        ? last with
+        {
+            Joined = ReadAddresses(JoinedKey).FirstOrDefault(),
+            Secondaries = [.. ReadAddresses(SecondariesKey)],
+            Paths = ReadPaths(last.Paths),
+            FollowsRoute = Read(FollowsRouteKey) is not null,
+        }
         : null;
+
+    /// <summary>The address or name given to <c>--advertise-external</c>; null for none.</summary>
+    public string? ExternalFlag => Read(ExternalFlagKey);
+
+    /// <summary>The last look-up of this host's public name; null for none.</summary>
+    public ExternalAddress? External => Read(ExternalKey)?.Split(' ') is [var given, var text] && IPAddress.TryParse(text, out IPAddress? address) ? new(given, address) : null;
+
+    /// <summary>The hosts given to <c>join</c>, newest first.</summary>
+    public ImmutableArray<SeedName> Contacts => [.. (Read(ContactsKey) ?? "").Split(' ').Select(SeedName.Parse).OfType<SeedName>()];
 
     /// <summary>This host created its mesh.</summary>
     public bool Founds => Read(FoundsKey) is not null;
@@ -33,8 +56,10 @@ public sealed class NodeRows(IDurableStore store)
     public bool IsErasable => Read(ErasableKey) is not null;
 
     /// <summary>Records an init or join before its identity is created.</summary>
-    public void Begin(string advertise, bool founds, LastUnderlay underlay) => store.Commit(
+    public void Begin(string advertise, bool founds, LastUnderlay underlay, ExternalAddress? flag = null) => store.Commit(
     [
+        new StoreWrite(Bucket, ExternalFlagKey, flag is null ? null : Encoding.UTF8.GetBytes(flag.Given)),
+        Row(flag),
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
         new StoreWrite(Bucket, AdvertiseKey, Encoding.UTF8.GetBytes(advertise)),
         new StoreWrite(Bucket, FoundsKey, founds ? [1] : null),
@@ -48,13 +73,32 @@ public sealed class NodeRows(IDurableStore store)
         new StoreWrite(Bucket, JoinedKey, Encoding.UTF8.GetBytes($"{underlay.Joined}")),
         new StoreWrite(Bucket, SecondariesKey, Encoding.UTF8.GetBytes(string.Join(' ', underlay.Secondaries))),
         new StoreWrite(Bucket, PathsKey, underlay.Paths is { } paths ? Encode(paths) : null),
+        new StoreWrite(Bucket, FollowsRouteKey, underlay.FollowsRoute ? [1] : null),
     ]);
+
+    public void Remember(ExternalAddress external) => store.Commit([Row(external)]);
+
+    /// <returns>False if all of them were known.</returns>
+    public bool Remember(ImmutableArray<SeedName> contacts)
+    {
+        ImmutableArray<SeedName> known = Contacts;
+        if (contacts.Take(ContactsMax).All(known.Contains))
+        {
+            return false;
+        }
+
+        store.Commit([new StoreWrite(Bucket, ContactsKey, Encoding.UTF8.GetBytes(string.Join(' ', contacts.Union(known).Take(ContactsMax).Select(name => name.Text))))]);
+        return true;
+    }
 
     /// <summary>Commits the init or join, so that it survives a restart.</summary>
     public void Settle() => store.Commit([new StoreWrite(Bucket, ErasableKey, null)]);
 
     /// <summary>Commits a leave by marking the state erasable.</summary>
     public void MarkErasable() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
+
+    private static StoreWrite Row(ExternalAddress? external) =>
+        new(Bucket, ExternalKey, external is null ? null : Encoding.UTF8.GetBytes($"{external.Given} {external.Address}"));
 
     private static byte[] Encode(MeasuredMtus paths)
     {

@@ -115,6 +115,15 @@ public sealed class RunningMesh : IAsyncDisposable
 
     public required LastSeen LastSeen { get; init; }
 
+    /// <inheritdoc cref="NameLookupActor"/>
+    public required IActorRef NameLookups { get; init; }
+
+    /// <summary>The address or name that <c>advertise-external</c> gives; null for none.</summary>
+    public string? ExternalGiven { get; init; }
+
+    /// <summary>What other hosts join through. They remember a name, and so find this host when its address changes.</summary>
+    public SeedName Contact => new(ExternalGiven ?? Underlay.Address.Address.ToString(), Underlay.Address.Port);
+
     /// <summary>Opens the sockets, raises and fsyncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
     /// <exception cref="Transport.PortException">The gossip port is in use.</exception>
     /// <exception cref="StoreException">The identity cannot be used here, or the store is unwritable.</exception>
@@ -139,6 +148,8 @@ public sealed class RunningMesh : IAsyncDisposable
     {
         NodeRows rows = new(context.Store);
         LastUnderlay? last = rows.Underlay;
+        ExternalAddress? external = await ExternalAddress.ResumeAsync(rows.ExternalFlag, context.Settings.AdvertiseExternal, rows.External, cancellation).ConfigureAwait(false);
+        context.Adapters.UseExternal(external?.Address);
         UnderlayLink underlay = context.Adapters.ResumeUnderlay(rows.Advertise, last)
             ?? throw new ControlException(
                 503,
@@ -171,6 +182,8 @@ public sealed class RunningMesh : IAsyncDisposable
         MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
         UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.Settings.VxlanPort, context.System));
         Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
+        Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, watch.See)), $"own-reach-{life}", opened);
+        IActorRef lookups = Start(context, PropsFactory.Create(() => new NameLookupActor(context, parts.Membership, external)), $"name-lookups-{life}", opened);
         LastSeen lastSeen = new();
         Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, lastSeen.See)), $"last-seen-{life}", opened);
         IPortProbe probe = context.Adapters.Diagnostics.Probe(() => watch.Current.Own);
@@ -181,7 +194,7 @@ public sealed class RunningMesh : IAsyncDisposable
             opened.Add(admin);
         }
 
-        return new RunningMesh(identity, watch, parts, portTests, admin, opened) { LastSeen = lastSeen };
+        return new RunningMesh(identity, watch, parts, portTests, admin, opened) { LastSeen = lastSeen, NameLookups = lookups, ExternalGiven = external?.Given };
     }
 
     private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan timeout, CancellationToken cancellation)

@@ -55,7 +55,8 @@ internal sealed class UnderlayChoice(IReadOnlyList<HostAddress> addresses, Func<
     /// <param name="last">The last underlay address; null if unknown.</param>
     public HostAddress? Resume(IReadOnlyList<IPAddress> given, LastUnderlay? last) =>
         given.Select(Find).FirstOrDefault(found => found is not null)
-        ?? (last is not null ? Find(last.Joined ?? last.Address) ?? Find(last.Address) ?? Successor(last)
+        ?? (last is { FollowsRoute: true } && Reachable(suggest()) is { } routed && routed.Address.AddressFamily == last.Address.AddressFamily ? routed
+            : last is not null ? Find(last.Joined ?? last.Address) ?? Find(last.Address) ?? Successor(last)
             : given.Count == 0 ? Reachable(suggest())
             : null);
 

@@ -7,7 +7,7 @@ using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Underlay;
 
-/// <summary>This host's underlay address, interface and MTU.</summary>
+/// <summary>This host's underlay address, interface and MTU. The settings that it is made from have an address in <c>advertise-external</c>, never a name.</summary>
 /// <param name="Address">The advertised address.</param>
 /// <param name="LinkName">The interface that has this host's own address.</param>
 /// <param name="LinkMtu">The interface's MTU, or the configured one.</param>
@@ -43,8 +43,11 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <summary>All addresses of this host, for the choice of paths.</summary>
     public LocalUnderlay Local { get; init; } = new();
 
+    /// <inheritdoc cref="LastUnderlay.FollowsRoute"/>
+    public bool FollowsRoute { get; init; }
+
     /// <summary>The state to persist for the next start.</summary>
-    public LastUnderlay Last => new(Own, LinkName, Paths.Smallest < LinkMtu ? Paths : null) { Joined = Joined, Secondaries = Secondaries };
+    public LastUnderlay Last => new(Own, LinkName, Paths.Smallest < LinkMtu ? Paths : null) { Joined = Joined, Secondaries = Secondaries, FollowsRoute = FollowsRoute };
 
     /// <summary>Takes over the measured path MTUs.</summary>
     public UnderlayLink Narrowed(MeasuredMtus paths) => IsMtuGiven ? this : this with { Paths = paths.Within(LinkMtu) };
@@ -89,7 +92,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         return host.Network.Find(wanted) is { } found
             ? Of(found, port, settings)
             : throw ControlException.BadRequest(
-                $"{text} is not an address of this host (see: ip address). If the host is behind 1:1 NAT, set meshnet.advertise-external to its public address");
+                $"{text} is not an address of this host (see: ip address). If the host is behind 1:1 NAT, give its public address with --advertise-external");
     }
 
     /// <summary>
@@ -131,6 +134,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         {
             Joined = chosen.Address.Equals(joined) || chosen.Address.AddressFamily != joined?.AddressFamily ? null : joined,
             Secondaries = choice.Secondaries(chosen),
+            FollowsRoute = last?.FollowsRoute == true,
             Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", (configured: settings.AdvertisePattern?.Text ?? $"{settings.Advertise}", address: $"{chosen.Address}"))
                 : null,
         };
@@ -138,7 +142,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
 
     private static UnderlayLink Of(HostAddress chosen, ushort port, MeshNetSettings settings)
     {
-        IPAddress reached = settings.AdvertiseExternal ?? chosen.Address;
+        IPAddress reached = settings.AdvertiseExternal is { } external ? IPAddress.Parse(external) : chosen.Address;
         return reached.AddressFamily != chosen.Address.AddressFamily
             ? throw ControlException.BadRequest(
                 $"meshnet.advertise-external is {reached}, but this host has {chosen.Address}: set meshnet.advertise to its IPv4 address")
@@ -208,8 +212,12 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, MeasuredMt
     /// <summary>The interface's other static addresses. They may be floating IPs, so this host never moves to them.</summary>
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
+    /// <summary>This host is behind NAT. Nobody sends to its address unasked, so it can move to whichever interface has the default route.</summary>
+    public bool FollowsRoute { get; init; }
+
     public bool Equals(LastUnderlay? other) =>
-        other is not null && ToString() == other.ToString() && Paths == other.Paths && Equals(Joined, other.Joined) && Secondaries.SequenceEqual(other.Secondaries);
+        other is not null && ToString() == other.ToString() && Paths == other.Paths && Equals(Joined, other.Joined) && Secondaries.SequenceEqual(other.Secondaries)
+        && FollowsRoute == other.FollowsRoute;
 
     public override int GetHashCode() => Address.GetHashCode();
 

@@ -9,7 +9,7 @@ public static class UnderlayProblems
         + "back; to move to another, set meshnet.advertise and reload the daemon",
         Remedy.Inspect("ip address"))
     {
-        Help = "The interface is down or has lost its DHCP lease. MeshNet never moves to another interface or to a floating IP by itself.",
+        Help = "The interface is down or has lost its DHCP lease. Only a host behind NAT moves to another interface by itself, and none to a floating IP.",
     };
 
     public static readonly ProblemType<(string configured, string address)> AdvertiseMissing = new(
@@ -20,6 +20,13 @@ public static class UnderlayProblems
         Remedy.Inspect("ip address"))
     {
         Help = "The settings were copied from another host, or the address has changed. Behind 1:1 NAT, the public address belongs in `advertise-external`.",
+    };
+
+    public static readonly ProblemType<(string error, string address, string name)> ExternalUnresolved = new(
+        "external-name-unresolved", Severity.Warning, "{error}. Until then, this host keeps advertising {address}", Remedy.Inspect("getent ahostsv4 {name}"))
+    {
+        Delay = TimeSpan.FromSeconds(30),
+        Help = "The DNS name in `advertise-external` no longer resolves, so a new public address would go unnoticed. Check the name's record and this host's DNS servers.",
     };
 
     public static readonly ProblemType<string> Unreadable = new(

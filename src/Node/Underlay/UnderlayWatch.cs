@@ -35,6 +35,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     private volatile MeasuredMtus _measured;
     private volatile MembershipView? _members;
     private volatile UnderlayLink _current;
+    private volatile bool _isBehindNat;
     private LastUnderlay? _remembered;
     private ImmutableArray<IPAddress> _secondariesSeen;
 
@@ -51,6 +52,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         _remembered = rows.Underlay;
         _secondariesSeen = current.Secondaries;
         _vxlanPort = vxlanPort;
+        _isBehindNat = current.FollowsRoute;
         _measured = current.Last.Paths ?? MeasuredMtus.Unlimited;
         _problems = new UnderlayReport(system);
         _problems.Set(UnderlayConcern.Address, current.Problem);
@@ -60,6 +62,14 @@ public sealed class UnderlayWatch : IAsyncDisposable
     }
 
     public UnderlayLink Current => _current;
+
+    public void See(MembershipView? members)
+    {
+        if (members?.Members.GetValueOrDefault(members.Self)?.Reach is { } reach)
+        {
+            _isBehindNat = reach.Inbound == Inbound.Translated;
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -145,7 +155,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
     {
         try
         {
-            UnderlayLink? now = _adapters.ResumeUnderlay(_advertise, _current.Last);
+            UnderlayLink? now = _adapters.ResumeUnderlay(_advertise, _current.Last with { FollowsRoute = _isBehindNat });
             if (now is null)
             {
                 _problems.Set(UnderlayConcern.Address, UnderlayProblems.AddressLost.Raise("", (address: $"{_current.Own}", @interface: _current.LinkName)));

@@ -34,6 +34,15 @@ internal sealed class JoinAttempt(SwimContext context)
         _nextAt = _began = context.Now;
     }
 
+    /// <summary>A member has called from this address. If it is behind NAT, that is the only way to it.</summary>
+    public void Called(IPEndPoint source)
+    {
+        if (_contact is not null && !_isReached && !source.Equals(_contact))
+        {
+            Begin(source);
+        }
+    }
+
     /// <summary>The transport has had an authenticated answer from this address.</summary>
     public void Reached(IPEndPoint contact) => _isReached |= contact.Equals(_contact);
 
@@ -81,7 +90,8 @@ internal sealed class JoinAttempt(SwimContext context)
 
         if (context.Now >= Deadline)
         {
-            Fail(_refusal is not null ? $"{_contact} {_refusal}" : _rejected ? RejectedReason(_contact) : _isReached ? SlowReason(_contact) : SilentReason(_contact));
+            Fail(_refusal is not null ? $"{_contact} {_refusal}" : _rejected ? RejectedReason(_contact) : _isReached ? SlowReason(_contact) : SilentReason(_contact),
+                isUnanswered: _refusal is null && !_rejected && !_isReached);
         }
         else if (context.Now >= _nextAt)
         {
@@ -90,9 +100,9 @@ internal sealed class JoinAttempt(SwimContext context)
         }
     }
 
-    private void Fail(string reason)
+    private void Fail(string reason, bool isUnanswered = false)
     {
-        context.Raise(new MembershipEvent.JoinFailed(_contact!, reason));
+        context.Raise(new MembershipEvent.JoinFailed(_contact!, reason) { IsUnanswered = isUnanswered });
         _contact = null;
     }
 
@@ -104,5 +114,5 @@ internal sealed class JoinAttempt(SwimContext context)
 
     private string SilentReason(IPEndPoint contact) =>
         $"no answer from {contact} within {context.Options.JoinTimeout.TotalSeconds:0} s: check the address, that 'meshnet node' runs there, that UDP and TCP port "
-        + $"{contact.Port} are open there, and that the token belongs to its mesh. A host behind NAT can be joined only from its own LAN";
+        + $"{contact.Port} are open there, and that the token belongs to its mesh";
 }

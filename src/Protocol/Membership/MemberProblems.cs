@@ -21,6 +21,9 @@ public static class MemberProblems
         Help = "Sites behind NAT gossip through open hosts. Direct and punched paths keep carrying packets. Do not remove the hosts that count as dead meanwhile.",
     };
 
+    private static readonly ProblemType<(string host, string address)> s_unreachableOrMoved =
+        Unreachable with { Message = Unreachable.Message + ". If it has a new address, run 'meshnet join ADDRESS' here" };
+
     public static readonly ProblemType<string> Cloned = new(
         "host-cloned", Severity.Critical, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
@@ -43,7 +46,11 @@ public static class MemberProblems
         bool isCutOff = silent.Any(member => member.IsOutboundOnly)
             && !view.Members.Values.Any(member => member is { Status: MemberStatus.Alive, Reach.Inbound: Inbound.Open });
         ILookup<bool, Member> byExcuse = silent.ToLookup(member => isCutOff && member.IsOutboundOnly);
-        IEnumerable<Problem> problems = byExcuse[false].Select(member => Unreachable.Raise(member.Name, (host: member.Name, address: member.Address.ToString())));
+
+        // An open host that moves cannot tell a host behind NAT.
+        bool mayHaveMoved = view.Members.GetValueOrDefault(view.Self) is { IsOutboundOnly: true } && view.IsCutOff;
+        IEnumerable<Problem> problems = byExcuse[false]
+            .Select(member => (mayHaveMoved && !member.IsOutboundOnly ? s_unreachableOrMoved : Unreachable).Raise(member.Name, (host: member.Name, address: $"{member.Address}")));
         return !isCutOff ? problems
             : problems.Prepend(NoOpenHost.Raise("", (hosts: Names(byExcuse[true]), open: byExcuse[false].Any() ? Names(byExcuse[false]) : "a host with a public address")));
 

@@ -82,6 +82,16 @@ public sealed class Swim
     /// <summary>Joins through the member at this address. A JoinSucceeded or JoinFailed event follows.</summary>
     public IReadOnlyList<SwimEffect> Join(TimeSpan now, IPEndPoint contact) => Run(now, () => _join.Begin(contact));
 
+    /// <inheritdoc cref="TryAddress"/>
+    public IReadOnlyList<SwimEffect> Try(TimeSpan now, IPEndPoint address) => Run(now, () =>
+    {
+        if (_cloneCheck.State == IdentityState.Announced && !_context.IsLeaving && address.AddressFamily == _context.Table.Self.Address.AddressFamily)
+        {
+            // Every version answers a probe for another node with its own claim.
+            _context.Send(peer: null, address, NewProbe(target: default));
+        }
+    });
+
     /// <inheritdoc cref="JoinAttempt.Reached"/>
     public IReadOnlyList<SwimEffect> Reached(TimeSpan now, IPEndPoint contact) => Run(now, () => _join.Reached(contact));
 
@@ -255,6 +265,12 @@ public sealed class Swim
 
     private void Answer(Probe probe, NodeId from, ulong startNonce, IPEndPoint source)
     {
+        if (probe.Target == default && _context.Identity.IsJoining && !_context.Table.KnowsOthers)
+        {
+            _join.Called(source);
+            return;
+        }
+
         ApplyClaims(probe.Claims, from);
         MemberClaim[] own = [new MemberClaim(_context.Table.Self)];
         if (probe.Target != _context.Identity.Id)

@@ -2,7 +2,7 @@ namespace MeshNet.Protocol.Paths;
 
 /// <summary>
 /// Probes the addresses of the peers that have a choice of paths. For a host that is not open these are all: it looks for its LAN, and keeps a NAT mapping to two relays.
-/// An open host probes only other open hosts, and only if both have several addresses.
+/// An open host probes only other open hosts, and only if there is more than one way to them.
 /// </summary>
 /// <param name="relay">Sends a probe through a relay.</param>
 internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Action<Member, LinkProbe> relay)
@@ -75,7 +75,7 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
     public void Follow()
     {
         SortedSet<NodeId> ended = [.. _peers.Keys];
-        foreach (Member member in context.IsOpen && context.Underlay.Published.IsEmpty ? [] : context.Peers.Where(peer => !context.IsOpen || !peer.IsOutboundOnly))
+        foreach (Member member in context.Peers.Where(peer => !context.IsOpen || (!peer.IsOutboundOnly && MayHaveChoice(peer))))
         {
             ImmutableArray<IPEndPoint> candidates = CandidatesOf(member);
             if (candidates.Length < (context.IsOpen ? 2 : 1))
@@ -163,6 +163,10 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         _nextAt = Relays.IsEmpty && !context.IsOpen && !member.IsOutboundOnly ? context.Now : _nextAt;
     }
 
+    /// <summary>A public address, seen from a private one, may be a forwarded port of this host's own router, which need not loop it back.</summary>
+    private bool MayHaveChoice(Member peer) =>
+        !context.Underlay.Published.IsEmpty || (LocalUnderlay.IsPrivate(context.Self.Address.Address) && !LocalUnderlay.IsPrivate(peer.Address.Address));
+
     private bool IsKept(LinkChoice choice) => context.IsOpen || choice.Current?.IsPlain == true || Relays.Contains(choice.Member.Id);
 
     private bool IsUrgent(LinkChoice choice) =>
@@ -215,14 +219,14 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
     {
         IPAddress advertised = member.Address.Address;
         IEnumerable<IPEndPoint> own = context.OtherAddressesOf(member.Id)
-            .Where(address => !LocalUnderlay.IsPrivate(address) || context.Underlay.IsOnLink(address))
             .Prepend(advertised)
             .Where(address => !member.IsOutboundOnly || LocalUnderlay.IsPrivate(address) || context.Underlay.IsOnLink(address))
             .OrderBy(address => !LocalUnderlay.IsPrivate(address))
             .Select(address => new IPEndPoint(address, member.Address.Port));
 
-        // A member behind 1:1 NAT that does not know its public address is reached where it was joined.
-        IPEndPoint? joined = context.IsOpen || member.IsOutboundOnly ? null
+        // Where it was joined, a member is reached before its other addresses are known, and behind 1:1 NAT even if it does not know its public address.
+        IPEndPoint? joined = member.IsOutboundOnly ? null
+            : context.IsOpen ? (context.Records.ContainsKey(member.Id) ? null : inbound.AddressOfContact(member.Id))
             : inbound.AddressOfContact(member.Id) ?? (_known.GetValueOrDefault(member.Id) is { IsPlain: false } known ? known.Remote : null);
         return
         [

@@ -95,7 +95,7 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens,
 
     public Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) => Task.FromResult<PolicyRow[]>([]);
 
-    public Task<string> InitAsync(string advertise, CancellationToken cancellation) => Init?.Invoke() ?? Record("init");
+    public Task<string> InitAsync(InitRequest request, CancellationToken cancellation) => Init?.Invoke() ?? Record("init");
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
 

@@ -183,6 +183,14 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IPortProbe
 
     public UnderlayLink? ResumeUnderlay(string advertise, LastUnderlay? last) => Underlay;
 
+    public void UseExternal(IPAddress? address)
+    {
+        if (address is not null)
+        {
+            Underlay = Underlay! with { Address = new(address, Own.Port) };
+        }
+    }
+
     public IDisposable WatchUnderlay(Func<string> link, Action changed)
     {
         if (RefusesWatch)
@@ -224,7 +232,8 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IPortProbe
     /// <summary>The hosts that accept connections.</summary>
     public List<IPEndPoint> Answering { get; } = [];
 
-    public Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellation) => Task.FromResult(Answering.Contains(address));
+    public Task<SocketError> ConnectAsync(IPEndPoint address, CancellationToken cancellation) =>
+        Task.FromResult(Answering.Contains(address) ? SocketError.Success : SocketError.TimedOut);
 
     public Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation) =>
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);

@@ -29,7 +29,7 @@ public sealed class MeshEntryTests : DaemonTest
         FailAt(step);
         NodeDaemon daemon = _world.Start();
 
-        Exception failure = await Record.ExceptionAsync(() => daemon.InitAsync("", default));
+        Exception failure = await Record.ExceptionAsync(() => daemon.InitAsync(new(), default));
 
         Assert.Contains(says, failure.Message, StringComparison.Ordinal);
         Assert.Equal(status, failure is ControlException refused ? refused.Status : 0);
@@ -37,7 +37,7 @@ public sealed class MeshEntryTests : DaemonTest
         Assert.Equal(typeof(MeshAbsent), (await _world.ToldPluginAsync())[^1]);
         Repair();
         NodeDaemon patient = _world.Start();
-        await patient.InitAsync("", default);
+        await patient.InitAsync(new(), default);
         await patient.DisposeAsync();
     }
 
@@ -48,7 +48,7 @@ public sealed class MeshEntryTests : DaemonTest
     {
         NodeDaemon daemon = _world.Start();
         _world.Disk.Refuses = write => write.Value is null || (write.Bucket == "identity" && Key(write) == "epoch");
-        await Assert.ThrowsAsync<StoreException>(() => daemon.InitAsync("", default));
+        await Assert.ThrowsAsync<StoreException>(() => daemon.InitAsync(new(), default));
         Assert.NotEmpty(_world.Disk.Rows);
 
         Repair();
@@ -60,7 +60,7 @@ public sealed class MeshEntryTests : DaemonTest
             await _world.AssertNothingIsLeftAsync(daemon);
         }
 
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         Assert.Equal("ready", (await daemon.StatusAsync(default)).State);
         await daemon.DisposeAsync();
     }
@@ -75,7 +75,7 @@ public sealed class MeshEntryTests : DaemonTest
 
         Assert.Contains(LeaveCluster.Instance, _world.Node.Asked);
         await _world.AssertNothingIsLeftAsync(daemon);
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         await daemon.DisposeAsync();
     }
 
@@ -172,7 +172,7 @@ public sealed class MeshEntryTests : DaemonTest
         Assert.Contains(LeaveCluster.Instance, _world.Node.Asked);
         await _world.AssertNothingIsLeftAsync(daemon);
         Repair();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         await daemon.DisposeAsync();
     }
 
@@ -182,7 +182,7 @@ public sealed class MeshEntryTests : DaemonTest
         _world.Node.Answers[typeof(GetGossipStatus)] = () => null;
         NodeDaemon daemon = _world.Start();
         using CancellationTokenSource interrupt = new();
-        Task<string> first = daemon.InitAsync("", interrupt.Token);
+        Task<string> first = daemon.InitAsync(new(), interrupt.Token);
         await _world.Node.HeardAsync<GetGossipStatus>();
         Task<string> second = daemon.JoinAsync(Join, default);
         Assert.DoesNotContain(_world.Node.Asked, asked => asked is JoinCluster);
@@ -200,7 +200,7 @@ public sealed class MeshEntryTests : DaemonTest
     {
         _world.Node.Answers[typeof(GetGossipStatus)] = () => null;
         NodeDaemon daemon = _world.Start();
-        Task<string> init = daemon.InitAsync("", default);
+        Task<string> init = daemon.InitAsync(new(), default);
         await _world.Node.HeardAsync<GetGossipStatus>();
 
         await daemon.DisposeAsync();
@@ -216,7 +216,7 @@ public sealed class MeshEntryTests : DaemonTest
         NodeDaemon daemon = _world.Start();
         await daemon.EndChangesAsync();
 
-        Assert.Equal(503, (await Fails(daemon.InitAsync("", default), "the daemon is stopping")).Status);
+        Assert.Equal(503, (await Fails(daemon.InitAsync(new(), default), "the daemon is stopping")).Status);
         await _world.AssertNothingIsLeftAsync(daemon);
     }
 

@@ -13,7 +13,7 @@ public sealed class MeshPresenceTests : DaemonTest
     public async Task An_address_that_changes_under_a_running_daemon_is_told_to_the_mesh_and_remembered()
     {
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("192.0.2.10", default);
+        await daemon.InitAsync(new("192.0.2.10"), default);
         IPEndPoint moved = IPEndPoint.Parse("192.0.2.77:7946");
         _world.Adapters.Underlay = new UnderlayLink(moved, "eth0", 1400);
 
@@ -33,7 +33,7 @@ public sealed class MeshPresenceTests : DaemonTest
     public async Task The_others_are_told_of_an_address_that_the_disk_does_not_take_and_the_status_says_what_is_wrong()
     {
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         IPEndPoint moved = IPEndPoint.Parse("192.0.2.77:7946");
         _world.Disk.Refuses = _ => true;
         _world.Adapters.Underlay = new UnderlayLink(moved, "eth0", 1500);
@@ -57,7 +57,7 @@ public sealed class MeshPresenceTests : DaemonTest
     public async Task A_start_goes_on_with_what_the_paths_carried_unless_the_settings_say_what_passes(bool isGiven, int told)
     {
         NodeDaemon first = _world.Start();
-        await first.InitAsync("", default);
+        await first.InitAsync(new(), default);
         await first.DisposeAsync();
         new NodeRows(_world.Disk).Remember(new LastUnderlay(FakeEdges.Own.Address, "eth0", new(1400)));
         _world.Adapters.Underlay = new UnderlayLink(FakeEdges.Own, "eth0", 1500) { IsMtuGiven = isGiven };
@@ -75,7 +75,7 @@ public sealed class MeshPresenceTests : DaemonTest
     public async Task A_start_goes_on_with_the_narrow_paths_and_tells_earlier_versions_the_smallest()
     {
         NodeDaemon first = _world.Start();
-        await first.InitAsync("", default);
+        await first.InitAsync(new(), default);
         await first.DisposeAsync();
         MeasuredMtus paths = MeasuredMtus.Of(1500, new Dictionary<NodeId, int> { [new(3)] = 1400 });
         new NodeRows(_world.Disk).Remember(new LastUnderlay(FakeEdges.Own.Address, "eth0", paths));
@@ -93,7 +93,7 @@ public sealed class MeshPresenceTests : DaemonTest
     {
         _world.Adapters.RefusesWatch = true;
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         Assert.Contains("does not report it: too many open files", await ProblemAsync(daemon, problem => problem.Length > 0), StringComparison.Ordinal);
         await _world.Node.HeardAsync<DescribeHost>();
@@ -107,7 +107,7 @@ public sealed class MeshPresenceTests : DaemonTest
     public async Task A_word_of_changes_that_comes_after_the_leave_does_no_harm()
     {
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         Action changed = await _world.Adapters.Watched.WaitAsync(TimeSpan.FromSeconds(30));
         await daemon.LeaveAsync(default);
 
@@ -120,7 +120,7 @@ public sealed class MeshPresenceTests : DaemonTest
     public async Task An_address_that_is_gone_is_a_problem_until_there_is_another()
     {
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         _world.Adapters.Underlay = null;
         Assert.Contains("no longer has the address 192.0.2.10", await ProblemAsync(daemon, problem => problem.Length > 0), StringComparison.Ordinal);
 

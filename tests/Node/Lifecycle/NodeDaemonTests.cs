@@ -19,7 +19,7 @@ public sealed class NodeDaemonTests : DaemonTest
         await daemon.ResumeAsync();
         Assert.Equal("not in a mesh", (await daemon.StatusAsync(default)).State);
 
-        Assert.Matches(@"^echo MNET1-\S+ \| meshnet join --token - \S+$", await daemon.InitAsync("", default));
+        Assert.Matches(@"^echo MNET1-\S+ \| meshnet join --token - \S+$", await daemon.InitAsync(new(), default));
         StatusReport inside = await daemon.StatusAsync(default);
         Assert.Equal(("ready", "192.0.2.10:7946"), (inside.State, inside.Address));
         Assert.Equal(["sockets", "overlays", "names"], _world.Adapters.Standing);
@@ -27,7 +27,7 @@ public sealed class NodeDaemonTests : DaemonTest
         await daemon.LeaveAsync(default);
         await _world.AssertNothingIsLeftAsync(daemon);
 
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         Assert.NotEqual(inside.NodeId, (await daemon.StatusAsync(default)).NodeId);
         Assert.Equal([typeof(MeshAbsent), typeof(MeshEntered), typeof(MeshAbsent), typeof(MeshEntered)], await _world.ToldPluginAsync());
         await daemon.DisposeAsync();
@@ -38,7 +38,7 @@ public sealed class NodeDaemonTests : DaemonTest
     public async Task A_daemon_that_starts_again_goes_on_in_its_mesh()
     {
         NodeDaemon first = _world.Start();
-        await first.InitAsync("", default);
+        await first.InitAsync(new(), default);
         string node = (await first.StatusAsync(default)).NodeId;
         await first.DisposeAsync();
 
@@ -53,7 +53,7 @@ public sealed class NodeDaemonTests : DaemonTest
     public async Task What_is_not_there_is_told_from_what_is_refused()
     {
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         _world.Node.Answers[typeof(CloseNetwork)] = () => new Refused("network demo not found", RefusalCode.NotFound);
         ControlException failure = await Assert.ThrowsAsync<ControlException>(() => daemon.AskAsync<Acknowledged>(new CloseNetwork("demo"), default));
 
@@ -79,9 +79,9 @@ public sealed class NodeDaemonTests : DaemonTest
     public async Task A_host_that_is_in_a_mesh_enters_no_other()
     {
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
-        Assert.Equal(409, (await Fails(daemon.InitAsync("", default), "to take it out, run 'meshnet leave'")).Status);
+        Assert.Equal(409, (await Fails(daemon.InitAsync(new(), default), "to take it out, run 'meshnet leave'")).Status);
         Assert.Equal(409, (await Fails(daemon.JoinAsync(Join, default), "to take it out, run 'meshnet leave'")).Status);
 
         Assert.Equal("ready", (await daemon.StatusAsync(default)).State);
@@ -93,7 +93,7 @@ public sealed class NodeDaemonTests : DaemonTest
     {
         _world.Times = new() { Status = TimeSpan.FromSeconds(3) };
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         _world.Node.Answers[typeof(GetDriverStatus)] = () => null;
         _world.Node.Answers[typeof(GetDockerStatus)] = () => null;
 
@@ -113,7 +113,7 @@ public sealed class NodeDaemonTests : DaemonTest
     {
         _world.Times = new() { Status = TimeSpan.FromSeconds(3) };
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
         foreach (Type question in new[] { typeof(GetGossipStatus), typeof(GetMeshView), typeof(GetEpoch), typeof(GetMembershipView) })
         {
             _world.Node.Answers[question] = () => null;
@@ -134,7 +134,7 @@ public sealed class NodeDaemonTests : DaemonTest
         _world.Times = new() { Status = TimeSpan.FromSeconds(3) };
         _world.Node.Driver = await _world.EndedActorAsync();
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         StatusReport status = await daemon.StatusAsync(default);
 
@@ -148,7 +148,7 @@ public sealed class NodeDaemonTests : DaemonTest
     {
         _world.Node.Answers[typeof(GetDockerStatus)] = () => DockerStatus.Unknown;
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         StatusReport status = await daemon.StatusAsync(default);
 
@@ -162,7 +162,7 @@ public sealed class NodeDaemonTests : DaemonTest
     {
         _world.Node.Answers[typeof(GetEpoch)] = () => new Refused("the disk is full", RefusalCode.StepFailed);
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         Assert.Equal(["two networks clash"], (await daemon.StatusAsync(default)).Problems.AsEnumerable());
         await daemon.DisposeAsync();

@@ -45,7 +45,7 @@ public sealed class NodeRemovalTests : DaemonTest
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
         _world.Adapters.Answering.Add(other.Address);
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         ControlException refused = await Fails(
             daemon.RemoveNodesAsync(new(["other"], AssertOff: false), default), "other (192.0.2.30:7946) is reachable, and removing it would cut its containers off");
@@ -68,7 +68,7 @@ public sealed class NodeRemovalTests : DaemonTest
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(dead, live);
         _world.Adapters.Answering.Add(live.Address);
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         ControlException refused = await Fails(
             daemon.RemoveNodesAsync(new(["twin"], assertOff), default),
@@ -87,7 +87,7 @@ public sealed class NodeRemovalTests : DaemonTest
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
         _world.Adapters.Answering.Add(other.Address);
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         await Fails(daemon.RemoveNodesAsync(new(["other"], AssertOff: true), default), "is reachable, so it is not off: leave out --assert-off");
 

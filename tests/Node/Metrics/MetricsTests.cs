@@ -52,7 +52,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     [Fact]
     public async Task Each_answer_has_the_figures_of_its_moment()
     {
-        await _daemon!.InitAsync("", default);
+        await _daemon!.InitAsync(new(), default);
         _world.Node.Repairs.Add("networks", 2);
         Assert.Contains("\nmeshnet_repairs_total{part=\"networks\"} 2\n", await Scrape(), StringComparison.Ordinal);
 
@@ -66,7 +66,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     [Fact]
     public async Task A_peer_has_one_series_for_its_present_path()
     {
-        await _daemon!.InitAsync("", default);
+        await _daemon!.InitAsync(new(), default);
         Sites.AnswerIn(_world.Node);
         string page = await Scrape();
         Assert.Contains("\nmeshnet_peer_path{id=\"55555555\",path=\"relayed\",peer=\"office\",relay=\"cloud\"} 1\n", page, StringComparison.Ordinal);
@@ -82,7 +82,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     [Fact]
     public async Task A_large_mesh_has_series_only_for_the_pairs_that_are_not_plain()
     {
-        await _daemon!.InitAsync("", default);
+        await _daemon!.InitAsync(new(), default);
         Member[] plain = [.. Enumerable.Range(100, 200).Select(number => Sites.Host((uint)number, $"host{number}", "192.0.2.99:7947"))];
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members([.. plain, Sites.Office]);
         _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths with
@@ -135,7 +135,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     {
         // The runtime has no heap sizes to tell before its first collection.
         GC.Collect();
-        await _daemon!.InitAsync("", default);
+        await _daemon!.InitAsync(new(), default);
         _world.Node.Answers[typeof(GetMembershipView)] = () => Sites.Members;
         _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths;
         _world.Node.Answers[typeof(GetTransportStatus)] = () => new TransportStatus(

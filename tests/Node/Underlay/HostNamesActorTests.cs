@@ -15,7 +15,7 @@ public sealed class HostNamesActorTests : DaemonTest
     {
         _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(Twin(2, MemberStatus.Alive), Twin(3, MemberStatus.Alive));
         NodeDaemon daemon = _world.Start();
-        await daemon.InitAsync("", default);
+        await daemon.InitAsync(new(), default);
 
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
         string? notice;

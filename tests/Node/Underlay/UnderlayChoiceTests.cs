@@ -137,7 +137,7 @@ public sealed class UnderlayChoiceTests
         MeshNetSettings settings = SettingsLoader.Load(null) with
         {
             Advertise = setting,
-            AdvertiseExternal = external is null ? null : IPAddress.Parse(external),
+            AdvertiseExternal = external,
         };
         return UnderlayLink.Resume(advertise, s_last, settings, new UnderlayChoice(addresses, () => addresses.Length == 1 ? addresses[0] : null));
     }

@@ -38,6 +38,19 @@ public sealed class FailedJoinTests
     }
 
     [Fact]
+    public void A_joiner_whose_contact_is_silent_joins_through_a_member_that_calls_it()
+    {
+        SwimCluster cluster = SwimCluster.Formed(4, 1);
+        SwimNode joiner = Joiner(cluster);
+
+        joiner.Do(swim => swim.Join(cluster.Now, IPEndPoint.Parse("192.0.2.99:7947")));
+        cluster.RunFor(TimeSpan.FromSeconds(1));
+        cluster.Nodes[0].Do(swim => swim.Try(cluster.Now, joiner.Address));
+
+        Assert.True(cluster.RunUntil(cluster.AllSeeAllAlive, TimeSpan.FromSeconds(3)));
+    }
+
+    [Fact]
     public void A_joiner_that_never_got_its_answer_says_goodbye_to_its_contact()
     {
         SwimCluster cluster = SwimCluster.Formed(3, 3);

@@ -15,15 +15,22 @@ public static class MeshCommands
         DefaultValueFactory = _ => "",
     };
 
+    internal static Option<string> AdvertiseExternal() => new("--advertise-external")
+    {
+        Description = "The public IPv4 address of a host behind 1:1 NAT or forwarded ports, or a DNS name for it; the host remembers it",
+        DefaultValueFactory = _ => "",
+    };
+
     private static Command Init(CliContext context)
     {
         Option<string> advertise = Advertise();
+        Option<string> external = AdvertiseExternal();
         Option<bool> ifNotExists = new("--if-not-exists") { Description = "If this host is in a mesh, change nothing and print the command for that mesh" };
-        Command command = new("init", "Create a new mesh on this host and print the command for the other hosts") { advertise, ifNotExists };
+        Command command = new("init", "Create a new mesh on this host and print the command for the other hosts") { advertise, external, ifNotExists };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            InitRequest request = new(parsed.GetValue(advertise)!);
+            InitRequest request = new(parsed.GetValue(advertise)!, parsed.GetValue(external)!);
             Answer answer;
             try
             {

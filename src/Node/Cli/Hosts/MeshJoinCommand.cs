@@ -13,6 +13,7 @@ internal static class MeshJoinCommand
     public static Command Create(CliContext context)
     {
         Option<string> advertise = MeshCommands.Advertise();
+        Option<string> external = MeshCommands.AdvertiseExternal();
         Option<string> replace = new("--replace")
         {
             Description = "This host's name in the mesh before it was reinstalled: that member is removed, as with 'node rm --assert-off'",
@@ -24,7 +25,7 @@ internal static class MeshJoinCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         Argument<string[]> addresses = new("address") { Description = "Names or addresses of hosts; one member among them is enough", Arity = ArgumentArity.ZeroOrMore };
-        Command command = new("join", "Join the mesh of another host; succeeds without a change if this host is in it") { advertise, replace, wait, addresses };
+        Command command = new("join", "Join the mesh of another host; on a member, also look for hosts at these addresses") { advertise, external, replace, wait, addresses };
         TokenOptions token = TokenOptions.AddTo(command);
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
@@ -33,9 +34,10 @@ internal static class MeshJoinCommand
             bool isLimit = value is not null && CliDuration.IsMeant(value);
             TimeSpan limit = isLimit ? CliDuration.Parse(wait.Name, value!) : parsed.GetResult(wait) is null ? TimeSpan.Zero : TimeSpan.MaxValue;
             string hosts = string.Join(' ', (parsed.GetValue(addresses) ?? []).Prepend(isLimit ? null : value).OfType<string>());
-            string secret = await token.ReadAsync(parsed, Console.In, cancellation).ConfigureAwait(false);
             using DaemonClient daemon = context.Connect(parsed);
-            JoinCommand request = new(secret, hosts, parsed.GetValue(advertise)!, parsed.GetValue(replace)!);
+            bool needsToken = token.IsGiven(parsed) || !await IsMemberAsync(daemon, cancellation).ConfigureAwait(false);
+            string secret = needsToken ? await token.ReadAsync(parsed, Console.In, cancellation).ConfigureAwait(false) : "";
+            JoinCommand request = new(secret, hosts, parsed.GetValue(advertise)!, parsed.GetValue(replace)!, parsed.GetValue(external)!);
             Answer answer = await JoinAsync(daemon, request, limit, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false);
             Array.ForEach(answer.Message.Split('\n'), parsed.InvocationConfiguration.Output.WriteLine);
         }));

@@ -48,6 +48,8 @@ public sealed class TokenOptions
         }
     }
 
+    public bool IsGiven(ParseResult parsed) => (parsed.GetValue(_token) ?? parsed.GetValue(_file)) is not null;
+
     /// <exception cref="CliException">There is no token, or it cannot be read.</exception>
     public async Task<string> ReadAsync(ParseResult parsed, TextReader input, CancellationToken cancellation)
     {

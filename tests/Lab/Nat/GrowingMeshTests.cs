@@ -1,0 +1,152 @@
+namespace MeshNet.Lab.Tests.Nat;
+
+/// <summary>Meshes that are put together in any order, and whose hosts move. Each test has a lab of its own.</summary>
+[Trait("Category", "Lab")]
+public sealed class GrowingMeshTests
+{
+    private const string Name = "hub.example";
+
+    [LongFact]
+    public async Task Sites_find_the_only_open_host_at_its_new_address_by_its_name_or_when_told()
+    {
+        await using NatLab nat = await Blank(3, "--site", "home=2", "--site", "office=3");
+        await Resolves(nat[2], nat[1].Address);
+        string token = await Init(nat[1]);
+        _ = (await Join(nat[2], token, Name)).Output;
+        _ = (await Join(nat[3], token, nat[1].Address)).Output;
+        await nat.StartServers();
+        await nat.AllTalk();
+
+        await Shell(nat[1], "ip -4 address flush dev eth0; ip address add 192.168.205.77/24 dev eth0; ip route add default via 192.168.205.1");
+        await Resolves(nat[2], "192.168.205.77");
+
+        await nat.Talk(1, 2);
+        await Eventually.Prints("status suggests a join", () => nat[3].MeshNet("status"), text => text.Contains("meshnet join ADDRESS", StringComparison.Ordinal), NatLab.Timeout);
+        Assert.Contains("calls 192.168.205.77", (await nat[3].MeshNet("join", "192.168.205.77")).Output, StringComparison.Ordinal);
+        await nat.AllTalk();
+    }
+
+    [LongFact]
+    public async Task A_home_server_with_dynamic_dns_takes_in_a_neighbour_and_follows_its_name()
+    {
+        await using NatLab nat = await Blank(3, "--site", "home=2,3");
+        foreach (int port in (int[])[7947, 7948, 7949])
+        {
+            await nat.Run("site", "home", "forward", 2, port);
+        }
+
+        _ = (await nat.Lab.Script("exec", ["home", "nft", """
+            add rule inet firewall forwarded ip daddr 192.168.1.10 tcp dport 7947 accept; add rule ip translation forwarded iifname wan tcp dport 7947 dnat to 192.168.1.10
+            """])).Output;
+        await PublishAddress();
+        CommandResult init = await nat[2].MeshNet("init", "--advertise-external", Name);
+        Assert.EndsWith($" {Name}", init.Stdout.Trim(), StringComparison.Ordinal);
+        Assert.Contains("in place of 192.168.1.10", init.Stderr, StringComparison.Ordinal);
+        _ = (await Join(nat[3], init.Stdout, "192.168.1.10")).Output;
+        _ = (await Join(nat[1], init.Stdout, Name)).Output;
+        await nat.StartServers();
+        await nat.AllTalk();
+
+        await nat.Run("stop", 2, LabHost.MeshNetDaemon);
+        await nat.Run("start", 2, LabHost.MeshNetDaemon);
+        await nat.Run("site", "home", "readdress");
+        await PublishAddress();
+
+        await nat.AllTalk();
+
+        async Task PublishAddress()
+        {
+            string address = (await nat.Lab.Script("site", ["home", "address"])).Output;
+            await Task.WhenAll(Resolves(nat[1], address), Resolves(nat[2], address));
+        }
+    }
+
+    [LongFact]
+    public async Task A_mesh_made_at_home_takes_in_a_server_by_the_command_that_the_failed_join_names()
+    {
+        await using NatLab nat = await Blank(2, "--site", "home=2");
+        string token = await Init(nat[2]), home = (await nat.Lab.Script("site", ["home", "address"])).Output;
+
+        (await Join(nat[1], token, home)).Complains("--wait", $"run 'meshnet join {nat[1].Address}' there");
+        Task<CommandResult> waiting = Join(nat[1], token, "--wait", "90s", home);
+        _ = (await nat[2].MeshNet("join", nat[1].Address)).Output;
+
+        _ = (await waiting).Output;
+        await nat.StartServers();
+        await nat.Talk(1, 2);
+    }
+
+    [LongFact]
+    public async Task A_host_behind_nat_follows_its_default_route_to_another_card()
+    {
+        await using NatLab nat = new(2, "--site", "home=2");
+        await nat.Start();
+        await nat.Talk(1, 2);
+
+        await Shell(nat[2], "ip link add wlan0 link eth0 type macvlan; ip link set wlan0 up");
+        await MoveTo("wlan0", "eth0", "192.168.1.50");
+        await Follows("192.168.1.50");
+        await nat.Run("stop", 2, LabHost.MeshNetDaemon);
+        await MoveTo("eth0", "wlan0", "192.168.1.60");
+        await nat.Run("start", 2, LabHost.MeshNetDaemon);
+        await Follows("192.168.1.60");
+
+        Task MoveTo(string card, string former, string address) =>
+            Shell(nat[2], $"ip -4 address flush dev {former}; ip address add {address}/24 dev {card}; ip route replace default via 192.168.1.1 dev {card}");
+
+        async Task Follows(string address)
+        {
+            await Eventually.Prints(
+                $"the host is at {address} and has no problem", () => nat[2].MeshNet("status"),
+                text => text.Contains(address, StringComparison.Ordinal) && !text.Contains("problem:", StringComparison.Ordinal), NatLab.Timeout);
+            await nat.Talk(1, 2);
+        }
+    }
+
+    [LongFact]
+    public async Task A_join_that_fails_says_what_is_blocked_and_where()
+    {
+        await using NatLab nat = await Blank(2);
+        string token = await Init(nat[1]);
+
+        await Drops(nat[1], "input", "udp dport 7947 drop");
+        (await Join(nat[2], token, nat[1].Address)).Complains("UDP does not");
+        await Drops(nat[1], "input", "tcp dport 7947 reject with tcp reset");
+        (await Join(nat[2], token, nat[1].Address)).Complains("is refused");
+        (await Join(nat[2], token, "2001:db8:77::1")).Complains("an IPv6 address");
+
+        static Task Drops(LabHost host, string hook, string rule) =>
+            Shell(host, $"nft 'add table inet test; add chain inet test {hook} {{ type filter hook {hook} priority 0; }}; add rule inet test {hook} {rule}'");
+    }
+
+    /// <summary>A lab whose daemons run, and are in no mesh.</summary>
+    private static async Task<NatLab> Blank(int hosts, params string[] options)
+    {
+        NatLab nat = new(hosts, options);
+        try
+        {
+            await nat.Lab.InitializeAsync();
+            await Task.WhenAll(nat.Lab.Hosts.Select(async host =>
+            {
+                await nat.Run("stop", host.Number, LabHost.MeshNetDaemon);
+                _ = (await host.MeshNet("reset", "--force")).Output;
+                await nat.Run("start", host.Number, LabHost.MeshNetDaemon);
+            }));
+            return nat;
+        }
+        catch
+        {
+            await nat.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task<string> Init(LabHost host) => (await host.MeshNet("init")).Output;
+
+    private static Task<CommandResult> Join(LabHost host, string token, params string[] arguments) =>
+        host.Exec(TimeSpan.FromMinutes(3), ["meshnet", "join", "--token", "-", .. arguments], token);
+
+    private static Task Resolves(LabHost host, string address) => Shell(host, $"hosts=$(grep -v {Name} /etc/hosts); printf '%s\\n' \"$hosts\" '{address} {Name}' >/etc/hosts");
+
+    private static async Task Shell(LabHost host, string script) => _ = (await host.Exec("sh", "-ec", script)).Output;
+}
