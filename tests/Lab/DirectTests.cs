@@ -33,7 +33,7 @@ public sealed class DirectTests(DockerLab lab) : LabTest(lab)
         await Goes(Node1, Node2, "direct");
         Assert.Contains("VXLAN", await Capture(Node3, third, "ping -c 3 -i 0.2 -W 1"));
         Assert.EndsWith("it works", (await Node1.MeshNet("trace", "c1", "c3")).Output);
-        Assert.Contains("left over: all in use", (await Node1.MeshNet("doctor")).Stdout);
+        Assert.Contains("ok      left over: ", (await Node1.MeshNet("doctor")).Stdout);
 
         await Routes("del");
         await Goes(Node1, Node3, "direct");

@@ -111,7 +111,13 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
 
     private PathRow WaysOf(Member host, Member other) => other.Status == MemberStatus.Dead
         ? new(other.Id.ToString(), false, false, null, false, null, null, null)
-        : s_open with { Id = other.Id.ToString(), VxlanIn = !IsLost(other, host), VxlanOut = !IsLost(host, other) };
+        : s_open with
+        {
+            Id = other.Id.ToString(),
+            VxlanIn = !IsLost(other, host),
+            VxlanOut = !IsLost(host, other),
+            Encryption = host == mesh.Deaf || other == mesh.Deaf ? PathSummary.WireGuard : PathSummary.Clear,
+        };
 
     private bool IsLost(Member from, Member to) => !mesh.IsHealthy && from == mesh.Members[0] && to == mesh.Deaf;
 

@@ -86,6 +86,15 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         _control.Mesh = View with { Networks = View.Networks.SetItem(network.Id, network with { Endpoints = network.Endpoints.Put(client) }) };
     }
 
+    /// <summary>Attaches the first container of "demo" to "backend" too.</summary>
+    public void AttachTwice()
+    {
+        NetworkView[] networks = [.. View.Networks.Values];
+        EndpointView first = networks[0].Endpoints.Values.First();
+        EndpointView second = new(new EndpointId(UInt128.MaxValue), first.Owner, first.Record with { Address = networks[1].Record.Subnet.Last - 1 });
+        _control.Mesh = View with { Networks = View.Networks.SetItem(networks[1].Id, networks[1] with { Endpoints = networks[1].Endpoints.Put(second) }) };
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _server!.DisposeAsync();

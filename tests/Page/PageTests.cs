@@ -48,6 +48,24 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await Expect(page.Locator("#client-list tr > *")).ToHaveTextAsync(["laptop", "docker-node1", "demo", "10.0.0.9", "never", "2 kB in, 1 kB out", "never"]);
         await Expect(page.Locator("#clients")).ToBeVisibleAsync();
         await Expect(page.Locator("#facts")).ToContainTextAsync("24 containers");
+        await Expect(page.Locator("#page-range")).ToHaveTextAsync("1–24 of 24, and 1 host or client address");
+    }
+
+    [BrowserFact]
+    public async Task A_container_on_two_networks_counts_once_and_is_traced_on_the_shared_one()
+    {
+        _mesh.AttachTwice();
+        IPage page = await browser.OpenAsync(_mesh);
+        ILocator web = page.Locator("#container-list tr").Filter(new() { Has = page.GetByText("web-1", new() { Exact = true }) });
+
+        await Expect(page.Locator("#facts")).ToContainTextAsync("24 containers");
+        await Expect(page.Locator("#page-range")).ToHaveTextAsync("1–24 of 24");
+        await Expect(page.Locator("#host-list td[data-heading='Containers']")).ToHaveTextAsync(["9", "9", "6"]);
+        await Expect(web.Locator("td[data-heading='Network']")).ToHaveTextAsync("backend demo");
+        await web.ClickAsync();
+        await page.Locator("#container-list").GetByText("redis-19", new() { Exact = true }).ClickAsync();
+        await Expect(page.Locator("#trace")).ToContainTextAsync("10.0.0.2");
+        await Expect(page.Locator("#trace")).ToContainTextAsync("web-1 and redis-19 reach each other");
     }
 
     [BrowserFact]
@@ -55,19 +73,19 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     {
         IPage page = await browser.OpenAsync(_mesh);
 
-        await Expect(page.Locator("#ways")).ToHaveTextAsync("1 broken path");
+        await Expect(page.Locator("#ways")).ToHaveTextAsync("1 host is unreachable. 1 broken path between the other hosts");
         await Expect(page.Locator("#ring path.broken")).ToHaveAttributeAsync("d", new Regex("^M[^M]+$"));
-        await Expect(page.Locator("#ring circle.dead title")).ToHaveTextAsync("docker-node2: dead");
+        await Expect(page.Locator("#ring circle.dead title")).ToHaveTextAsync("docker-node2: unreachable");
     }
 
     [BrowserFact]
     public async Task The_containers_of_a_dead_host_are_marked()
     {
         IPage page = await browser.OpenAsync(_mesh);
-        await page.Locator("#filter").FillAsync("host dead");
+        await page.Locator("#filter").FillAsync("host unreachable");
 
         await Expect(page.Locator("#container-list")).ToContainTextAsync("docker-node2");
-        await Expect(page.Locator("#container-list")).ToContainTextAsync("host dead");
+        await Expect(page.Locator("#container-list")).ToContainTextAsync("host unreachable");
         await Expect(page.Locator("#container-list")).Not.ToContainTextAsync("docker-node1");
     }
 
@@ -128,13 +146,13 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         IPage page = await browser.OpenAsync(_mesh);
 
         await Shows("Services", ["Service", "Network", "Healthy", "Replicas"], 2,
-            "shop", "demo", "2 of 3", "worker-4 on docker-node2 (host dead), web-1 on docker-node1 and cron-7 on docker-node3");
+            "shop", "demo", "2 of 3", "worker-4 on docker-node2 (host unreachable), web-1 on docker-node1 and cron-7 on docker-node3");
         await Shows("Hosts", ["Host", "State", "Address", "Path", "Version", "Last seen", "Containers"], 0,
             "docker-node2", "unreachable", "192.168.205.11", "none", "0.1.0", "3 min ago", "9");
         await Shows("Ingress ports", ["Port", "Service", "State", "Containers"], 0,
             "8000/tcp",
             "shop",
-            "works on 1 host on docker-node2 it cannot be checked, because the host does not respond on docker-node3 it is taken by another program",
+            "works on 1 host on docker-node2 it cannot be checked, because the host is unreachable on docker-node3 it is taken by another program",
             "web-1 on docker-node1, worker-4 on docker-node2 and cron-7 on docker-node3");
         await Shows("Policy refusals", ["From", "To", "Port", "Packets", "Network", "Host"], 0, "cron-7", "web-1", "tcp/5432", "1,200", "demo", "docker-node1");
         await Expect(page.Locator("#refusal-note")).ToHaveTextAsync("Within the last hour. No answer from docker-node2.");
@@ -161,7 +179,10 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await Expect(page.Locator("#verdict")).ToHaveTextAsync("No problems");
         await Expect(page.Locator("#host-list td[data-heading='Last seen']")).ToHaveTextAsync(["now", "now", "now"]);
-        await Expect(page.Locator("#host-list td[data-heading='Path']")).ToHaveTextAsync(["this host", "LAN, <1 ms", "relayed by docker-node2, 24 ms"]);
+        await Expect(page.Locator("#host-list td[data-heading='Path']")).ToHaveTextAsync(["this host", "LAN, clear, <1 ms", "relayed by docker-node2, WireGuard, 24 ms"]);
+        await Expect(page.Locator("#ways")).ToHaveTextAsync("All 3 paths are open");
+        await Expect(page.Locator("#ring path.encrypted")).ToHaveAttributeAsync("d", new Regex("^(M[^M]+){2}$"));
+        await Expect(page.Locator("#ring path.open")).ToHaveAttributeAsync("d", new Regex("^M[^M]+$"));
         await Expect(page.Locator("#refusal-note")).ToHaveTextAsync("None within the last hour.");
         await Expect(page.Locator("td.broken, .command")).ToHaveCountAsync(0);
         await page.Context.CloseAsync();
@@ -217,7 +238,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         // The first step takes three seconds, after which the next one would be due in a minute.
         await page.EvaluateAsync("""
             async () => {
-              const { pause, repeat } = await import('./daemon.js');
+              const { pause, repeat } = await import('./ui/daemon.js');
               let steps = 0;
               const soon = repeat(async () => {
                 document.body.dataset.steps = ++steps;

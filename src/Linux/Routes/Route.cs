@@ -16,9 +16,6 @@ public sealed record Route(IPNetwork Destination)
     /// <summary>The source address that packets get when the sender chose none.</summary>
     public IPAddress? PreferredSource { get; init; }
 
-    /// <summary>Null: the main table. Only <see cref="RouteOperations.ListOwn()"/> reads it.</summary>
-    public uint? Table { get; init; }
-
     /// <summary>Among equal routes the lowest wins.</summary>
     public uint? Metric { get; init; }
 

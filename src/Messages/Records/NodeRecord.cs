@@ -66,7 +66,7 @@ public enum ProtocolRevision : byte
     /// <summary>It reaches hosts behind NAT, and keeps its <see cref="PathsRecord"/> current.</summary>
     NatTraversal = 3,
 
-    /// <summary>Version 0.3.0: it reaches hosts of the other address family, and follows the mesh's rule on paths in clear.</summary>
+    /// <summary>Version 0.3.0: it follows the mesh's rule on paths in clear.</summary>
     Sites = 4,
 }
 

@@ -58,7 +58,7 @@ public static class ManagementRoutes
     public static void MapWriting(IEndpointRouteBuilder routes, IMeshControl control)
     {
         Get(routes, "/meshnet/paths", ModelJson.Default.PathRowArray, async context =>
-            Rows.Paths(await control.PathsAsync(context.RequestAborted).ConfigureAwait(false)))
+            Rows.Paths(await control.PathsAsync(context.RequestAborted).ConfigureAwait(false), await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
             .Describe("Probes the paths between this host and all others, which takes two seconds");
         Get(routes, "/meshnet/doctor", ModelJson.Default.DiagnosisArray, context => control.ExamineAsync(context.RequestAborted))
             .Describe("Runs the checks of meshnet doctor, which takes some seconds");

@@ -76,6 +76,17 @@ public static class Rows
         _ => HostKeyRow.LeftOut,
     };
 
+    /// <summary>With each path's encryption. A pair that is not plain never falls back to clear text.</summary>
+    public static PathRow[] Paths(PortReports paths, MeshView view)
+    {
+        HostPaths routes = new(view);
+        return [.. Paths(paths).Zip(paths.Reports, (row, report) => row with { Encryption = EncryptionTo(report.Peer) })];
+
+        string EncryptionTo(NodeId peer) => !view.Nodes.ContainsKey(view.Self) || !view.Nodes.ContainsKey(peer) ? ""
+            : routes.IsPlain(view.Self, peer) ? PathSummary.Clear
+            : PathSummary.WireGuard;
+    }
+
     public static PathRow[] Paths(PortReports paths) =>
     [
         .. paths.Reports.Select(path => new PathRow(

@@ -63,7 +63,7 @@ internal sealed class ServiceQuery(IMeshControl control) : IDisposable
             [.. byError.Where(same => same.Key.Length > 0).Select(same => new IngressFailure(same.Key, [.. same]))]);
 
         string ErrorOf(IngressRow[]? theirs) => theirs is null
-            ? "cannot be checked, because the host does not respond"
+            ? "cannot be checked, because the host is unreachable"
             : theirs.FirstOrDefault(row => row.Port == port.Port && row.Service == port.Service)?.Error ?? "is not known yet";
     }
 

@@ -6,8 +6,10 @@ using MeshNet.Protocol.Keys;
 namespace MeshNet.Node.Bootstrap;
 
 /// <summary>Exchanges an invitation, or a token that only admits, for the mesh's key. Not thread-safe.</summary>
-internal sealed class InvitationRedeemer
+/// <param name="gossipPort">This host's. The exchange uses it if it is free, because a member behind NAT that calls this host can be answered only from there.</param>
+internal sealed class InvitationRedeemer(int gossipPort)
 {
+    private const int CallersMax = 8;
     private const int Tries = 10;
     private const int ReplyBytesMax = 2048;
 
@@ -32,7 +34,7 @@ internal sealed class InvitationRedeemer
     }
 
     /// <returns>The token that holds the mesh's key, and the contact that answered.</returns>
-    public static async Task<(JoinToken Token, IPEndPoint Member)> RedeemAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, CancellationToken cancellation)
+    public async Task<(JoinToken Token, IPEndPoint Member)> RedeemAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, CancellationToken cancellation)
     {
         Asking asking = new(mesh, token.Channel, KeyPair.Of(token), _ => ControlException.Forbidden(
             $"token {token.Id} was revoked, by itself, by a key rotation or by the removal of the host that printed it: run 'meshnet token' on a member for a new one"));
@@ -56,25 +58,26 @@ internal sealed class InvitationRedeemer
 
     /// <param name="all">Of one address family. The first is asked alone for a second.</param>
     /// <returns>Without an answer, no key, and the socket's error if there was one.</returns>
-    private static async Task<(ClusterSecret? Key, IPEndPoint Source, string Cause)> AskAsync(Asking asking, IPEndPoint[] all, CancellationToken cancellation)
+    private async Task<(ClusterSecret? Key, IPEndPoint Source, string Cause)> AskAsync(Asking asking, IPEndPoint[] all, CancellationToken cancellation)
     {
         using SideChannel channel = new(asking.Mesh, asking.Channel);
+        HashSet<IPEndPoint> callers = [];
         string cause = "";
         try
         {
             using Socket socket = new(all[0].AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-            socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0));
+            Bind(socket);
             for (int tries = 0; tries < Tries; tries++)
             {
-                foreach (IPEndPoint to in all.Take(tries < 2 ? 1 : all.Length))
+                foreach (IPEndPoint to in all.Take(tries < 2 ? 1 : all.Length).Union(callers))
                 {
                     cause = Send(socket, to, channel.Seal(InvitationExchange.Request(asking.Own.Public))) ?? cause;
                 }
 
-                if (await ReplyAsync(socket, channel, asking, cancellation).ConfigureAwait(false) is { } reply)
+                if (await ReplyAsync(socket, channel, asking, callers, cancellation).ConfigureAwait(false) is { } reply)
                 {
                     // A host with several addresses may answer from one that it does not advertise.
-                    return (reply.Key, all.Contains(reply.Source) ? reply.Source : all[0], "");
+                    return (reply.Key, all.Contains(reply.Source) || callers.Contains(reply.Source) ? reply.Source : all[0], "");
                 }
             }
         }
@@ -84,6 +87,20 @@ internal sealed class InvitationRedeemer
         }
 
         return (null, all[0], cause);
+    }
+
+    private void Bind(Socket socket)
+    {
+        IPAddress any = socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+        try
+        {
+            socket.Bind(new IPEndPoint(any, gossipPort));
+        }
+        catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            // A removed host still listens there, and so does one that waits for its seeds.
+            socket.Bind(new IPEndPoint(any, 0));
+        }
     }
 
     /// <returns>Why the datagram was not sent; null if it was.</returns>
@@ -101,7 +118,9 @@ internal sealed class InvitationRedeemer
     }
 
     /// <summary>Null if no reply comes before the next try is due.</summary>
-    private static async Task<(ClusterSecret Key, IPEndPoint Source)?> ReplyAsync(Socket socket, SideChannel channel, Asking asking, CancellationToken cancellation)
+    /// <param name="callers">Gains the senders of other datagrams. A member's call cannot be read without the key, so each of them is asked.</param>
+    private static async Task<(ClusterSecret Key, IPEndPoint Source)?> ReplyAsync(
+        Socket socket, SideChannel channel, Asking asking, HashSet<IPEndPoint> callers, CancellationToken cancellation)
     {
         using CancellationTokenSource due = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         due.CancelAfter(s_retry);
@@ -114,6 +133,11 @@ internal sealed class InvitationRedeemer
                 if (channel.Open(buffer.AsSpan(0, received.ReceivedBytes)) is { } plain && InvitationExchange.ReadReply(plain, asking.Own, asking.Channel) is { } reply)
                 {
                     return (reply.Key ?? throw asking.Refusal(reply.Verdict), (IPEndPoint)received.RemoteEndPoint);
+                }
+
+                if (callers.Count < CallersMax)
+                {
+                    callers.Add((IPEndPoint)received.RemoteEndPoint);
                 }
             }
         }

@@ -130,4 +130,8 @@ public sealed record PathRow(
     bool VxlanIn,
     bool? VxlanOut,
     long? ClockAheadMilliseconds,
-    long? ClockUncertaintyMilliseconds);
+    long? ClockUncertaintyMilliseconds)
+{
+    /// <summary>"WireGuard", or "clear" if only encrypted networks are private on this path. Empty if it is not known. Earlier versions omit it.</summary>
+    public string Encryption { get; init => field = value ?? ""; } = "";
+}

@@ -4,7 +4,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Underlay;
-using MeshNet.Protocol;
 
 namespace MeshNet.Node.Lifecycle;
 
@@ -27,24 +26,26 @@ internal static class JoinContacts
     }
 
     /// <summary>Stores the hosts of a join that has succeeded, which stands even if they cannot be stored.</summary>
-    public static void Remember(MeshPresence presence, string text, ILoggingAdapter log)
+    /// <returns>False if all of them were known.</returns>
+    public static bool Remember(MeshPresence presence, string text, ILoggingAdapter log)
     {
         try
         {
-            presence.Rows.Remember(Parse(text));
+            return presence.Rows.Remember(Parse(text));
         }
         catch (StoreException unwritable)
         {
             log.Warning("the hosts that this one joined through were not stored: {0}", unwritable.Message);
+            return true;
         }
     }
 
     /// <summary>A join on a member: it calls those addresses now, and again whenever it is cut off.</summary>
-    public static async Task<string> AlsoTryAsync(MeshPresence presence, string text, CancellationToken cancellation)
+    public static async Task<string> AlsoTryAsync(MeshPresence presence, string text, ILoggingAdapter log, CancellationToken cancellation)
     {
         RunningMesh mesh = presence.Mesh();
         ImmutableArray<SeedName> names = Parse(text);
-        bool isNew = presence.Rows.Remember(names);
+        bool isNew = Remember(presence, text, log);
         mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
         string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
         return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)

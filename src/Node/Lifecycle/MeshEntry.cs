@@ -21,7 +21,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     private static readonly TimeSpan s_furtherContacts = TimeSpan.FromSeconds(45);
 
     private readonly ILoggingAdapter _log = context.System.Log;
-    private readonly InvitationRedeemer _redeemer = new();
+    private readonly InvitationRedeemer _redeemer = new(context.Settings.GossipPort);
 
     private volatile bool _isEntering;
 
@@ -97,8 +97,8 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     private async Task<string> JoinAdmittedAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, string advertise, CancellationToken interrupted)
     {
         long began = Stopwatch.GetTimestamp();
-        context.Adapters.FindUnderlay(advertise, contacts[0].Address);
-        (JoinToken key, IPEndPoint member) = await InvitationRedeemer.RedeemAsync(mesh, token, contacts, interrupted).ConfigureAwait(false);
+        IPEndPoint own = context.Adapters.FindUnderlay(advertise, contacts[0].Address).Address;
+        (JoinToken key, IPEndPoint member) = await RedeemAsync().ConfigureAwait(false);
         while (true)
         {
             try
@@ -110,14 +110,29 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             catch (ControlException failed) when (failed.Code == RefusalCode.JoinFailed && Stopwatch.GetElapsedTime(began) < s_furtherContacts)
             {
                 JoinToken tried = key;
-                (key, member) = await InvitationRedeemer.RedeemAsync(mesh, token, contacts, interrupted).ConfigureAwait(false);
+                (key, member) = await RedeemAsync().ConfigureAwait(false);
                 if (key == tried)
                 {
                     throw;
                 }
             }
         }
+
+        async Task<(JoinToken, IPEndPoint)> RedeemAsync()
+        {
+            try
+            {
+                return await _redeemer.RedeemAsync(mesh, token, contacts, interrupted).ConfigureAwait(false);
+            }
+            catch (ControlException silent) when (silent.Code == RefusalCode.HostUnreachable)
+            {
+                throw ControlException.Conflict($"{silent.Message}. {await ExplainSilenceAsync(contacts[0], own, interrupted).ConfigureAwait(false)}", RefusalCode.JoinFailed);
+            }
+        }
     }
+
+    private async Task<string> ExplainSilenceAsync(IPEndPoint contact, IPEndPoint own, CancellationToken cancellation) =>
+        JoinFailure.Explain(contact, own, await context.Adapters.Diagnostics.ConnectAsync(contact, cancellation).ConfigureAwait(false));
 
     /// <summary>The join stands even if this fails.</summary>
     /// <param name="issuer">The addresses of an invitation's issuer; none for a token.</param>
@@ -247,8 +262,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             MembershipEvent outcome = await presence.AskMembershipAsync(new JoinCluster(contact), interrupted).ConfigureAwait(false);
             if (outcome is MembershipEvent.JoinFailed failed)
             {
-                string why = !failed.IsUnanswered ? "" : ". " + JoinFailure.Explain(
-                    contact, presence.Mesh().Underlay.Address, await context.Adapters.Diagnostics.ConnectAsync(contact, interrupted).ConfigureAwait(false));
+                string why = !failed.IsUnanswered ? "" : ". " + await ExplainSilenceAsync(contact, presence.Mesh().Underlay.Address, interrupted).ConfigureAwait(false);
                 throw ControlException.Conflict(failed.Reason + why, RefusalCode.JoinFailed);
             }
 

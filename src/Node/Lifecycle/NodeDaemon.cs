@@ -119,7 +119,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         if (await _entry.JoinAsync(command, interrupted).ConfigureAwait(false) is not { } former)
         {
-            return await JoinContacts.AlsoTryAsync(_presence, command.Address, interrupted).ConfigureAwait(false);
+            return await JoinContacts.AlsoTryAsync(_presence, command.Address, _context.System.Log, interrupted).ConfigureAwait(false);
         }
 
         JoinContacts.Remember(_presence, command.Address, _context.System.Log);

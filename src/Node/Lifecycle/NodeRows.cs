@@ -58,8 +58,7 @@ public sealed class NodeRows(IDurableStore store)
     /// <summary>Records an init or join before its identity is created.</summary>
     public void Begin(string advertise, bool founds, LastUnderlay underlay, ExternalAddress? flag = null) => store.Commit(
     [
-        new StoreWrite(Bucket, ExternalFlagKey, flag is null ? null : Encoding.UTF8.GetBytes(flag.Given)),
-        Row(flag),
+        .. flag is null ? [] : (StoreWrite[])[new(Bucket, ExternalFlagKey, Encoding.UTF8.GetBytes(flag.Given)), Row(flag)],
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
         new StoreWrite(Bucket, AdvertiseKey, Encoding.UTF8.GetBytes(advertise)),
         new StoreWrite(Bucket, FoundsKey, founds ? [1] : null),
@@ -97,8 +96,7 @@ public sealed class NodeRows(IDurableStore store)
     /// <summary>Commits a leave by marking the state erasable.</summary>
     public void MarkErasable() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
 
-    private static StoreWrite Row(ExternalAddress? external) =>
-        new(Bucket, ExternalKey, external is null ? null : Encoding.UTF8.GetBytes($"{external.Given} {external.Address}"));
+    private static StoreWrite Row(ExternalAddress external) => new(Bucket, ExternalKey, Encoding.UTF8.GetBytes($"{external.Given} {external.Address}"));
 
     private static byte[] Encode(MeasuredMtus paths)
     {

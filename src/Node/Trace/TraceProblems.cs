@@ -55,12 +55,18 @@ public static class TraceProblems
         "overlay-link-broken", Severity.Critical, "{link} is {state}", Remedy.Fix("systemctl restart meshnet"));
 
     public static readonly ProblemType<(string container, string reason)> PeerWithheld = new(
-        "peer-withheld", Severity.Critical, "nothing is sent to {container}: {reason}", Remedy.Inspect("meshnet status"));
+        "peer-withheld", Severity.Critical, "nothing is sent to {container}: {reason}", Remedy.Inspect("meshnet status"))
+    {
+        Help = "This host leaves the container out of its forwarding tables on purpose. Its status has a problem with the same reason, and the remedy.",
+    };
 
     public static readonly ProblemType<(string host, string container, string known, string owner, string actual)> NotReplicated = new(
         "peer-outdated", Severity.Critical,
         "{host} knows {container} as {known}, but {owner} says {actual}: the update has not been replicated yet",
-        Remedy.Inspect("meshnet doctor"));
+        Remedy.Inspect("meshnet doctor"))
+    {
+        Help = "An update normally reaches every host within a second. If the problem stays, gossip between the two hosts is blocked.",
+    };
 
     public static readonly ProblemType<(string kind, string key, string container, string right)> EntryMissing = new(
         "forwarding-entry-missing", Severity.Critical,
@@ -92,7 +98,10 @@ public static class TraceProblems
     public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
         "pings-denied", Severity.Warning,
         "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
-        Remedy.Inspect("meshnet policy explain {container} {peer} PORT"));
+        Remedy.Inspect("meshnet policy explain {container} {peer} PORT"))
+    {
+        Help = "Connections that the policy allows may still work. To test the path, trace to a container on the same host that accepts pings.",
+    };
 
     public static readonly ProblemType<(string container, int process, string setting)> PingsIgnored = new(
         "pings-ignored", Severity.Warning, "{container} ignores all pings, so the path to it cannot be probed", Remedy.Fix("nsenter -t {process} -n sysctl -w {setting}=0"));

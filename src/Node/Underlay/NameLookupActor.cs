@@ -84,7 +84,7 @@ internal sealed class NameLookupActor : CoalescingActor, IWithTimers
         {
             _isLookingUp = true;
             IEnumerable<SeedName> known = _members?.IsCutOff == true ? _contacts.Concat(_context.Settings.Bootstrap?.Seeds ?? []) : [];
-            _ = LookUpAsync([.. known.Union(_callsLeft > 0 ? _called : [])], _context.Settings.GossipPort, _external).PipeTo(Self);
+            LookUpAsync([.. known.Union(_callsLeft > 0 ? _called : [])], _context.Settings.GossipPort, _external).PipeTo(Self);
         }
     }
 
@@ -102,7 +102,8 @@ internal sealed class NameLookupActor : CoalescingActor, IWithTimers
         }
 
         Store();
-        _problems.Report(found.Error is null ? [] : [UnderlayProblems.ExternalUnresolved.Raise("", (error: found.Error, address: $"{_external?.Address}", name: _external!.Given))]);
+        _problems.Report(
+            found.Error is null ? [] : [UnderlayProblems.ExternalUnresolved.Raise("", (error: found.Error, address: $"{_external?.Address}", name: _external!.Given))]);
         (_isLookingUp, _callsLeft) = (false, Math.Max(0, _callsLeft - 1));
         Timers.StartSingleTimer(nameof(Due), new Due(), _callsLeft > 0 ? s_callInterval : s_interval);
     }

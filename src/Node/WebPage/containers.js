@@ -1,10 +1,11 @@
 // All containers of the mesh, a page at a time, and a box that finds any of them. Also the services that they form.
 
-import { both, byId, names, number } from './dom.js';
+import { isContainer, keyOf } from './attachments.js';
+import { both, byId, names, number, plural } from './dom.js';
 import { Rows } from './rows.js';
 
 const PageSize = 50;
-const HostDead = 'host dead';
+const HostUnreachable = 'host unreachable';
 const ServicesMost = 100;
 
 export class Containers {
@@ -16,8 +17,8 @@ export class Containers {
   /** @param trace takes the containers that are chosen */
   constructor(trace) {
     this.trace = trace;
-    this.list = new Rows(byId('container-list'), container => this.#row(container), id => {
-      trace.choose(this.#containers.find(container => container.Id === id));
+    this.list = new Rows(byId('container-list'), endpoints => this.#row(endpoints), key => {
+      trace.choose(this.#listed().filter(endpoint => keyOf(endpoint) === key));
       this.draw();
     });
     this.services = new Rows(byId('service-list'), serviceRow, words => this.find(words));
@@ -50,16 +51,22 @@ export class Containers {
 
   draw() {
     const words = this.filter.value.toLowerCase().split(/\s+/);
-    const found = this.#containers.filter((container, index) =>
-      (this.#network === '' || container.Network === this.#network) && words.every(word => isExactly(container, word) || this.#texts[index].includes(word)));
+    const matches = new Set(this.#containers.filter((container, index) => words.every(word => isExactly(container, word) || this.#texts[index].includes(word))));
+    const found = [...Map.groupBy(this.#listed(), keyOf).values()].filter(endpoints => endpoints.some(endpoint => matches.has(endpoint)))
+      .sort(([one], [other]) => isContainer(other) - isContainer(one));
     const last = Math.max(0, Math.ceil(found.length / PageSize) - 1);
     this.#page = Math.min(this.#page, last);
     const first = this.#page * PageSize;
     const shown = found.slice(first, first + PageSize);
     this.list.show(shown);
-    byId('page-range').textContent = found.length === 0 ? 'None' : `${number(first + 1)}–${number(first + shown.length)} of ${number(found.length)}`;
+    byId('page-range').textContent = describeRange(found, first, shown);
     byId('page-back').disabled = this.#page === 0;
     byId('page-on').disabled = this.#page === last;
+  }
+
+  /** The endpoints on the chosen network, or on all. */
+  #listed() {
+    return this.#containers.filter(container => this.#network === '' || container.Network === this.#network);
   }
 
   /** Those that lack replicas come first. */
@@ -79,20 +86,33 @@ export class Containers {
     this.draw();
   }
 
-  #row(container) {
+  /** One row for a container, with a line for each of its networks. */
+  #row(endpoints) {
+    const [container] = endpoints;
     const health = healthOf(container);
+    const kind = container.IsHost ? ' (host)' : container.IsClient ? ' (client)' : '';
+    const lines = describe => endpoints.map(describe).join('\n');
     return {
-      key: container.Id,
-      cells: [nameOf(container), both(container.Address, container.IPv6Address), container.Node, container.Network, health === 'none' ? '' : health],
+      key: keyOf(container),
+      cells: [nameOf(container) + kind, lines(one => both(one.Address, one.IPv6Address)), container.Node, lines(one => one.Network), health === 'none' ? '' : health],
       broken: container.NodeDead || health === 'unhealthy' ? 4 : -1,
       pressed: this.trace.has(container),
     };
   }
 }
 
+/** Hosts and clients are listed last, so that they can be traced, but are not counted as containers. */
+function describeRange(found, first, shown) {
+  const [all, here] = [found, shown].map(rows => rows.filter(([endpoint]) => isContainer(endpoint)).length);
+  return [
+    here > 0 ? `${number(first + 1)}–${number(first + here)} of ${number(all)}` : '',
+    shown.length > here ? plural(shown.length - here, 'host or client address', 'host or client addresses') : '',
+  ].filter(Boolean).join(', and ') || 'None';
+}
+
 const nameOf = container => container.Name || container.Container.slice(0, 12);
 
-const healthOf = container => (container.NodeDead ? HostDead : container.Health);
+const healthOf = container => (container.NodeDead ? HostUnreachable : container.Health);
 
 /** As in DNS, a container without a health check counts. */
 const isHealthy = container => ['healthy', 'none'].includes(healthOf(container));

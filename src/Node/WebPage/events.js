@@ -10,7 +10,7 @@ const Kinds = {
   good: ['member-joined', 'member-returned', 'conflict-ended', 'problem-ended', 'removal-ended', 'repaired'],
   plain: [
     'daemon-started', 'endpoint-started', 'endpoint-changed', 'endpoint-ended', 'network-created', 'network-removed', 'member-moved', 'member-left',
-    'removal-began', 'removal-continued', 'events-missing', 'events-complete',
+    'removal-began', 'removal-continued', 'events-missing', 'events-complete', 'path-encryption-changed',
   ],
 };
 

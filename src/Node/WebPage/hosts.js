@@ -45,6 +45,7 @@ export class Hosts {
     this.list.show(this.#hosts.toSorted((one, other) => isUp(one) - isUp(other) || this.#lost.get(other.Id) - this.#lost.get(one.Id)));
     byId('ring').replaceChildren(ring(this.#hosts, this.ways, this.#chosen, id => this.#choose(id)));
     byId('ways').textContent = this.#describeWays();
+    byId('way-legend').hidden = this.answering.length < 2;
     byId('host-details').replaceChildren(...this.#details());
   }
 
@@ -58,7 +59,7 @@ export class Hosts {
     const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : 'unreachable';
     return {
       key: host.Id,
-      cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), path(host), host.Version || 'unknown', lastSeen(host), number(host.Endpoints)],
+      cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), path(host), host.Version || 'unknown', lastSeen(host), number(host.Containers)],
       broken: isUp(host) && lost === 0 ? -1 : 1,
       pressed: host.Id === this.#chosen,
     };
@@ -69,7 +70,13 @@ export class Hosts {
     const all = (hosts * (hosts - 1)) / 2;
     const broken = this.ways.broken.length;
     const tried = this.ways.count < all ? `; ${number(this.ways.count)} of ${number(all)} probed so far` : '';
-    return all === 0 ? '' : broken === 0 && tried === '' ? (all === 1 ? 'The path is open' : `All ${number(all)} paths are open`) : `${plural(broken, 'broken path')}${tried}`;
+    const down = this.#hosts.length - hosts;
+    const between = down > 0 ? ' between the other hosts' : '';
+    const open = all === 1 ? `The path${between} is open` : `All ${number(all)} paths${between} are open`;
+    return [
+      down > 0 ? `${plural(down, 'host is', 'hosts are')} unreachable` : '',
+      all === 0 ? '' : broken === 0 && tried === '' ? open : `${plural(broken, 'broken path')}${between}${tried}`,
+    ].filter(Boolean).join('. ');
   }
 
   #details() {

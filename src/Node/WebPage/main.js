@@ -1,5 +1,6 @@
 // Asks what is known of the mesh, and hands it to the parts of the page.
 
+import { countContainers } from './attachments.js';
 import { showClients } from './clients.js';
 import { Containers } from './containers.js';
 import { ask, repeat } from './daemon.js';
@@ -50,11 +51,10 @@ async function refresh() {
   const access = showAccess(canAsk);
   const [problems, nodes, rows, endpoints] = await Promise.all([findProblems(status), ...(isInMesh ? ['nodes', 'networks', 'endpoints'].map(ask) : [[], [], []])]);
   told = problems;
-  // The address of a host on an exposed network is an endpoint, but no container, and so is a client's.
-  const ofHosts = endpoints.filter(endpoint => endpoint.IsHost || endpoint.IsClient);
-  nodes.forEach(node => { node.Endpoints -= ofHosts.filter(endpoint => endpoint.Node === node.Name).length; });
-  rows.forEach(row => { row.Endpoints -= ofHosts.filter(endpoint => endpoint.Network === row.Name).length; });
-  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(endpoints.length - ofHosts.length, 'container')}`;
+  const [byHost, byNetwork] = ['Node', 'Network'].map(field => Map.groupBy(endpoints, endpoint => endpoint[field]));
+  nodes.forEach(node => { node.Containers = countContainers(byHost.get(node.Name) ?? []); });
+  rows.forEach(row => { row.Containers = countContainers(byNetwork.get(row.Name) ?? []); });
+  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(countContainers(endpoints), 'container')}`;
   hosts.show(nodes);
   containers.show(endpoints);
   show();

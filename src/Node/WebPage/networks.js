@@ -49,7 +49,7 @@ export class Networks {
     const pressed = network.Id === this.#chosen;
     return network === Pool ? { key: '', cells: ['New networks', 'automatic subnets', '', ''], pressed } : {
       key: network.Id,
-      cells: [nameOf(network), both([network.Subnet, ...network.FurtherSubnets].join(', '), network.IPv6Subnet), network.State, number(network.Endpoints)],
+      cells: [nameOf(network), both([network.Subnet, ...network.FurtherSubnets].join(', '), network.IPv6Subnet), network.State, number(network.Containers)],
       broken: network.State === 'open' ? -1 : 2,
       pressed,
     };

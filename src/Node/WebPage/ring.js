@@ -35,7 +35,7 @@ export const isUp = host => host.Status === 'alive';
 
 /** One shape for each state, however many ways there are. */
 function lines(hosts, ways, chosen, places) {
-  const drawn = { untried: '', open: '', broken: '' };
+  const drawn = { untried: '', open: '', encrypted: '', broken: '' };
   const draw = (one, other) => {
     const [from, to] = [places.get(one), places.get(other)];
     drawn[ways.stateOf(one, other)] += `M${from.x} ${from.y}L${to.x} ${to.y}`;
@@ -60,7 +60,7 @@ function place(index, count) {
 const round = value => Math.round(value * 10) / 10;
 
 function dot(host, { x, y }, size) {
-  return shape('circle', { cx: x, cy: y, r: size, class: `host ${host.Status}`, 'data-key': host.Id }, shape('title', {}, `${host.Name}: ${host.Status}`));
+  return shape('circle', { cx: x, cy: y, r: size, class: `host ${host.Status}`, 'data-key': host.Id }, shape('title', {}, `${host.Name}: ${isUp(host) ? 'reachable' : 'unreachable'}`));
 }
 
 function label(host, { x, y }) {

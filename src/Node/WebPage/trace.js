@@ -1,5 +1,6 @@
 // Two containers, and what is on the way between them.
 
+import { keyOf, onSharedNetwork } from './attachments.js';
 import { command } from './command.js';
 import { ask } from './daemon.js';
 import { byId, element } from './dom.js';
@@ -19,23 +20,24 @@ export class Trace {
   }
 
   has(container) {
-    return this.#chosen.some(chosen => chosen.Id === container.Id);
+    return this.#chosen.some(([chosen]) => keyOf(chosen) === keyOf(container));
   }
 
-  choose(container) {
+  /** @param endpoints those of one container */
+  choose(endpoints) {
     // After a trace begins the next one.
     const before = this.#chosen.length === 2 ? [] : this.#chosen;
-    if (before.some(chosen => chosen.Id === container.Id)) {
+    if (before.some(([chosen]) => keyOf(chosen) === keyOf(endpoints[0]))) {
       this.#close();
       return;
     }
 
-    this.#chosen = [...before, container];
+    this.#chosen = [...before, endpoints];
     const [from, to] = this.#chosen;
     if (to) {
-      this.#follow(from, to);
+      this.#follow(...onSharedNetwork(from, to));
     } else {
-      this.#show(element('p', {}, 'From ', element('strong', {}, from.Name), ` on ${from.Node}: choose the container to reach.`));
+      this.#show(element('p', {}, 'From ', element('strong', {}, from[0].Name), ` on ${from[0].Node}: choose the container to reach.`));
     }
   }
 

@@ -15,7 +15,7 @@ const Losses = [
 ];
 
 export class Ways {
-  /** Of each pair of hosts whose way was tried: { one, other, lost: [{ what, from, to }] }, as it was the last time. */
+  /** Of each pair of hosts whose way was tried: { one, other, isEncrypted, lost: [{ what, from, to }] }, as it was the last time. */
   #tried = new Map();
 
   /** Rises with every try. */
@@ -29,10 +29,10 @@ export class Ways {
     return [...this.#tried.values()].filter(way => way.lost.length > 0);
   }
 
-  /** "open", "broken", or "untried". */
+  /** "open", "encrypted" (and open), "broken", or "untried". */
   stateOf(one, other) {
     const way = this.#tried.get(keyOf(one, other));
-    return way ? (way.lost.length > 0 ? 'broken' : 'open') : 'untried';
+    return way ? (way.lost.length > 0 ? 'broken' : way.isEncrypted ? 'encrypted' : 'open') : 'untried';
   }
 
   /** @param hosts gives those that answer the mesh at the moment */
@@ -74,7 +74,7 @@ export class Ways {
       const lost = row.Stream
         ? Losses.filter(loss => loss.isLost(row)).map(({ isIn, what }) => ({ what, from: isIn ? row.Id : host, to: isIn ? host : row.Id }))
         : [{ what: 'Connections', from: host, to: row.Id }];
-      this.#tried.set(keyOf(host, row.Id), { one: host, other: row.Id, lost });
+      this.#tried.set(keyOf(host, row.Id), { one: host, other: row.Id, isEncrypted: row.Encryption === 'WireGuard', lost });
     }
 
     this.version++;

@@ -105,9 +105,9 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
     /// <summary>
     /// The keys under which absent hosts will call: members that are off, and removed hosts that have yet to withdraw. Their records may be one rotation behind.
     /// </summary>
-    public HashSet<ulong> KeysInDemand(Keyring ring, IEnumerable<NodeId> unsettled)
+    public SortedSet<ulong> KeysInDemand(Keyring ring, IEnumerable<NodeId> unsettled)
     {
-        HashSet<ulong> named =
+        SortedSet<ulong> named =
         [
             .. members.All.Concat(unsettled).Select(members.Record).OfType<KeyRecord>().SelectMany(record => new[] { record.Primary.Fingerprint, record.Newest.Fingerprint }),
         ];

@@ -66,6 +66,7 @@ public sealed class GrowingMeshTests
     {
         await using NatLab nat = await Blank(2, "--site", "home=2");
         string token = await Init(nat[2]), home = (await nat.Lab.Script("site", ["home", "address"])).Output;
+        await nat.Run("site", "home", "forget");
 
         (await Join(nat[1], token, home)).Complains("--wait", $"run 'meshnet join {nat[1].Address}' there");
         Task<CommandResult> waiting = Join(nat[1], token, "--wait", "90s", home);

@@ -73,7 +73,7 @@ public sealed class NatMembershipTests
         _ = (await nat[2].MeshNet("leave")).Output;
         _ = (await nat[2].MeshNet("reset", "--force")).Output;
         await Release.Start(nat.Lab, nat[2], isRelease: true);
-        _ = (await nat[2].Join((await nat[1].MeshNet("token", "--legacy")).Output)).Output;
+        _ = (await nat[2].Join((await nat[1].MeshNet("token", "--legacy")).Output.Split(' ')[1])).Output;
         await nat.StartServers();
 
         await nat.Talk(1, 2);

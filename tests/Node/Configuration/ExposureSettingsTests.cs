@@ -1,4 +1,3 @@
-using System.Net;
 using MeshNet.Hocon;
 using MeshNet.Node.Configuration;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using MeshNet.Actors;
+using MeshNet.Actors.Clients;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
@@ -306,6 +307,7 @@ internal sealed class NodeScript
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty),
         GetRoundTrips => new RoundTrips(ImmutableSortedDictionary<NodeId, TimeSpan>.Empty),
+        GetClientsStatus => new ClientsStatus(null, ImmutableSortedDictionary<string, ClientTraffic>.Empty, []),
         GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),
         _ => null,

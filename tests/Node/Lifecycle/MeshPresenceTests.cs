@@ -38,10 +38,10 @@ public sealed class MeshPresenceTests : DaemonTest
         _world.Disk.Refuses = _ => true;
         _world.Adapters.Underlay = new UnderlayLink(moved, "eth0", 1500);
 
-        string problem = await ProblemAsync(daemon, problem => problem.Length > 0);
+        string problem = await ProblemAsync(daemon, problem => problem.Length > 0 && _world.Node.Asked.OfType<DescribeHost>().Any(told => told.Record.Vtep.Equals(moved.Address)));
 
         Assert.StartsWith("this host's address 192.0.2.77 on eth0 was announced, but will not survive a restart", problem, StringComparison.Ordinal);
-        Assert.EndsWith("the disk is full: run 'df -h'", problem, StringComparison.Ordinal);
+        Assert.EndsWith("the disk is full: to see more, run 'df -h'", problem, StringComparison.Ordinal);
         Assert.Equal(moved, _world.Node.Asked.OfType<ChangeAddress>().Last().Address);
         Assert.Equal(moved.Address, _world.Node.Asked.OfType<DescribeHost>().Last().Record.Vtep);
 

@@ -74,8 +74,8 @@ public sealed class Bad_records_stop_no_host
         _cluster.Start(_cluster.Nodes[0]);
         _cluster.Pass(TimeSpan.FromSeconds(3));
 
-        // These two have no content.
-        Assert.Equal(kind is RecordKind.Withdrawn or RecordKind.OrphansAdopted ? 0 : 1, _cluster.Machine(1).Unreadable.Length);
+        // The first three have no content. Any one byte is a stage of encryption, perhaps of a later version.
+        Assert.Equal(kind is RecordKind.Withdrawn or RecordKind.OrphansAdopted or RecordKind.ClientRevoked or RecordKind.Encryption ? 0 : 1, _cluster.Machine(1).Unreadable.Length);
         AssertContainersStart();
     }
 
