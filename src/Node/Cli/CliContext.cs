@@ -22,6 +22,9 @@ public sealed class CliContext
 
     public Option<bool> Json { get; } = new("--json") { Description = "Print JSON, for programs" };
 
+    /// <summary>Whether a person reads the output. Scripts parse what goes to a pipe or a file, so that keeps its lines and columns.</summary>
+    internal Predicate<TextWriter> IsTerminal { get; init; } = TerminalWriter.IsTerminal;
+
     public DaemonClient Connect(ParseResult parsed) => new(parsed.GetValue(Socket)!);
 
     /// <summary>Prints a value as JSON if that was asked for, else by <paramref name="print"/>.</summary>
@@ -84,4 +87,7 @@ public sealed class CliException(string message) : Exception(message)
 {
     /// <summary>The same command may succeed later, when the daemon or another host is up.</summary>
     public bool IsTransient { get; init; }
+
+    /// <summary>The code of the daemon's refusal, such as "in-use"; empty for any other error.</summary>
+    public string Reason { get; init; } = "";
 }

@@ -12,9 +12,10 @@ namespace MeshNet.Node.Cli;
 /// <summary>Every command below <c>meshnet</c>. The only file that knows the whole tree.</summary>
 public static class CommandTree
 {
-    public static RootCommand Create()
+    public static RootCommand Create() => Create(new());
+
+    internal static RootCommand Create(CliContext context)
     {
-        CliContext context = new();
         Command node = NodeCommand.Create(context);
         node.Add(NodeListCommand.Create(context));
         node.Add(NodeRemoveCommand.Create(context));
@@ -49,6 +50,7 @@ public static class CommandTree
             root.Add(command);
         }
 
+        RootHelp.AddTo(root);
         return root;
     }
 }

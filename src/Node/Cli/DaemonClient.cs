@@ -102,18 +102,20 @@ public sealed class DaemonClient : IDisposable
     {
         if (!response.IsSuccessStatusCode)
         {
-            throw new CliException(await ReasonAsync(response, cancellation).ConfigureAwait(false))
+            Failure failure = await FailureAsync(response, cancellation).ConfigureAwait(false);
+            throw new CliException(failure.Error)
             {
+                Reason = failure.Reason,
                 IsTransient = response.StatusCode is HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout,
             };
         }
     }
 
-    private static async Task<string> ReasonAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private static async Task<Failure> FailureAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         string body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
         return body.Length == 0
-            ? $"the daemon answered {(int)response.StatusCode} without a reason: see its log"
-            : JsonSerializer.Deserialize(body, ModelJson.Default.Failure)?.Error ?? body;
+            ? new($"the daemon answered {(int)response.StatusCode} without a reason: see its log")
+            : JsonSerializer.Deserialize(body, ModelJson.Default.Failure) is { Error: not null } failure ? failure : new(body);
     }
 }

@@ -8,10 +8,16 @@ namespace MeshNet.Node.Cli;
 /// </summary>
 internal sealed class TerminalWriter(TextWriter terminal) : TextWriter(CultureInfo.InvariantCulture)
 {
+    /// <summary>The width that tables and help keep to on a terminal.</summary>
+    public const int Columns = 100;
+
     public override Encoding Encoding => terminal.Encoding;
 
     /// <summary>The underlying writer, for text that is safe as it is and has control characters of its own: JSON, a manual page, a whole screen.</summary>
     public static TextWriter Unfiltered(TextWriter writer) => writer is TerminalWriter filtered ? filtered.Terminal : writer;
+
+    /// <summary>False for a pipe or a file.</summary>
+    public static bool IsTerminal(TextWriter writer) => ReferenceEquals(Unfiltered(writer), Console.Out) && !Console.IsOutputRedirected;
 
     private TextWriter Terminal => terminal;
 

@@ -21,9 +21,9 @@ internal static class ClientChecks
     {
         int connected = peers.Count(peer => peer.HasSession(DateTimeOffset.UtcNow));
         string command = input.Allow(null, new InboundTraffic("udp", port));
-        return connected > 0 ? Diagnosis.Of("clients", $"{connected} of {peers.Length} connected through UDP {port}")
+        return connected > 0 ? Diagnosis.Of("clients", $"{connected} of {peers.Length} clients are connected through UDP {port}")
             : input.Cause is { } cause ? Diagnosis.Of("clients", "", FirewallCheck.Lasting(DoctorProblems.ClientPortUntested.Raise("", (cause, port, command)), input))
-            : Diagnosis.Of("clients", $"UDP {port} not tested: none of {peers.Length} is connected");
+            : Diagnosis.Of("clients", $"UDP {port} is not tested, because no client is connected");
     }
 
     /// <summary>The step between the device and its host.</summary>

@@ -11,8 +11,8 @@ public static class ClockCheck
     public static Diagnosis Evaluate(bool isSynchronized, ImmutableArray<PeerProbe> peers)
     {
         int compared = peers.Count(peer => peer.Paths?.ClockAheadMilliseconds is not null);
-        string own = isSynchronized ? "synchronized" : "not synchronized";
-        string seen = compared == 0 ? own : $"{own}, and within {AheadMillisecondsMax / 1000} s of the clocks of {compared} other hosts";
+        string own = isSynchronized ? "the clock is synchronized" : "the clock is not synchronized";
+        string seen = compared == 0 ? own : $"{own}, and within {AheadMillisecondsMax / 1000} s of {(compared == 1 ? "1 other host" : $"{compared} other hosts")}";
         return Diagnosis.Of("clock", seen, [.. isSynchronized ? [] : new[] { DoctorProblems.ClockUnsynchronized.Raise("") }, .. peers.SelectMany(Against)]);
     }
 

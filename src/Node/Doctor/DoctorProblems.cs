@@ -72,7 +72,7 @@ public static class DoctorProblems
         Remedy.Steps("{command}, then create it with another --subnet"));
 
     public static readonly ProblemType<string> FirewallUntested = new(
-        "firewall-untested", Severity.Warning, "the firewall cannot be tested: {error}", Remedy.Steps("install iptables and libnftables, and run the doctor as root"));
+        "firewall-untested", Severity.Warning, "the firewall cannot be tested: {error}", Remedy.Steps("install iptables and libnftables"));
 
     public static readonly ProblemType<(string cause, Ports ports, string command)> PortsUntested = new(
         "ports-untested", Severity.Notice, "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"));
@@ -115,10 +115,10 @@ public static class DoctorProblems
         "UDP {port} from {host} does not arrive here: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
         Remedy.Fix("{command}"));
 
-    public static readonly ProblemType<(int port, string host)> GossipLostOutbound = new(
+    public static readonly ProblemType<(int port, string host, string commands)> GossipLostOutbound = new(
         GossipLostInbound,
         "UDP {port} from this host does not arrive at {host}: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
-        Remedy.Steps("run 'meshnet doctor' on {host}, which prints the command for its firewall"));
+        Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
 
     public static readonly ProblemType<(int port, string host, string command)> VxlanLostInbound = new(
         DataPathProblems.VxlanBlocked,
@@ -126,11 +126,11 @@ public static class DoctorProblems
             + "check the network between the hosts",
         Remedy.Fix("{command}"));
 
-    public static readonly ProblemType<(int port, string host)> VxlanLostOutbound = new(
+    public static readonly ProblemType<(int port, string host, string commands)> VxlanLostOutbound = new(
         DataPathProblems.VxlanBlocked,
         "UDP {port} from this host, which carries the containers' packets, does not arrive at {host}: 'nft list ruleset' shows the local rules; if none drops "
             + "it, check the network between the hosts",
-        Remedy.Steps("run 'meshnet doctor' on {host}, which prints the command for its firewall"));
+        Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
 
     public static readonly ProblemType<(string host, IPEndPoint address, string status, string advice)> PeerWithoutPath = new(
         MemberProblems.Unreachable, "{host} ({address}) does not answer gossip datagrams; its status here is {status}", Remedy.Steps("{advice}"));

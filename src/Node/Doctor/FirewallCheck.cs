@@ -14,10 +14,11 @@ public static class FirewallCheck
         PathSummary[] tunnels = [.. peers.Where(peer => peer.Status == "alive").Select(peer => peer.Indirect).OfType<PathSummary>().Where(path => path.Tunnelled)];
         PathRow[] tested = [.. peers.Where(peer => peer.Indirect is null).Select(peer => peer.Paths).OfType<PathRow>().Where(path => path.Stream)];
         string[] passed = [.. state.Probes.Where(probe => probe.Outcome == EgressOutcome.Passed).Select(probe => probe.Name)];
-        string egress = passed.Length > 0 ? $"packets from {string.Join(" and ", passed)} pass forwarding and NAT" : "egress not tested: no container's packet left the host";
+        string egress = passed.Length > 0 ? $"packets from {string.Join(" and ", passed)} pass forwarding and NAT"
+            : "egress is not tested, because no container's packet left the host";
         string inbound = isOutboundOnly ? "other sites need no inbound port here"
-            : tested.Length + tunnels.Length == 0 ? "ports not tested: no other host answers"
-            : "ports tested under paths";
+            : tested.Length + tunnels.Length == 0 ? "the ports are not tested, because no other host answers"
+            : "the check of the paths tests the ports";
         IEnumerable<Problem> closed = isOutboundOnly ? [] : Input(input, peers.FirstOrDefault()?.Address.Address, tested, tunnels, ports);
         return Diagnosis.Of("firewall", $"{egress}; {inbound}", [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed]);
     }

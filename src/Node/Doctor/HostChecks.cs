@@ -9,7 +9,8 @@ public static class HostChecks
 {
     public static Diagnosis Kernel(ImmutableArray<KernelFeature> features) => Diagnosis.Of(
         "kernel",
-        string.Join(", ", features.GroupBy(feature => feature.Table is null ? feature.Name : null).Select(same => same.Key ?? $"{same.Count()} nftables tables")),
+        $"the kernel supports {string.Join(", ", features.Where(feature => feature.Table is null).Select(feature => feature.Name))} "
+            + $"and MeshNet's {features.Count(feature => feature.Table is not null)} nftables tables",
         features.Where(feature => feature.Refusal is not null).Select(Refused));
 
     private static Problem Refused(KernelFeature feature)
@@ -35,23 +36,25 @@ public static class HostChecks
                where node.IsMember() && node.Encryption.Length > 0
                group node.Name by node.Encryption into same
                orderby same.Key == PathSummary.Clear
-               select $"{same.Key} to {Printable.List([.. same])}",
-            .. networks.ToArray() is [_, ..] names ? [$"encrypted networks: {Printable.List([.. names])}"] : Array.Empty<string>(),
+               select $"traffic to {Printable.List([.. same])} is {(same.Key == PathSummary.Clear ? "in clear" : "inside WireGuard")}",
+            .. networks.ToArray() is [_, ..] names ? [$"these networks are encrypted on every path: {Printable.List([.. names])}"] : Array.Empty<string>(),
         ];
         return Diagnosis.Of(
-            "encryption", parts.Length == 0 ? "not in use" : string.Join("; ", parts), error is null || !isNeeded ? [] : [DoctorProblems.NoWireGuard.Raise("", error)]);
+            "encryption",
+            parts.Length == 0 ? "no path or network needs WireGuard" : string.Join("; ", parts),
+            error is null || !isNeeded ? [] : [DoctorProblems.NoWireGuard.Raise("", error)]);
     }
 
     public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports, InputFilter? input = null) => Diagnosis.Of(
         "paths",
-        peers.IsEmpty ? "no other host is known" : string.Join(", ", peers.Select(Describe)),
+        peers.IsEmpty ? "no other host is known" : $"this host reaches {string.Join(", ", peers.Select(Describe))}",
         peers.SelectMany(peer => PathCheck.Evaluate(peer, ports, input ?? InputFilter.Open)));
 
     private static string Describe(PeerProbe peer) => peer.Indirect is { } path ? $"{peer.Name} ({path})" : $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes";
 
     public static Diagnosis Subnets(SubnetFacts facts) => Diagnosis.Of(
         "subnets",
-        $"networks: {facts.Overlays.DistinctBy(overlay => overlay.Name).Count()}, other uses of addresses: {facts.Others.Length}",
+        "no network of the mesh overlaps a route of this host or another Docker network",
         from overlay in facts.Overlays
         from other in facts.Others
         where overlay.Subnet.Overlaps(other.Subnet)
@@ -66,12 +69,12 @@ public static class HostChecks
             .. facts.Links.Except(facts.IsInMesh ? facts.UsedLinks : []).Select(name => $"link {name}"),
         ];
         ProblemType<string> stale = facts.IsInMesh ? DoctorProblems.StaleObjects : DoctorProblems.StaleOutsideMesh;
-        return Diagnosis.Of("left over", "nothing: every namespace and link of MeshNet's is in use", left.IsEmpty ? [] : [stale.Raise("", string.Join(", ", left))]);
+        return Diagnosis.Of("left over", "every namespace and link that MeshNet created is in use", left.IsEmpty ? [] : [stale.Raise("", string.Join(", ", left))]);
     }
 
     /// <param name="checks">The other checks' findings. They say more than the daemon's problem with the same code, which is left out.</param>
     public static Diagnosis Status(string state, ImmutableArray<ProblemDetail> problems, ImmutableArray<Finding> checks) => new(
-        "daemon", state, [.. problems.Where(problem => problem.Code.Length == 0 || checks.All(finding => finding.Code != problem.Code)).Select(Of)]);
+        "daemon", $"this host is {state}", [.. problems.Where(problem => problem.Code.Length == 0 || checks.All(finding => finding.Code != problem.Code)).Select(Of)]);
 
     /// <summary>A command that only inspects is no fix, so the reference's help takes its place. The doctor does not prescribe itself.</summary>
     private static Finding Of(ProblemDetail problem)
@@ -85,6 +88,8 @@ public static class HostChecks
         };
     }
 
-    private static string Help(string code) => ProblemRegistry.Types.FirstOrDefault(type => type.Code == code)?.Help
-        ?? "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there";
+    /// <summary>The reference's help, without the sentence that sends its reader to the doctor.</summary>
+    private static string Help(string code) => ProblemRegistry.Types.FirstOrDefault(type => type.Code == code)?.Help is { } help
+        ? string.Join(". ", help.Split(". ").Where(sentence => !sentence.StartsWith("Doctor ", StringComparison.Ordinal)))
+        : "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there";
 }

@@ -24,7 +24,7 @@ public static class NetworkdCheck
 
         string[] on = [.. needed.Where(setting => !IsOff(configuration, setting))];
         Problem deletes = DoctorProblems.Networkd.Raise("", (settings: string.Join(" and ", on), command: Remedy));
-        return [Diagnosis.Of("systemd-networkd", "it leaves MeshNet's routes alone", on.Length == 0 ? [] : [deletes])];
+        return [Diagnosis.Of("systemd-networkd", "systemd-networkd leaves MeshNet's routes alone", on.Length == 0 ? [] : [deletes])];
     }
 
     private static bool IsOff(string configuration, string setting)

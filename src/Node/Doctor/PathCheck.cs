@@ -66,7 +66,7 @@ public static class PathCheck
         };
     }
 
-    /// <summary>The other host's doctor cannot tell that TCP does not arrive, and this one does not know that host's firewall.</summary>
+    /// <summary>This host does not know which program manages the other host's firewall.</summary>
     private static string ForEveryFirewall(InboundTraffic traffic) => string.Join(
         ", or ", new[] { FirewallRemedy.Ufw, FirewallRemedy.Firewalld, "" }.Select(program => $"'{FirewallRemedy.Allow(new("", "") { Program = program }, [traffic])}'"));
 
@@ -77,11 +77,13 @@ public static class PathCheck
         Problem?[] lost =
         [
             paths.DatagramIn ? null : Inbound(DoctorProblems.GossipLostInbound, ports.Gossip),
-            paths.DatagramOut == false ? DoctorProblems.GossipLostOutbound.Raise(host, (port: ports.Gossip, host)) : null,
+            paths.DatagramOut == false ? Outbound(DoctorProblems.GossipLostOutbound, ports.Gossip) : null,
             paths.VxlanIn ? null : Inbound(DoctorProblems.VxlanLostInbound, ports.Vxlan),
-            paths.VxlanOut == false ? DoctorProblems.VxlanLostOutbound.Raise(host, (port: ports.Vxlan, host)) : null,
+            paths.VxlanOut == false ? Outbound(DoctorProblems.VxlanLostOutbound, ports.Vxlan) : null,
         ];
         return lost.OfType<Problem>();
+
+        Problem Outbound(ProblemType<(int port, string host, string commands)> type, int port) => type.Raise(host, (port, host, commands: ForEveryFirewall(new("udp", port))));
 
         Problem Inbound(ProblemType<(int port, string host, string command)> type, int port) => FirewallCheck.Lasting(
             type.Raise(host, (port, host, command: input.Allow(peer.Address.Address, new InboundTraffic("udp", port) { Peer = $"{peer.Address.Address}" }))), input);

@@ -30,7 +30,7 @@ public sealed class PublicHostsTests
         await nat.CarriesLargePackets(1, 2);
         Assert.Equal(["replies"], await Observe(nat));
         await ClusterOracle.Agrees(nat.Lab.Hosts);
-        Assert.Contains("encryption: WireGuard to docker-node2", (await nat[1].MeshNet("doctor")).Output, StringComparison.Ordinal);
+        Assert.Contains("encryption: traffic to docker-node2 is inside WireGuard", (await nat[1].MeshNet("doctor")).Output, StringComparison.Ordinal);
 
         await nat.Set(2, "overlay.trusted-subnets = [192.0.2.0/24]");
         await Uses(nat, isTunnelled: false);

@@ -96,7 +96,7 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
         Assert.Contains("WireGuard client", (await Nat[Other].MeshNet("trace", "laptop", "c2")).Output, StringComparison.Ordinal);
         CommandResult denied = await Nat[Other].MeshNet("trace", "phone", "vault");
         Assert.Contains("vault denies pings from phone", denied.Stdout + denied.Stderr, StringComparison.Ordinal);
-        Assert.Contains("2 of 2 connected through UDP 7950", (await Nat[Gateway].MeshNet("doctor")).Stdout, StringComparison.Ordinal);
+        Assert.Contains("2 of 2 clients are connected through UDP 7950", (await Nat[Gateway].MeshNet("doctor")).Stdout, StringComparison.Ordinal);
         string metrics = (await Nat[Gateway].Exec("curl", "-sS", "http://127.0.0.1:8558/metrics")).Output;
         Assert.Matches("""meshnet_client_bytes_total\{client="laptop",direction="sent"\} \d{7}""", metrics);
     }

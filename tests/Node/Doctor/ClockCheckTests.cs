@@ -10,7 +10,7 @@ public sealed class ClockCheckTests
     {
         Diagnosis diagnosis = ClockCheck.Evaluate(isSynchronized: true, [Peer(ahead: 900, uncertainty: 2), Peer(ahead: null, uncertainty: null)]);
         Assert.Empty(diagnosis.Findings);
-        Assert.Contains("of 1 other hosts", diagnosis.Seen, StringComparison.Ordinal);
+        Assert.Contains("of 1 other host", diagnosis.Seen, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class FirewallCheckTests
         Diagnosis tested = Evaluate(Good, InputFilter.Open, Open);
         Assert.Empty(tested.Findings);
         Assert.StartsWith("packets from docker_gwbridge pass forwarding and NAT", tested.Seen, StringComparison.Ordinal);
-        Assert.Matches("^egress not tested.*ports not tested", Evaluate(Docker(EgressOutcome.Untested), InputFilter.Open).Seen);
+        Assert.Matches("^egress is not tested.*ports are not tested", Evaluate(Docker(EgressOutcome.Untested), InputFilter.Open).Seen);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Health;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Tests.Doctor;
@@ -82,10 +83,18 @@ public sealed class HostChecksTests
     }
 
     [Fact]
-    public void A_network_with_several_subnets_is_one_network()
+    public void No_fix_is_to_run_the_doctor()
     {
-        Diagnosis diagnosis = HostChecks.Subnets(new([("demo", Parse("10.1.0.0/16")), ("demo", Parse("10.2.0.0/16")), ("other", Parse("10.3.0.0/16"))], []));
-        Assert.StartsWith("networks: 2, ", diagnosis.Seen, StringComparison.Ordinal);
+        ImmutableArray<ProblemDetail> problems =
+            [.. ProblemRegistry.Types.Select(type => new ProblemDetail(type.Code, "warning", "", "it is broken", "meshnet doctor", "") { Inspects = true })];
+        Finding[] findings =
+        [
+            .. HostChecks.Status(HostState.Ready, problems, []).Findings,
+            .. HostChecks.Paths([Good with { Paths = AllOpen with { DatagramOut = false, VxlanOut = false } }], Ports).Findings,
+        ];
+
+        Assert.DoesNotContain(findings, finding => finding.Repair.Contains("doctor", StringComparison.OrdinalIgnoreCase));
+        Assert.Contains("on node2, run the one for its firewall: 'ufw allow 7948/udp'", findings[^1].Repair, StringComparison.Ordinal);
     }
 
     [Fact]

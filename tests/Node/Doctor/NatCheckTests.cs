@@ -46,7 +46,7 @@ public sealed class NatCheckTests
         PeerProbe office = await PeerTest.RunAsync(host: null!, mesh, Nodes.Single(node => node.Name == "office"), 1500, default);
 
         Diagnosis paths = HostChecks.Paths([office], Ports);
-        Assert.Equal("office (relayed by cloud, inside WireGuard, round trip 25.0 ms)", paths.Seen);
+        Assert.Equal("this host reaches office (relayed by cloud, inside WireGuard, round trip 25.0 ms)", paths.Seen);
         Assert.Empty(paths.Findings);
         Assert.DoesNotContain("TCP", Assert.Single(PathCheck.Evaluate(office with { Status = "dead" }, Ports, InputFilter.Open)).Message, StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ public static class StatusCommand
 
             using DaemonClient daemon = context.Connect(parsed);
             StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
-            context.Show(parsed, status, ModelJson.Default.StatusReport, output => Print(output, status));
+            context.Show(parsed, status, ModelJson.Default.StatusReport, output => Print(output, status, context.IsTerminal(output)));
             if (parsed.GetValue(check) && !status.Problems.IsEmpty)
             {
                 throw new CliException(status.Problems.Length == 1 ? "this host has a problem" : $"this host has {status.Problems.Length} problems");
@@ -61,20 +61,44 @@ public static class StatusCommand
     private static string Describe(ImmutableArray<NarrowPathRow> narrow) =>
         narrow.IsEmpty ? "" : $"; narrower path to {KernelResult.Summary(", ", [.. narrow.Select(path => $"{path.Host} ({path.Mtu})")])}";
 
-    private static void Print(TextWriter output, StatusReport status)
+    /// <summary>True for "3 of 3 hosts together".</summary>
+    private static bool IsComplete(string admin) => admin.Split(' ') is [string together, "of", string hosts, ..] && together == hosts;
+
+    private static void Line(TextWriter output, string label, string value) => output.WriteLine($"{label + ":",-12}{value}");
+
+    /// <param name="isTerminal">If not, a script may read the lines, and they keep the labels and values of earlier versions.</param>
+    private static void Print(TextWriter output, StatusReport status, bool isTerminal)
     {
-        void Line(string label, string value) => output.WriteLine($"{label + ":",-12}{value}");
+        ImmutableArray<ProblemDetail> problems = status.ListProblems();
+        foreach (ProblemDetail problem in problems)
+        {
+            Line(output, "problem", problem.ToString());
+        }
+
+        if (isTerminal && !problems.IsEmpty)
+        {
+            output.WriteLine();
+        }
+
+        string count = problems.Length == 1 ? "1 problem" : $"{problems.Length} problems";
+        bool isQualified = isTerminal && !problems.IsEmpty && status.State == HostState.Ready;
+        PrintFacts(output, isQualified ? status with { State = $"running, with {count}" } : status, isTerminal);
+    }
+
+    private static void PrintFacts(TextWriter output, StatusReport status, bool isTerminal)
+    {
+        void Line(string label, string value) => StatusCommand.Line(output, label, value);
 
         Line("meshnet", status.Version);
         Line("state", status.State);
         if (status.NodeId.Length > 0)
         {
-            Line("node", $"{status.Node} ({status.NodeId})");
-            Line("cluster", status.ClusterId);
+            Line(isTerminal ? "host" : "node", $"{status.Node} ({status.NodeId})");
+            Line(isTerminal ? "mesh" : "cluster", status.ClusterId);
             Line("address", status.Address);
             Line("underlay", status.Underlay);
             Line("mtu", status.Mtu == 0 ? "not known" : string.Create(CultureInfo.InvariantCulture, $"{status.Mtu} in containers{Describe(status.NarrowPaths)}"));
-            Line("nodes", string.Create(CultureInfo.InvariantCulture, $"{status.NodesAlive} alive of {status.NodesKnown}"));
+            Line(isTerminal ? "hosts" : "nodes", string.Create(CultureInfo.InvariantCulture, $"{status.NodesAlive} alive of {status.NodesKnown}"));
             Line("networks", status.Networks.ToString(CultureInfo.InvariantCulture));
             Line("endpoints", status.Endpoints.ToString(CultureInfo.InvariantCulture));
         }
@@ -86,7 +110,7 @@ public static class StatusCommand
 
         foreach (WayRow path in status.Paths)
         {
-            Line("way", $"{path.Network} to {path.Host}: {(path.Reason.Length == 0 ? "direct" : $"through VXLAN, because {path.Reason}")}");
+            Line(isTerminal ? "path" : "way", $"{path.Network} to {path.Host}: {(path.Reason.Length == 0 ? "direct" : $"through VXLAN, because {path.Reason}")}");
         }
 
         foreach (PublishedRow port in status.Published)
@@ -99,17 +123,12 @@ public static class StatusCommand
             Line("exposed", $"{own.Network}: {Table.Both(own.Address, own.IPv6Address)} on {own.Interface}");
         }
 
-        if (status.Admin is { } admin)
+        if (status.Admin is { } admin && !(isTerminal && IsComplete(admin)))
         {
-            Line("admin", admin);
+            Line("admin", isTerminal ? $"{admin} (the admin cluster serves --all, trace and the web page; containers do not need it)" : admin);
         }
 
         Line("docker", status.Docker);
-        foreach (ProblemDetail problem in status.ListProblems())
-        {
-            Line("problem", problem.ToString());
-        }
-
         foreach (string notice in status.Notices)
         {
             Line("notice", notice);

@@ -60,8 +60,21 @@ public static class MeshCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
-            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            try
+            {
+                Answer answer = await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
+                parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            }
+            catch (CliException refusal) when (LeaveObstacles.Explain(refusal))
+            {
+                string[] obstacles = await LeaveObstacles.FindAsync(daemon, cancellation).ConfigureAwait(false);
+                if (obstacles.Length < 2)
+                {
+                    throw;
+                }
+
+                throw new CliException($"this host cannot leave yet: {string.Join("; ", obstacles)}");
+            }
         }));
         return command;
     }

@@ -9,13 +9,22 @@ public static class NodeListCommand
     public static Command Create(CliContext context)
     {
         Option<string> timeout = HostReplies.Timeout("2s", "Timeout for each host's uptime, memory and clock, up to 1m");
-        Command command = new("ls", "List the hosts of the mesh") { context.Json, timeout };
+        Option<bool> all = new("--all") { Description = "Show every column, and the hosts that left or were removed, as in output to a pipe or a file" };
+        Command command = new("ls", "List the hosts of the mesh, and this host's path to each") { context.Json, all, timeout };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             TimeSpan limit = HostReplies.ReadTimeout(parsed.GetValue(timeout)!);
             using DaemonClient daemon = context.Connect(parsed);
             NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
             EpochRow epoch = await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation).ConfigureAwait(false);
+            TextWriter screen = parsed.InvocationConfiguration.Output;
+            if (context.IsTerminal(screen) && !parsed.GetValue(all) && !parsed.GetValue(context.Json))
+            {
+                NodeOverview.Print(screen, nodes);
+                PrintRemovals(screen, epoch);
+                return;
+            }
+
             string error = "";
             try
             {
@@ -75,9 +84,9 @@ public static class NodeListCommand
                 node.Vitals is { } up ? Uptime(TimeSpan.FromSeconds(up.UptimeSeconds)) : "-",
                 node.Vitals is { } memory ? string.Create(CultureInfo.InvariantCulture, $"{memory.MemoryBytes / 1_000_000} MB") : "-",
                 node.Vitals is { } clock ? string.Create(CultureInfo.InvariantCulture, $"{clock.ClockAheadMilliseconds / 1000.0:+0.0;-0.0;0} s") : "-",
-                (node.Path.Length > 0 ? node.ToPath().DescribeKind() : "-") + (node.NarrowMtu > 0 ? $", MTU {node.NarrowMtu}" : ""),
-                node.RoundTripMs is not null ? node.ToPath().DescribeRoundTrip() : "-",
-                node.Encryption.Length > 0 ? node.Encryption : "-",
+                NodeOverview.PathOf(node),
+                NodeOverview.RoundTripOf(node),
+                NodeOverview.EncryptionOf(node),
             }));
         if (error.Length > 0)
         {
@@ -85,6 +94,11 @@ public static class NodeListCommand
         }
 
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"epoch {epoch.Epoch}, {epoch.Voters} voters"));
+        PrintRemovals(output, epoch);
+    }
+
+    private static void PrintRemovals(TextWriter output, EpochRow epoch)
+    {
         foreach (RemovalRow removal in epoch.Removals.Where(removal => !removal.Settled))
         {
             output.WriteLine(removal.Describe());

@@ -18,7 +18,8 @@ internal static class NetworkApplyCommand
             // On another thread, so that Ctrl-C ends the command while its input blocks.
             NetworkSpec[] wanted = await Task.Run(() => Read(path), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
             using DaemonClient daemon = context.Connect(parsed);
-            await ApplyAsync(daemon, wanted, parsed.InvocationConfiguration.Output, cancellation).ConfigureAwait(false);
+            TextWriter output = parsed.InvocationConfiguration.Output;
+            await ApplyAsync(daemon, wanted, output, context.IsTerminal(output), cancellation).ConfigureAwait(false);
         }));
         return command;
     }
@@ -48,10 +49,10 @@ internal static class NetworkApplyCommand
     public static Task<NetworkRow[]> ListAsync(DaemonClient daemon, CancellationToken cancellation) =>
         daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation);
 
-    private static async Task ApplyAsync(DaemonClient daemon, NetworkSpec[] wanted, TextWriter output, CancellationToken cancellation)
+    private static async Task ApplyAsync(DaemonClient daemon, NetworkSpec[] wanted, TextWriter output, bool isTerminal, CancellationToken cancellation)
     {
         NetworkRow[] known = await ListAsync(daemon, cancellation).ConfigureAwait(false);
-        List<string> wrong = [];
+        List<(string Name, string Reason)> wrong = [];
 
         // Given subnets first, or an automatic one could take their place.
         foreach (NetworkSpec network in wanted.OrderBy(network => string.IsNullOrEmpty(network.Subnet)))
@@ -60,26 +61,36 @@ internal static class NetworkApplyCommand
             {
                 (NetworkRow actual, bool isNew) = await EnsureAsync(daemon, NetworkFile.Request(network), known, cancellation).ConfigureAwait(false);
                 string differences = string.Join("; ", NetworkFile.Differences(network, actual));
-                output.WriteLine(differences.Length == 0
-                    ? $"{network.Name}: {(isNew ? "created" : "unchanged")}"
-                    : $"{network.Name}: {(isNew ? "created, but " : "")}differs: {differences}");
-                wrong.AddRange(differences.Length == 0 ? [] : [network.Name]);
+                if (differences.Length == 0)
+                {
+                    output.WriteLine($"{network.Name}: {(isNew ? "created" : "unchanged")}");
+                }
+                else
+                {
+                    wrong.Add((network.Name, $"{(isNew ? "created, but " : "")}differs: {differences}"));
+                }
             }
             catch (CliException refused)
             {
-                output.WriteLine($"{network.Name}: failed: {refused.Message}");
-                wrong.Add(network.Name);
+                wrong.Add((network.Name, $"failed: {refused.Message}"));
             }
         }
 
-        foreach (NetworkRow other in known.Where(row => row.State == "open" && !wanted.Any(network => network.Name.Equals(row.Name, StringComparison.OrdinalIgnoreCase))))
+        NetworkRow[] others = [.. known.Where(row => row.State == "open" && !wanted.Any(network => network.Name.Equals(row.Name, StringComparison.OrdinalIgnoreCase)))];
+        if (isTerminal && others.Length > 1)
         {
-            output.WriteLine($"{other.Name}: not in the file, kept");
+            output.WriteLine($"{others.Length} other networks: not in the file, kept");
+        }
+        else
+        {
+            Array.ForEach(others, other => output.WriteLine($"{other.Name}: not in the file, kept"));
         }
 
+        wrong.ForEach(network => output.WriteLine($"{network.Name}: {network.Reason}"));
         if (wrong.Count > 0)
         {
-            throw new CliException($"not as in the file: {string.Join(", ", wrong)}. The lines above say why. To change a network that exists, remove it first");
+            throw new CliException(
+                $"not as in the file: {string.Join(", ", wrong.Select(network => network.Name))}. The lines above say why. To change a network that exists, remove it first");
         }
     }
 

@@ -15,7 +15,7 @@ public static class TopCommand
             using DaemonClient daemon = context.Connect(parsed);
             TextWriter output = parsed.InvocationConfiguration.Output;
             TopSample first = await TopSample.TakeAsync(daemon, cancellation).ConfigureAwait(false);
-            if (ReferenceEquals(TerminalWriter.Unfiltered(output), Console.Out) && !Console.IsOutputRedirected)
+            if (context.IsTerminal(output))
             {
                 await WatchAsync(daemon, first, new TerminalScreen(Console.Out), cancellation).ConfigureAwait(false);
                 return;

@@ -1,0 +1,164 @@
+using System.CommandLine;
+using System.Text.Json;
+using MeshNet.Node.Cli;
+using MeshNet.Node.Cli.Hosts;
+using MeshNet.Node.Contracts;
+using MeshNet.Node.Tests.Storage;
+
+namespace MeshNet.Node.Tests.Cli;
+
+/// <summary>What a person at a terminal reads, and what a script gets through a pipe instead.</summary>
+public sealed class TerminalOutputTests : IDisposable
+{
+    private static readonly NodeRow s_home = new("11111111", "home", "alive", "192.168.1.10:7947", "192.168.1.10", "0.3.0+384aca21", 2, Self: true, Voter: true);
+
+    private static readonly NodeRow s_office =
+        s_home with { Id = "22222222", Name = "office", Self = false, Path = "relayed", Relay = "cloud", RoundTripMs = 24.3, Encryption = "WireGuard" };
+
+    private static readonly StatusReport s_status = new(
+        "0.3.0", "ready", "home", "1", "c", "192.0.2.1:7947", 3, 3, 1, 3, "version 28", [], [], ImmutableSortedDictionary<string, long>.Empty)
+    {
+        Admin = "3 of 3 hosts together",
+    };
+
+    private readonly TemporaryDirectory _directory = new();
+
+    private readonly Dictionary<string, string> _answers = new()
+    {
+        ["/meshnet/epoch"] = """{"Epoch":1,"Voters":2,"Removals":[]}""",
+        ["/meshnet/all/vitals"] = "",
+    };
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task Status_begins_with_the_problems_and_keeps_its_labels_for_scripts()
+    {
+        Answer(s_status with { Problems = ["no packet crosses hosts"] });
+
+        string[] read = await RunAsync(isTerminal: true, "status");
+        string[] piped = await RunAsync(isTerminal: false, "status");
+
+        Assert.Equal(["problem:    no packet crosses hosts", "", "meshnet:    0.3.0", "state:      running, with 1 problem", "host:       home (1)", "mesh:       c"], read[..6]);
+        Assert.Contains("hosts:      3 alive of 3", read);
+        Assert.Equal(["problem:    no packet crosses hosts", "meshnet:    0.3.0", "state:      ready", "node:       home (1)", "cluster:    c"], piped[..5]);
+        Assert.Contains("nodes:      3 alive of 3", piped);
+        Assert.Contains("admin:      3 of 3 hosts together", piped);
+    }
+
+    [Theory]
+    [InlineData("3 of 3 hosts together", false)]
+    [InlineData("2 of 3 hosts together", true)]
+    [InlineData("not running: out of memory", true)]
+    public async Task Status_mentions_the_admin_cluster_only_while_it_is_incomplete(string admin, bool isShown)
+    {
+        Answer(s_status with { Admin = admin });
+
+        Assert.Equal(isShown, (await RunAsync(isTerminal: true, "status")).Any(line => line.Contains(admin, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task The_list_of_hosts_hides_former_ones_unless_all_are_asked_for()
+    {
+        Answer(s_office, s_home, s_office with { Id = "33333333", Status = "left" }, s_office with { Id = "44444444", Status = "removed" });
+
+        Assert.Equal(
+            [
+                "NAME     STATUS   ADDRESS        PATH               RTT       ENCRYPTION   VERSION",
+                "home     alive    192.168.1.10   this host          -         -            0.3.0",
+                "office   alive    192.168.1.10   relayed by cloud   24.3 ms   WireGuard    0.3.0",
+                "2 former hosts are hidden: --all shows everything",
+            ],
+            await RunAsync(isTerminal: true, "node", "ls"));
+        string[] piped = await RunAsync(isTerminal: false, "node", "ls");
+        Assert.Matches("^ID +NAME +STATUS +VOTES +ADDRESS +VTEP +ENDPOINTS +VERSION +UPTIME ", piped[0]);
+        Assert.StartsWith("44444444", piped[4], StringComparison.Ordinal);
+        Assert.Equal(piped, await RunAsync(isTerminal: true, "node", "ls", "--all"));
+        Assert.Equal(await RunAsync(isTerminal: false, "node", "ls", "--json"), await RunAsync(isTerminal: true, "node", "ls", "--json"));
+    }
+
+    [Fact]
+    public async Task Two_hosts_of_one_name_are_told_apart_by_their_ids()
+    {
+        Answer(s_home, s_office, s_office with { Id = "33333333", Status = "dead" });
+
+        Assert.Matches("^33333333 +office +dead ", (await RunAsync(isTerminal: true, "node", "ls"))[3]);
+    }
+
+    [Theory]
+    [InlineData(12, false)]
+    [InlineData(24, false)]
+    [InlineData(253, true)]
+    public async Task The_list_of_hosts_fits_100_columns(int nameLength, bool isCut)
+    {
+        string name = new('n', nameLength);
+        Answer(s_home, s_office with { Name = name, Relay = name, NarrowMtu = 1230, Address = "[2001:db8:1234:5678:9abc:def0:1234:5678]:7947" });
+
+        string[] lines = await RunAsync(isTerminal: true, "node", "ls");
+
+        Assert.All(lines, line => Assert.InRange(line.Length, 1, 100));
+        Assert.Matches(isCut ? "^n+… +alive +relayed by n+… +WireGuard$" : $"^{name} +alive .*relayed by {name}, MTU 1230 .*WireGuard", lines[2]);
+    }
+
+    [Fact]
+    public async Task Apply_counts_the_other_networks_and_ends_with_what_is_wrong()
+    {
+        string[] names = ["wrong", "right", "other", "another"];
+        _answers["/meshnet/networks"] = JsonSerializer.Serialize(
+            [.. names.Select(name => new NetworkRow("1", name, "10.0.0.0/24", 1, 0, Internal: false, "open", "home"))], ModelJson.Default.NetworkRowArray);
+        string file = Path.Combine(_directory.Path, "networks.json");
+        await File.WriteAllTextAsync(file, """[{"Name":"wrong","Internal":true},{"Name":"right"}]""");
+        const string Wrong = "wrong: differs: Internal is false, not true";
+
+        Assert.Equal(["right: unchanged", "2 other networks: not in the file, kept", Wrong], await RunAsync(isTerminal: true, "network", "apply", file));
+        Assert.Equal(
+            ["right: unchanged", "other: not in the file, kept", "another: not in the file, kept", Wrong], await RunAsync(isTerminal: false, "network", "apply", file));
+    }
+
+    [Fact]
+    public async Task Help_begins_with_init_and_join_and_lists_every_command()
+    {
+        string[] lines = await RunAsync(isTerminal: true, "--help");
+        string[] listed = [.. lines.Where(line => line is [' ', ' ', >= 'a' and <= 'z', ..]).Select(line => line.Trim().Split("  ")[0])];
+
+        Assert.Equal(["init", "join"], listed[..2]);
+        Assert.Equal(
+            CommandTree.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name).Concat(["node ls", "node rm"]).Order(StringComparer.Ordinal),
+            listed.Order(StringComparer.Ordinal));
+        Assert.All(lines, line => Assert.InRange(line.Length, 0, 100));
+        Assert.Contains(await RunAsync(isTerminal: true, "node", "rm", "--help"), line => line.Contains("--assert-off", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Every_obstacle_to_leaving_is_named()
+    {
+        EndpointRow web = new("1", "demo", "web", "10.0.0.2", "", "home", "c", "none");
+        EndpointRow[] endpoints =
+            [web, web with { Network = "back" }, web with { Name = "db", Node = "office" }, web with { IsHost = true }, web with { Name = "phone", IsClient = true }];
+        EpochRow epoch = new(2, 2, [new("33333333", "cloud", 2, "home", "home", Settled: false, [])]);
+
+        Assert.Collection(
+            LeaveObstacles.Of([s_home, s_office with { Status = "dead" }], endpoints, epoch),
+            text => Assert.Contains("containers on networks of the mesh (web)", text, StringComparison.Ordinal),
+            text => Assert.Contains("exposes networks (demo)", text, StringComparison.Ordinal),
+            text => Assert.Contains("clients (phone)", text, StringComparison.Ordinal),
+            text => Assert.Contains("removal of cloud", text, StringComparison.Ordinal),
+            text => Assert.Contains("unreachable ones (office)", text, StringComparison.Ordinal));
+        Assert.Empty(LeaveObstacles.Of([s_home, s_office with { Status = "dead" }], [], new(1, 3, [])));
+    }
+
+    private void Answer(StatusReport status) => _answers["/meshnet/status"] = JsonSerializer.Serialize(status, ModelJson.Default.StatusReport);
+
+    private void Answer(params NodeRow[] nodes) => _answers["/meshnet/nodes"] = JsonSerializer.Serialize(nodes, ModelJson.Default.NodeRowArray);
+
+    private async Task<string[]> RunAsync(bool isTerminal, params string[] command)
+    {
+        string socket = Path.Combine(_directory.Path, Path.GetRandomFileName());
+        await using ScriptedDaemon daemon = new(socket, _answers);
+        await daemon.StartAsync();
+        using StringWriter output = new();
+        RootCommand root = CommandTree.Create(new() { IsTerminal = _ => isTerminal });
+        await root.Parse([.. command, "--socket", socket]).InvokeAsync(new() { Output = output, Error = TextWriter.Null });
+        return output.ToString().TrimEnd('\n').Split('\n');
+    }
+}
