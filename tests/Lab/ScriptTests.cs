@@ -8,7 +8,7 @@ public sealed class ScriptTests
     private static readonly string Scripts = Path.Combine(DockerLab.RepositoryRoot(), "lab");
 
     public static TheoryData<string> Names =>
-        new("up", "down", "docker", "exec", "meshnet", "cut", "heal", "stop", "start", "crash", "boot", "site", "demo");
+        new("up", "down", "docker", "exec", "meshnet", "cut", "heal", "stop", "start", "crash", "boot", "site", "demo", "pictures");
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -8,7 +8,7 @@ public sealed partial record Block(string Place, string Language, ImmutableDicti
 {
     private const string Fence = "```";
 
-    private static readonly string[] Known = ["host", "file", "within", "skip"];
+    private static readonly string[] Known = ["host", "file", "within", "terminal", "skip"];
 
     /// <summary>It is neither skipped nor only text to look at.</summary>
     public bool Runs => !Marks.ContainsKey("skip") && (Language != "text" || Marks.ContainsKey("file"));

@@ -63,9 +63,13 @@ internal sealed class BlockRunner(DockerLab lab)
         {
             string[] lines = part.Split('\n', 2);
             string shown = lines.ElementAtOrDefault(1) ?? "";
-            await Becomes(block, () => Shell(host, $"{{ {lines[0]}\n}} 2>&1"), result => ShownOutput.Resembles(shown, result.Stdout));
+            string command = block.Marks.ContainsKey("terminal") ? OnTerminal(lines[0]) : $"{{ {lines[0]}\n}} 2>&1";
+            await Becomes(block, () => Shell(host, command), result => ShownOutput.Resembles(shown, result.Stdout));
         }
     }
+
+    /// <summary>On a dumb terminal, .NET prints no escape codes.</summary>
+    private static string OnTerminal(string command) => $"TERM=dumb script -qec '{command.Replace("'", @"'\''", StringComparison.Ordinal)}' /dev/null";
 
     private static async Task<CommandResult> Shell(LabHost host, string script, string input = "") =>
         await host.Exec(Command.DefaultTimeout, ["sh", "-ec", Prelude + script], input) with { Command = script };

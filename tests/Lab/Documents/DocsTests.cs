@@ -14,6 +14,7 @@ namespace MeshNet.Lab.Tests.Documents;
 /// host=2       where: a number, several (2,3), or all; else on docker-node1
 /// file=NAME    the text, of whatever language, is written into this file, for the blocks below
 /// within=10s   it may take so long until the block is as shown: the command is repeated
+/// terminal=yes the commands of a console block print to a terminal instead of a pipe; they cannot use sudo
 /// skip="why"   it cannot run in the lab
 /// </code>
 /// Blocks of the guides for moving from other networks run only with --long.
