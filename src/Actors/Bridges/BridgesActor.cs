@@ -30,7 +30,8 @@ public static class BridgeProblems
     public static readonly ProblemType<string> NoRoute = new("route-unavailable", Severity.Critical, "{reason}", Remedy.Inspect("ip route"))
     {
         MessageHasAdvice = true,
-        Help = "Exported bridges and routed networks need hosts on one L2 segment, and subnets that overlap no other route.",
+        Help = "This host has no route to an exported bridge or to a routed network's containers. The two hosts must share a layer 2 segment or a WireGuard tunnel, and the "
+            + "subnet must overlap no other route.",
     };
 
     public static readonly ProblemType<(string bridge, string subnet)> ExportOutdated = new(

@@ -24,14 +24,14 @@ public static class DockerProblems
         Remedy.Fix("docker network rm {id}"))
     {
         MessageHasAdvice = true,
-        Help = "Remove one of the two.",
+        Help = "A local Docker network has the same name as a network of the mesh. Remove one of the two.",
     };
 
     public static readonly ProblemType<(string network, string error)> NetworkRefused = new(
         "network-not-created", Severity.Critical, "network {network} cannot be created in Docker on this host: {error}", Remedy.Inspect("journalctl -u docker -n 50"))
     {
         MessageHasAdvice = true,
-        Help = "dockerd refused it. The daemon retries.",
+        Help = "dockerd refused to create its copy of the network. The daemon keeps trying.",
     };
 
     public static readonly ProblemType<(string network, string error, string id)> NetworkNotRemoved = new(
@@ -44,20 +44,22 @@ public static class DockerProblems
     public static readonly ProblemType<(string cause, string error, string id)> NetworkNotEvicted = new(
         "network-copy-in-use", Severity.Warning, "{cause}: it must be removed from Docker on this host, but is in use: {error}", Remedy.Inspect("docker network inspect {id}"))
     {
-        Help = "Docker's network lost a conflict or is a duplicate. Remove its local containers.",
+        Help = "This host's Docker has a network that duplicates or conflicts with a network of the mesh. Remove that network's containers on this host, so that the daemon "
+            + "can remove it.",
     };
 
     public static readonly ProblemType<(string network, string error, string id)> NetworkStray = new(
         "network-not-in-mesh", Severity.Critical, "network {network} on this host is not part of the mesh: {error}", Remedy.Fix("docker network rm {id}"))
     {
-        Help = "The network is left over, or the mesh refused it. Remove its containers first.",
+        Help = "Docker has a network with the driver meshnet that the mesh does not know, because it is left over or because the mesh refused it. Remove its containers, and "
+            + "then the network.",
     };
 
     public static readonly ProblemType<(string network, string error, string id)> IpamRefused = new(
         "network-without-ipam", Severity.Critical, "network {network} on this host gets no addresses from meshnet: {error}", Remedy.Inspect("docker network inspect {id}"))
     {
         MessageHasAdvice = true,
-        Help = "The mesh cannot manage the subnet of another driver's network that has `--ipam-driver meshnet`.",
+        Help = "A network of another driver, such as macvlan, has `--ipam-driver meshnet`, but the mesh cannot manage its subnet. The message says why.",
     };
 
     public static readonly ProblemType<(string container, string network)> CutOff = new(
@@ -84,7 +86,7 @@ public static class DockerProblems
         "container-reconnected", Severity.Notice, "container {container} referred to an old copy of a recreated network and was reconnected: it can be started{started}",
         Remedy.None)
     {
-        Help = "Docker stores a network id with each container, and a recreated network has a new one.",
+        Help = "Docker stores the id of each network with a container, and a recreated network has a new id.",
     };
 
     public static readonly ProblemType<(string container, string error)> Revived = new(
@@ -111,25 +113,25 @@ public static class DockerProblems
         "endpoint {container} ({address}) of network {network} was removed: its container stopped while Docker could not notify meshnet",
         Remedy.None)
     {
-        Help = "Its address and name are free again.",
+        Help = "The container's address and name are free again.",
     };
 
     public static readonly ProblemType<(string network, string reason)> NetworkDiscarded = new(
         "network-discarded", Severity.Notice, "network {network}, which was created on this host, was removed from Docker again: {reason}", Remedy.None)
     {
-        Help = "Docker tells a driver the name and labels of a network only after creating it.",
+        Help = "Docker tells MeshNet the name and labels of a network only after it has created the network, so MeshNet can refuse them only by removing the network again.",
     };
 
     public static readonly ProblemType<(string cause, string outcome)> NetworkEvicted = new(
         "network-copy-removed", Severity.Notice, "{cause}: {outcome}", Remedy.None)
     {
-        Help = "Docker's network lost a conflict or was a duplicate, and had no containers.",
+        Help = "This host's Docker had a network that duplicated or conflicted with a network of the mesh. It had no containers, so the daemon removed it.",
     };
 
     public static readonly ProblemType<string> RemovalRefused = new(
         "network-removal-refused", Severity.Notice, "the removal of a network was refused, although Docker reported success, and the network is back on this host: {reason}",
         Remedy.None)
     {
-        Help = "Containers on other hosts still use the network. Remove it after them.",
+        Help = "Containers on other hosts still use the network. Remove those containers first, and then the network.",
     };
 }

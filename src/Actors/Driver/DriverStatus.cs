@@ -25,15 +25,15 @@ public static class DriverProblems
         "overlay-pending", Severity.Critical, "network {network}: overlay: {reason}", Remedy.Inspect("meshnet network ls"))
     {
         Delay = TimeSpan.FromSeconds(5),
-        Help = "Containers of this host are attached to a network that the daemon cannot program. Their links are left as they are.",
+        Help = "Containers on this host are attached to a network that the daemon cannot set up in the kernel. The daemon leaves their interfaces as they are.",
     };
 
     public static readonly ProblemType<(string network, string endpoint, string reason)> EndpointWithheld = new(
         "endpoint-not-programmed", Severity.Critical, "network {network}: endpoint {endpoint}: {reason}", Remedy.Inspect("meshnet network inspect {network}"))
     {
         Delay = TimeSpan.FromSeconds(2),
-        Help = "This host sends no packets to the container, because of a conflict over its address or MAC, or because its host's address is unusable. "
-            + "Restart a container that lost a conflict. If hosts mix IPv4 and IPv6 or share an address, set `advertise`.",
+        Help = "This host sends no packets to the container. If another container has the same address or MAC, restart the container that the message names. If the hosts mix "
+            + "IPv4 and IPv6, or two of them have one address, set `advertise`.",
     };
 
     public static readonly ProblemType<(string network, string endpoint, string reason, string container)> InterfaceMissing = new(

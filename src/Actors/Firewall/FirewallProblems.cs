@@ -16,8 +16,8 @@ public static class FirewallProblems
         "egress-blocked", Severity.Critical, "the host's firewall drops what containers on {bridge} send to the outside", Remedy.Inspect("nft list ruleset"))
     {
         Delay = RepairTime,
-        Help = "A probe packet was lost. Accept the bridge in every forward chain that drops by default. If you restrict egress on purpose, accept UDP to "
-            + "203.0.113.252/30: probe packets never leave the host.",
+        Help = "The daemon tests containers' outbound traffic with a probe packet, which the firewall dropped. Accept the bridge in every forward chain that drops by default. "
+            + "If you restrict outbound traffic on purpose, accept UDP to 203.0.113.252/30: those probe packets never leave the host.",
     };
 
     public static readonly ProblemType<string> FirewalldBlocks = new(
@@ -27,14 +27,15 @@ public static class FirewallProblems
         Remedy.Fix("firewall-cmd --permanent --zone=trusted --add-interface={bridge} && firewall-cmd --reload"))
     {
         Delay = RepairTime,
-        Help = "Docker assigns its own bridges to a zone, unless it runs with `\"iptables\": false`.",
+        Help = "firewalld forwards traffic only for a bridge whose zone allows that. Docker puts its own bridges into such a zone, unless it runs with `\"iptables\": false`.",
     };
 
     public static readonly ProblemType<string> EgressRestricted = new(
         "egress-restricted", Severity.Notice, "a rule in DOCKER-USER drops what containers on {bridge} send to the outside", Remedy.Inspect("iptables -v -L DOCKER-USER"))
     {
         Delay = RepairTime,
-        Help = "The operator's rules come first, as on Docker's bridges. The rule may still allow other destinations than that of the probe packet.",
+        Help = "Your rules in `DOCKER-USER` apply to mesh containers as they do on Docker's bridges. The daemon tests only one destination, so the rule may still allow "
+            + "others.",
     };
 
     public static readonly ProblemType<(string bridge, string subnet)> NoMasquerade = new(
@@ -44,7 +45,8 @@ public static class FirewallProblems
         Remedy.Fix("iptables -t nat -I POSTROUTING -s {subnet} ! -o {bridge} -j MASQUERADE"))
     {
         Delay = RepairTime,
-        Help = "With `\"iptables\": false`, NAT for Docker's bridges is up to you. If you route the subnet instead, masquerade only 203.0.113.252/30, which is probed.",
+        Help = "With `\"iptables\": false` in `daemon.json`, you must set up NAT for Docker's bridges yourself. If you route the subnet without NAT on purpose, masquerade "
+            + "only packets to 203.0.113.252/30, where the daemon sends its probes.",
     };
 
     public static readonly ProblemType<string> InterfaceNotForwarding = new(
@@ -60,7 +62,8 @@ public static class FirewallProblems
         "containers on docker_gwbridge cannot reach each other's published ports, because Docker runs with nftables and without its userland proxy",
         Remedy.Fix("editor /etc/docker/daemon.json"))
     {
-        Help = "Remove `\"userland-proxy\": false`, or set `egress.gateway = meshnet`. No other table can override a drop in Docker's.",
+        Help = "Remove `\"userland-proxy\": false` from `daemon.json`, or set `egress.gateway = meshnet`. MeshNet cannot accept packets that Docker's own nftables table "
+            + "drops.",
     };
 
     public static readonly ProblemType<(string bridge, string port)> IngressBlocked = new(
@@ -76,7 +79,8 @@ public static class FirewallProblems
         Remedy.Fix("editor /etc/docker/daemon.json"))
     {
         MessageHasAdvice = true,
-        Help = "No other table can override a drop in Docker's. With these settings, Docker accepts the packets that MeshNet has marked.",
+        Help = "MeshNet cannot accept packets that Docker's own nftables table drops. With the settings in the message, Docker itself accepts the packets that MeshNet has "
+            + "marked.",
     };
 
     /// <summary>Longer than one poll, so that what the reconcilers repair raises no alarm.</summary>

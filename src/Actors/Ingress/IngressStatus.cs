@@ -23,7 +23,8 @@ public static class IngressProblems
         "ingress-container-unreachable", Severity.Critical, "port {port} is not forwarded to container {container}: it {reason}", Remedy.Inspect("docker inspect {container}"))
     {
         Delay = TimeSpan.FromSeconds(2),
-        Help = "An ingress port reaches a container through its default gateway, which must be this host.",
+        Help = "An ingress port can forward to a container only if the container's default route leads through its host. A container that is only on `--internal` networks has "
+            + "no such route.",
     };
 
     public static readonly ProblemType<(string port, string service, string network)> AcrossNat = new(
@@ -61,6 +62,7 @@ public static class IngressProblems
         Remedy.Inspect("meshnet ingress ls"))
     {
         MessageHasAdvice = true,
-        Help = "Connections that NAT cannot forward pass through the daemon, whose limit of open files bounds them. The problem ends 2 minutes after the last refusal.",
+        Help = "The daemon proxies ingress connections over IPv6, from 127.0.0.1 and from local containers, and each of them uses open files. The problem ends 2 minutes after "
+            + "the last refusal.",
     };
 }

@@ -39,6 +39,6 @@ public static class DataPathProblems
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
-        Help = "Typical for keepalived, VPN gateways and nested containers. The problem ends about a minute after the last dropped frame.",
+        Help = "This is typical for keepalived, VPN gateways and nested containers. The problem ends about a minute after the last dropped frame.",
     };
 }

@@ -51,7 +51,8 @@ public static class DaemonProblems
     public static readonly ProblemType<string> DockerApiClosed = new("docker-api-not-listening", Severity.Warning, "{error}", Remedy.Inspect("meshnet config"))
     {
         MessageHasAdvice = true,
-        Help = "Something else is at the path of the setting docker-api.socket, or it is unwritable. Proxies on this host learn of no changes. The daemon retries.",
+        Help = "Something else is at the path in the setting `docker-api.socket`, or that path is not writable. Until the daemon's retry succeeds, tools on this host that "
+            + "read the mesh's Docker API, such as Traefik, learn of no changes.",
     };
 
     public static readonly ProblemType<string> FewDescriptors = new(

@@ -9,7 +9,8 @@ public static class UnderlayProblems
         + "back; to move to another, set meshnet.advertise and reload the daemon",
         Remedy.Inspect("ip address"))
     {
-        Help = "The interface is down or has lost its DHCP lease. Only a host behind NAT moves to another interface by itself, and none to a floating IP.",
+        Help = "The interface is down or has lost its DHCP lease. A host behind NAT moves to another interface by itself, but other hosts do not, and no host moves to a "
+            + "floating IP by itself.",
     };
 
     public static readonly ProblemType<(string configured, string address)> AdvertiseMissing = new(
@@ -32,7 +33,7 @@ public static class UnderlayProblems
     public static readonly ProblemType<string> Unreadable = new(
         "underlay-unreadable", Severity.Warning, "this host's addresses could not be read ({error})", Remedy.Fix("systemctl restart meshnet"))
     {
-        Help = "A change of address goes unnoticed meanwhile. The usual cause is too many open files.",
+        Help = "Until the addresses can be read again, the daemon does not notice if this host's address changes. The usual cause is too many open files.",
     };
 
     public static readonly ProblemType<(string address, string @interface, string error)> NotStored = new(
@@ -56,6 +57,6 @@ public static class UnderlayProblems
     public static readonly ProblemType<(string count, string host, string hosts)> SameHostName = new(
         "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", Remedy.Inspect("meshnet node ls"))
     {
-        Help = "The hosts come from one template. A host keeps the name that it joined with: change its hostname, then let it leave and join again.",
+        Help = "The hosts were probably made from one image. A host keeps the name that it joined with, so change the hostname of one, and then let it leave and join again.",
     };
 }

@@ -21,7 +21,7 @@ public static class BootstrapProblems
         "bootstrap-too-few-seeds", Severity.Critical, "this host waits for more seeds: the list leads to {found}, and meshnet.bootstrap.min-seeds asks for {needed}",
         Remedy.Inspect("meshnet config show"))
     {
-        Help = "Addresses and names of the same host count once.",
+        Help = "The seed list is shorter than the setting requires. Several addresses or names of one host count as one seed.",
     };
 
     public static readonly ProblemType<string> Founding = new(
@@ -29,7 +29,8 @@ public static class BootstrapProblems
         Remedy.Inspect("meshnet status"))
     {
         MessageHasAdvice = true,
-        Help = "It takes `bootstrap.stable-margin` and a few seconds. If it lasts, the founder's own status says why, or a seed's list keeps changing.",
+        Help = "Founding a mesh normally takes `bootstrap.stable-margin` and a few seconds. If it takes longer, the status of the founding host says why. A seed list that "
+            + "keeps changing also delays it.",
     };
 
     public static readonly ProblemType<string> MembersSilent = new(
@@ -37,7 +38,7 @@ public static class BootstrapProblems
         Remedy.Inspect("meshnet status"))
     {
         MessageHasAdvice = true,
-        Help = "A host that has heard of a mesh does not found one by itself.",
+        Help = "This host has learnt that a mesh exists already, so it does not found a second one by itself.",
     };
 
     public static readonly ProblemType<(string one, string other)> TwoMeshes = new(
@@ -46,7 +47,7 @@ public static class BootstrapProblems
         Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
-        Help = "Meshes never merge, and new hosts join neither.",
+        Help = "Two meshes were founded with one secret. They never merge, and a new host joins neither of them.",
     };
 
     public static readonly ProblemType<NoValues> NoSeedInMesh = new(
@@ -97,7 +98,7 @@ public static class BootstrapProblems
         "this host left its mesh, so it ignores its seeds: to join again, paste the line that 'meshnet token' prints on a member", Remedy.Fix("meshnet token"))
     {
         MessageHasAdvice = true,
-        Help = "`meshnet reset` also makes the host bootstrap again.",
+        Help = "After `meshnet leave`, a host does not rejoin through its seeds. It uses them again after `meshnet reset`.",
     };
 
     /// <summary>Those that say why a host is not in a mesh yet.</summary>

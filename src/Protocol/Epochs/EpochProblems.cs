@@ -19,7 +19,8 @@ public static class EpochProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
-        Help = "This host knows no voter among the members: it never received the state of the host that created the mesh, or all voters are gone.",
+        Help = "Removing a host needs a majority of the voters, and this host knows no voter. Either it never received the state of the host that created the mesh, or all "
+            + "voters are gone.",
     };
 
     public static readonly ProblemType<(string host, string id, string remover, string epoch)> HostRemoved = new(

@@ -21,7 +21,7 @@ public static class KeyProblems
         Remedy.Inspect("meshnet key status"))
     {
         MessageHasAdvice = true,
-        Help = "A key is accepted only from a host whose public key is known.",
+        Help = "A host accepts a new mesh key only from a host whose public key it already knows.",
     };
 
     public static readonly ProblemType<string> Forged = new(
@@ -97,7 +97,7 @@ public static class KeyProblems
         "the mesh's key was rotated while {hosts} could not be reached: a host that comes back within seven days gets it automatically",
         Remedy.None)
     {
-        Help = "A host that comes back later must rejoin. So must one that missed five rotations in a mesh whose token is its key.",
+        Help = "A host that stays away for more than seven days must rejoin. In a mesh whose token is still its key, so must a host that has missed five rotations.",
     };
 
     public static readonly ProblemType<string> PublicKeyChanged = new(
@@ -107,7 +107,7 @@ public static class KeyProblems
             + "/usr/share/doc/meshnet/docs/operations/rotate-keys.md",
         Remedy.None)
     {
-        Help = "Each host's public key is pinned on first use.",
+        Help = "A host's public key is recorded when it is first seen, and must never change afterwards.",
     };
 
     public static readonly ProblemType<string> PublicKeyInvalid = new(

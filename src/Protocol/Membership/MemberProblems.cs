@@ -18,7 +18,8 @@ public static class MemberProblems
     {
         Delay = TimeSpan.FromSeconds(3),
         MessageHasAdvice = true,
-        Help = "Sites behind NAT gossip through open hosts. Direct and punched paths keep carrying packets. Do not remove the hosts that count as dead meanwhile.",
+        Help = "Hosts behind NAT gossip with other sites through open hosts, which everyone can reach. Containers' packets still flow on every path that needs no relay. Hosts "
+            + "of other sites count as dead meanwhile: do not remove them.",
     };
 
     private static readonly ProblemType<(string host, string address)> s_unreachableOrMoved =
@@ -36,7 +37,7 @@ public static class MemberProblems
         "mesh-full", Severity.Warning, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
-        Help = "A host is not accepted, because the mesh has reached its limit of members. Remove hosts that are gone.",
+        Help = "A new host is refused, because the mesh has as many hosts as the setting `membership.members-max` allows. Remove hosts that are gone.",
     };
 
     /// <summary>A clone sends no probes, so its view of reachability means nothing. Without an open host, the silence of other sites means nothing either.</summary>

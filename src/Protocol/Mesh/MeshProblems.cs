@@ -40,7 +40,7 @@ public static class MeshProblems
         Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
-        Help = "A later version wrote the record, or it is damaged.",
+        Help = "Either a later version of MeshNet wrote the record, or the record is damaged.",
     };
 
     public static readonly ProblemType<(string bucket, string error)> RowDropped = new(
@@ -48,6 +48,6 @@ public static class MeshProblems
         Remedy.Inspect("journalctl -k -p warning"))
     {
         MessageHasAdvice = true,
-        Help = "Its content is learnt again from the other hosts and from Docker.",
+        Help = "The host fetches the row's content again from the other hosts and from Docker.",
     };
 }

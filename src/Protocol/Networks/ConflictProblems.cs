@@ -11,7 +11,7 @@ public static class ConflictProblems
     {
         MessageHasAdvice = true,
         HasOwnEvent = true,
-        Help = "Two hosts created the name at once, or during a partition.",
+        Help = "Two hosts created a network of this name at the same moment, or during a network partition.",
     };
 
     public static readonly ProblemType<(string container, string address, string host, string network)> ContainerName = new(
@@ -33,7 +33,8 @@ public static class ConflictProblems
     {
         MessageHasAdvice = true,
         HasOwnEvent = true,
-        Help = "Two hosts took the subnet at once, or during a partition. Move the containers and remove one network.",
+        Help = "Two hosts created networks with overlapping subnets at the same moment, or during a network partition. Move the containers off one of the networks, and remove "
+            + "it.",
     };
 
     public static readonly ProblemType<(string network, string subnet, string other)> HostSubnet = new(

@@ -7,7 +7,8 @@ public static class PathProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
-        Help = "The pair needs WireGuard, and neither a direct tunnel nor a relay works. Nothing is sent in clear. See /usr/share/doc/meshnet/docs/guides/nat.md.",
+        Help = "The two hosts must use WireGuard, and neither a tunnel between them nor a relay works. Nothing is sent in clear instead. See "
+            + "/usr/share/doc/meshnet/docs/guides/nat.md.",
     };
 
     public static readonly ProblemType<(string host, string others)> EarlierVersion = new(
@@ -16,7 +17,7 @@ public static class PathProblems
     {
         Delay = TimeSpan.FromSeconds(10),
         MessageHasAdvice = true,
-        Help = "It keeps working with the hosts that it reaches directly.",
+        Help = "The old host keeps working with the hosts that it reaches directly.",
     };
 
     public static readonly ProblemType<string> PathMtuUnknown = new(

@@ -6,7 +6,8 @@ public static class PrivacyProblems
     public static readonly ProblemType<string> PathInClear = new(
         "path-in-clear", Severity.Warning, "containers' traffic to {host} crosses a public network in clear", Remedy.Fix("meshnet encrypt"))
     {
-        Help = "The mesh was founded by 0.2.0, and does not change by itself. The command tests the tunnels first. To accept clear text, set `overlay.trusted-subnets`.",
+        Help = "A mesh that was founded by 0.2.0 does not start to encrypt by itself, because its WireGuard port may be closed. `meshnet encrypt` tests the tunnels before it "
+            + "switches to them. To accept clear text instead, set `overlay.trusted-subnets`.",
     };
 
     public static readonly ProblemType<string> EarlierVersion = new(

@@ -35,15 +35,12 @@ internal static partial class ProblemsReference
 
     private static string Entry(ProblemType type)
     {
-        string message = WithNames(type.Message);
-        string command = type.Remedy.Command.Length == 0 || type.Remedy.Command == "{command}" ? ""
+        string message = ProblemExamples.Of(type) is { } example ? $"> For example: `{example}`" : $"> `{WithNames(type.Message)}`";
+        string command = type.Remedy.Command.Length == 0 || type.Remedy.Command == "{command}" || type.Remedy.Advice.Contains(type.Remedy.Command, StringComparison.Ordinal) ? ""
             : $"{(type.Remedy.Inspects ? "To see more" : "To fix it")}: `{WithNames(type.Remedy.Command)}`";
         string advice = WithNames(type.Remedy.Advice) is var steps && steps.Any(char.IsLower) ? $"To fix it: {steps}." : "";
         string help = InstalledPage().Replace($"{type.Help} {advice}".Trim(), page => $"[{page.Groups["name"].Value}](../{page.Groups["path"]})");
-        string[] parts =
-        [
-            $"**{type.Code}** ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})", message.Any(char.IsLower) ? $"> `{message}`" : "", $"{help} {command}".Trim(),
-        ];
+        string[] parts = [$"**{type.Code}** ({type.Severity.ToString().ToLowerInvariant()}{DelayOf(type)})", message, $"{help} {command}".Trim()];
         return string.Join("\n\n", parts.Where(part => part.Length > 0));
     }
 

@@ -42,7 +42,8 @@ public static class LabelProblems
     public static readonly ProblemType<(string container, string reason)> RanEarly = new(
         "label-attached-late", Severity.Notice, "container {container} may have run briefly without its network: {reason}", Remedy.Inspect("docker logs {container}"))
     {
-        Help = "Its process could not be held during the start. That needs `kernel.yama.ptrace_scope` below 3, and lasts `driver.start-timeout` at most.",
+        Help = "The daemon could not pause the container's process until its network was ready. Pausing needs `kernel.yama.ptrace_scope` below 3, and lasts for "
+            + "`driver.start-timeout` at most.",
     };
 
     public static readonly ProblemType<string> StartsUnwatched = new(
