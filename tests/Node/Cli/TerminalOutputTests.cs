@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
+using MeshNet.Architecture.Tests;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Cli.Hosts;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Daemon;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;
@@ -75,6 +77,24 @@ public sealed class TerminalOutputTests : IDisposable
         Assert.StartsWith("44444444", piped[4], StringComparison.Ordinal);
         Assert.Equal(piped, await RunAsync(isTerminal: true, "node", "ls", "--all"));
         Assert.Equal(await RunAsync(isTerminal: false, "node", "ls", "--json"), await RunAsync(isTerminal: true, "node", "ls", "--json"));
+    }
+
+    [Fact]
+    public async Task The_readme_shows_the_list_of_hosts_as_it_is_printed()
+    {
+        string readme = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "README.md"));
+        string[] shown = readme.Split("$ meshnet node ls\n")[1].Split("\n```")[0].Split('\n');
+
+        // lab/pictures measures the round trips anew each time, so only they are taken from the README.
+        double[] roundTrips = [.. shown[2..].Select(line => double.Parse(line.Split(" ms ")[0].Split(' ')[^1], CultureInfo.InvariantCulture))];
+        NodeRow self = s_home with { Name = "docker-node1", Address = "192.168.205.10:7947", Version = ProductVersion.Text };
+        NodeRow other = self with { Self = false };
+        Answer(
+            self,
+            other with { Name = "docker-node2", Address = "192.168.205.11:7947", Path = "lan", RoundTripMs = roundTrips[0], Encryption = PathSummary.Clear },
+            other with { Name = "docker-node3", Address = "192.168.1.10:7947", Path = "direct", RoundTripMs = roundTrips[1], Encryption = PathSummary.WireGuard });
+
+        Assert.Equal(shown, await RunAsync(isTerminal: true, "node", "ls"));
     }
 
     [Fact]
