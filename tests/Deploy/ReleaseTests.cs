@@ -60,13 +60,17 @@ public sealed class ReleaseTests(BuiltPackages packages)
             }));
             _ = (await machines[1].Shell((await machines[0].Shell("meshnet init")).Output)).Output;
 
-            // Every other piece is a code block, whose first line says on which host it runs.
+            // Every other piece is a code block, whose first line says on which host it runs. The second machine also plays the third host.
             string page = (await machines[0].Shell("cat /usr/share/doc/meshnet/docs/getting-started/first-network.md")).Output;
             List<string> printed = [];
-            foreach (string[] block in page.Split("```").Where((_, index) => index % 2 == 1).Select(block => block.Split('\n', 2)))
+            IEnumerable<string> blocks = page.Split("```").Where((_, index) => index % 2 == 1);
+            foreach (string[] block in blocks.SkipWhile(block => !block.Contains("$ docker ", StringComparison.Ordinal)).Select(block => block.Split('\n')))
             {
-                Machine host = machines[block[0].Contains("host=2", StringComparison.Ordinal) ? 1 : 0];
-                printed.Add(await Eventually.Prints(block[1], () => host.Shell(block[1]), _ => true, TimeSpan.FromSeconds(30)));
+                Machine host = machines[block[0].Contains("host=", StringComparison.Ordinal) ? 1 : 0];
+                foreach (string command in block.Where(line => line.StartsWith("$ ", StringComparison.Ordinal)).Select(line => line[2..]))
+                {
+                    printed.Add(await Eventually.Prints(command, () => host.Shell(command), _ => true, TimeSpan.FromSeconds(30)));
+                }
             }
 
             Assert.Contains("welcome", printed);

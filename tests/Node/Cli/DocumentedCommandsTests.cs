@@ -17,11 +17,16 @@ public sealed partial class DocumentedCommandsTests
                 .Append(Path.Combine(Repository.Root, "README.md")).Select(File.ReadAllText));
         string[] commands =
         [
-            .. CodeBlock().Matches(text).SelectMany(block => Command().Matches(block.Value)).Select(match => match.Groups["arguments"].Value),
+            .. CodeBlock().Matches(text).SelectMany(block => Command().Matches(Typed(block.Value))).Select(match => match.Groups["arguments"].Value),
         ];
         Assert.NotEmpty(commands);
         Assert.DoesNotContain(commands, command => root.Parse(command).Errors.Count > 0);
     }
+
+    /// <summary>In a console block, the lines without a prompt are output.</summary>
+    private static string Typed(string block) => block.StartsWith("```console", StringComparison.Ordinal)
+        ? string.Join('\n', block.Split('\n').Where(line => line.StartsWith("$ ", StringComparison.Ordinal)).Select(line => line[2..]))
+        : block;
 
     [GeneratedRegex(@"^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex CodeBlock();
