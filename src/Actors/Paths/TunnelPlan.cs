@@ -23,6 +23,9 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
     /// <summary>The destinations whose path is narrower than <see cref="Mtu"/>, with their tunnel MTU.</summary>
     public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
 
+    /// <summary>Null while no packets of this host can take a relay.</summary>
+    public InnerTunnelPlan? Inner { get; init; }
+
     /// <returns>Null while the mesh has no encrypted network and no tunnelled pair, or this host has no record in it.</returns>
     public static TunnelPlan? Of(MeshView view, TunnelChoices choices)
     {
@@ -45,6 +48,7 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
             KeepsUnknown = !view.IsSynced,
             Own = isTunnelled ? paths.AddressesOf(view.Self) : null,
             Relays = isTunnelled && choices.IsRelay,
+            Inner = InnerOf(view, paths, choices, addressed),
             Narrow =
             [
                 .. addressed.Select(peer => (paths.AddressesOf(peer).Destination, Mtu: mtus.To(peer, isTunnelled: true, isEncrypted: false).Vxlan))
@@ -65,10 +69,33 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
     }
 
     public bool Equals(TunnelPlan? other) =>
-        other is not null && Vtep.Equals(other.Vtep) && (Mtu, KeepsUnknown, Own, Relays) == (other.Mtu, other.KeepsUnknown, other.Own, other.Relays)
+        other is not null && Vtep.Equals(other.Vtep) && (Mtu, KeepsUnknown, Own, Relays, Inner) == (other.Mtu, other.KeepsUnknown, other.Own, other.Relays, other.Inner)
             && Secret.Equals(other.Secret) && Peers.SequenceEqual(other.Peers) && Narrow.SequenceEqual(other.Narrow);
 
     public override int GetHashCode() => HashCode.Combine(Vtep, Mtu, Peers.Length);
+
+    /// <summary>A host of 0.2.0 is a peer too: one that was downgraded goes on sending by the inner tunnel that it had.</summary>
+    private static InnerTunnelPlan? InnerOf(MeshView view, HostPaths paths, TunnelChoices choices, NodeId[] addressed)
+    {
+        NodeId[] peers = [.. addressed.Where(peer => paths.To(peer) is VxlanRoute.Tunnelled)];
+        if (peers.Length == 0 || addressed.Length < 2)
+        {
+            return null;
+        }
+
+        MeshMtus mtus = new(view);
+        SortedDictionary<NodeId, ushort> ports = InnerTunnelPlan.AssignPorts(view.Nodes.Keys);
+        return new(ports[view.Self], InnerTunnelPlan.MtuInside(mtus.Own - OverlayPlan.TunnelOverhead),
+        [
+            .. from peer in peers
+               let hasInner = view.Nodes[peer].Revision >= ProtocolRevision.Sites
+               select new InnerPeer(view.Tunnels[peer].Key!, paths.AddressesOf(peer), ports[peer])
+               {
+                   RelayedMtu = hasInner && choices.Relays.ContainsKey(peer) ? InnerTunnelPlan.MtuInside(mtus.To(peer, isTunnelled: true, isEncrypted: false).Vxlan) : null,
+                   ConnectedAt = hasInner && choices.Connected.TryGetValue(peer, out TimeSpan at) ? at : null,
+               },
+        ]);
+    }
 }
 
 /// <summary>A WireGuard peer.</summary>

@@ -22,6 +22,7 @@ public static class OverlayTableSamples
         TableSample.Of("network policy", PolicyRules.Table, PolicyRules.Body("drop")),
         TableSample.Of("multicast", MulticastRules.Table, MulticastRules.Body, MulticastRules.Limited),
         TableSample.Of("relaying", TunnelRelay.Table, TunnelRelay.Body(TunnelEnd.Device, TunnelAddresses.Sources.BaseAddress)),
+        TableSample.Of("encryption through relays", InnerTunnel.Table, InnerTunnel.Body(TunnelEnd.Device, TunnelAddresses.Sources.BaseAddress, AnyPort)),
         TableSample.Of("slow probing of idle tunnels", TunnelTraffic.Table, TunnelTraffic.Body),
         TableSample.Of("direct networks", DirectRules.HiddenTable, DirectRules.HiddenBody),
         TableSample.Of("direct networks", "netdev meshnet_direct", DirectRules.Body(TableSample.InnerLink, TableSample.OuterLink, MacAddress.LocallyAdministered(1))),

@@ -16,7 +16,9 @@ internal sealed class TunnelTraffic(NetworkNamespace inside)
 
     private readonly NftablesTable _table = new(Table, [], Body, inside);
 
-    /// <summary>The only UDP inside the tunnel is VXLAN.</summary>
+    /// <summary>The match for the containers' packets inside the tunnel.</summary>
+    public static string Vxlan => $"udp dport {OverlayPlan.TunnelPorts.First}-{OverlayPlan.TunnelPorts.Last}";
+
     public static string Body => $$"""
         set {{Set}} {
             type ipv4_addr
@@ -26,11 +28,11 @@ internal sealed class TunnelTraffic(NetworkNamespace inside)
         }
         chain prerouting {
             type filter hook prerouting priority filter; policy accept;
-            ip protocol udp ip saddr {{TunnelAddresses.Sources}} update @{{Set}} { ip saddr }
+            {{Vxlan}} ip saddr {{TunnelAddresses.Sources}} update @{{Set}} { ip saddr }
         }
         chain postrouting {
             type filter hook postrouting priority filter; policy accept;
-            ip protocol udp ip daddr {{TunnelAddresses.Destinations}} update @{{Set}} { ip daddr }
+            {{Vxlan}} ip daddr {{TunnelAddresses.Destinations}} update @{{Set}} { ip daddr }
         }
 
         """;

@@ -15,7 +15,7 @@ internal sealed record RoutingRule(uint Table, ushort UdpPort)
     private const uint Priority = 1;
 
     /// <summary>The range must exclude both 0 and 65535.</summary>
-    private static readonly PortRange s_anySource = new(1, ushort.MaxValue - 1);
+    private static readonly RulePorts s_anySource = new(1, ushort.MaxValue - 1);
 
     /// <summary>Reads only MeshNet's rules.</summary>
     public static bool TryRead(in NetlinkMessage message, [MaybeNullWhen(false)] out RoutingRule rule)
@@ -27,7 +27,7 @@ internal sealed record RoutingRule(uint Table, ushort UdpPort)
             {
                 case FRA_PROTOCOL: isOurs = attribute.As<byte>() == RTPROT_MESHNET; break;
                 case FRA_TABLE: table = attribute.AsUInt32(); break;
-                case FRA_DPORT_RANGE: port = attribute.As<PortRange>().First; break;
+                case FRA_DPORT_RANGE: port = attribute.As<RulePorts>().First; break;
             }
         }
 
@@ -49,13 +49,9 @@ internal sealed record RoutingRule(uint Table, ushort UdpPort)
             request.Attribute(FRA_FWMASK, uint.MaxValue);
             request.Attribute(FRA_IP_PROTO, (byte)IPPROTO_UDP);
             request.Attribute(FRA_SPORT_RANGE, MemoryMarshal.AsBytes([s_anySource]));
-            request.Attribute(FRA_DPORT_RANGE, MemoryMarshal.AsBytes([new PortRange(UdpPort, UdpPort)]));
+            request.Attribute(FRA_DPORT_RANGE, MemoryMarshal.AsBytes([new RulePorts(UdpPort, UdpPort)]));
         }
     }
 
     public override string ToString() => $"the routing rule from UDP port {UdpPort} to table {Table}";
-
-    /// <summary>struct fib_rule_port_range.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct PortRange(ushort First, ushort Last);
 }

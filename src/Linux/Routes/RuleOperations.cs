@@ -39,6 +39,7 @@ internal sealed class RuleOperations(NetlinkSocket socket)
                 FRA_FWMARK => rule with { Mark = attribute.AsUInt32() },
                 FRA_FWMASK => rule with { Mark = rule.Mark ?? 0 },
                 FRA_SRC => rule with { Source = new(attribute.AsIPAddress(), header.SourceLength) },
+                FRA_DPORT_RANGE => rule with { UdpPorts = (attribute.As<RulePorts>().First, attribute.As<RulePorts>().Last) },
                 _ => rule,
             };
         }
@@ -65,19 +66,32 @@ internal sealed class RuleOperations(NetlinkSocket socket)
             {
                 request.Attribute(FRA_SRC, source.BaseAddress);
             }
+
+            if (rule.UdpPorts is { } ports)
+            {
+                request.Attribute(FRA_IP_PROTO, (byte)Tmds.Linux.LibC.IPPROTO_UDP);
+                request.Attribute(FRA_DPORT_RANGE, MemoryMarshal.AsBytes([new RulePorts(ports.First, ports.Last)]));
+            }
         }
 
         socket.Execute(request, $"{verb} routing rule {rule}");
     }
 }
 
-/// <summary>A rule that looks up a table for the packets with a firewall mark or a source.</summary>
+/// <summary>A rule that looks up a table for the packets with a firewall mark, a source or a UDP destination port.</summary>
 internal sealed record PolicyRule(AddressFamily Family, uint Priority, uint Table)
 {
     public uint? Mark { get; init; }
 
     public IPNetwork? Source { get; init; }
 
+    public (ushort First, ushort Last)? UdpPorts { get; init; }
+
     /// <summary>In ip-rule syntax.</summary>
-    public override string ToString() => $"{Priority}: from {Source?.ToString() ?? "all"}{(Mark is null ? "" : $" fwmark {Mark}")} lookup {Table}";
+    public override string ToString() => $"{Priority}: from {Source?.ToString() ?? "all"}{(Mark is null ? "" : $" fwmark {Mark}")}"
+        + $"{(UdpPorts is { } ports ? $" ipproto udp dport {ports.First}-{ports.Last}" : "")} lookup {Table}";
 }
+
+/// <summary>struct fib_rule_port_range.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct RulePorts(ushort First, ushort Last);

@@ -11,20 +11,17 @@ namespace MeshNet.Linux.WireGuard;
 /// </summary>
 /// <param name="host">The host; this object does not dispose of it.</param>
 /// <param name="wireGuard">The implementation that creates the device.</param>
-/// <param name="deviceName">At most 15 bytes. wireguard-go's devices need unique names even across namespaces.</param>
+/// <param name="deviceName">At most 14 bytes. wireguard-go's devices need unique names even across namespaces.</param>
 public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string deviceName = TunnelEnd.Device) : IDisposable
 {
     /// <summary>The WireGuard device, and the file on which its namespace is mounted.</summary>
     public const string Device = "mnwg0";
 
-    private const int AttemptsMax = 3;
-
     private readonly string _path = Path.Combine(host.NamespaceDirectory, Device);
     private readonly Lock _lock = new();
+    private readonly PeerWriter _peers = new(wireGuard, deviceName, followsRoaming: true);
+    private readonly InnerTunnel _inner = new(wireGuard, deviceName);
     private OverlayNamespace? _inside;
-
-    /// <summary>The peers of the last plan.</summary>
-    private Dictionary<WireGuardKey, WireGuardPeer> _planned = [];
 
     /// <summary>Usable while the last plan has tunnel addresses.</summary>
     public TunnelPings Pings { get; } = new();
@@ -76,7 +73,9 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             {
                 Link device = inside.Netlink.Links.Get(deviceName);
                 ClockWatch clock = new(device.Alias, Clock.GetUtcNow(), Clock.GetElapsedTime(0));
-                WireGuardSecret own = Configure(inside, plan with { RotatesKey = plan.RotatesKey || clock.WasSteppedBack }, result);
+                _inner.Divert(inside, plan, result);
+                WireGuardDevice wanted = new(plan.RotatesKey || clock.WasSteppedBack ? WireGuardSecret.Make() : null, plan.Port, plan.Peers);
+                WireGuardSecret own = _peers.Ensure(inside.Namespace, wanted, plan.KeepsUnknown, Clock, result);
                 if (clock.NewAlias is { } alias)
                 {
                     inside.Netlink.Links.Set(device.Index, new LinkChange { Alias = alias });
@@ -87,6 +86,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 Pings.Use(plan.Addresses is null ? null : inside.Namespace);
                 result.Try(KernelObject.Rules, TunnelRelay.Table, () => new TunnelRelay(inside.Namespace, deviceName).Ensure(plan, result));
                 result.Try(KernelObject.Rules, TunnelTraffic.Table, () => new TunnelTraffic(inside.Namespace).Ensure(plan, result));
+                result.Try(KernelObject.Link, "the inner tunnel", () => _inner.Ensure(inside, plan, own, Clock, result));
                 return own.ToPublic();
             }
             catch (IOException refusal) when (IsPortTaken(refusal))
@@ -112,6 +112,15 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         lock (_lock)
         {
             return _inside is null ? null : new TunnelTraffic(_inside.Namespace).Read();
+        }
+    }
+
+    /// <inheritdoc cref="InnerTunnel.MtuTo"/>
+    public int? RelayedMtuTo(IPAddress destination)
+    {
+        lock (_lock)
+        {
+            return _inside is null ? null : InnerTunnel.MtuTo(_inside, destination);
         }
     }
 
@@ -141,6 +150,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
             }
 
             Pings.Use(null);
+            _inner.Delete(_inside);
             _inside.Netlink.Links.Delete(deviceName);
             _inside.Dispose();
             _inside = null;
@@ -164,46 +174,6 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         _inside ??= OverlayNamespace.TryOpen(_path);
         return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
-    }
-
-    /// <summary>The only writer of the device's peers.</summary>
-    private WireGuardSecret Configure(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
-    {
-        WireGuardDevice actual = wireGuard.Read(inside.Namespace, deviceName);
-        HashSet<WireGuardKey> dialled = [.. plan.Peers.Where(peer => peer.Dial is not null && peer.Dial != _planned.GetValueOrDefault(peer.Key)?.Dial).Select(peer => peer.Key)];
-
-        // WireGuard tries one handshake in five seconds for each peer, even one that had nowhere to go. A new peer has tried none.
-        if (actual.Peers.Where(peer => dialled.Contains(peer.Key) && !peer.HasSession(Clock.GetUtcNow())).Select(peer => peer.Key).ToImmutableArray() is [_, ..] renewed)
-        {
-            wireGuard.Apply(inside.Namespace, deviceName, new(null, null, [], renewed));
-            actual = wireGuard.Read(inside.Namespace, deviceName);
-        }
-
-        WireGuardDevice wanted = new(
-            (plan.RotatesKey ? null : actual.Private) ?? WireGuardSecret.Make(),
-            plan.Port,
-            [.. plan.Peers.Select(peer => dialled.Contains(peer.Key) ? peer with { Endpoint = peer.Dial!.Endpoint } : peer)]);
-        HashSet<WireGuardKey> moved =
-            [.. dialled, .. plan.Peers.Where(peer => _planned.TryGetValue(peer.Key, out WireGuardPeer? last) && !Equals(last.Endpoint, peer.Endpoint)).Select(peer => peer.Key)];
-        for (int attempt = 1; actual.To(wanted, plan.KeepsUnknown, Clock.GetUtcNow(), attempt == 1 ? moved : null) is { IsEmpty: false } change; attempt++)
-        {
-            // A change is not atomic, and a half-configured peer would black-hole traffic, so verify it. A peer may also roam meanwhile.
-            if (attempt > AttemptsMax)
-            {
-                throw new IOException($"{deviceName} did not apply a change after {AttemptsMax} attempts: {change}");
-            }
-
-            wireGuard.Apply(inside.Namespace, deviceName, change);
-            if (!change.OnlyAdjustsKeepalives(actual))
-            {
-                result.Edited($"gave {deviceName} {change}");
-            }
-
-            actual = wireGuard.Read(inside.Namespace, deviceName);
-        }
-
-        _planned = plan.Peers.DistinctBy(peer => peer.Key).ToDictionary(peer => peer.Key);
-        return wanted.Private!;
     }
 
     /// <summary>Sets the host's addresses, brings the device up and routes everything to it: WireGuard selects the peer by its allowed IPs.</summary>
@@ -255,6 +225,12 @@ public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableA
 
     /// <summary>The destinations whose path has a smaller MTU than the device.</summary>
     public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
+
+    /// <summary>Null while no packets of this host can take a relay.</summary>
+    public InnerTunnelPlan? Inner { get; init; }
+
+    /// <summary>The inner tunnel's preshared key. It differs from the outer one's, so that no handshake is valid for both.</summary>
+    public WireGuardSecret? InnerShared { get; init; }
 
     /// <summary>The device gets a new key pair.</summary>
     public bool RotatesKey { get; init; }

@@ -92,7 +92,10 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     public ushort TunnelUdpPort => TunnelPortBeside(UdpPort);
 
     /// <inheritdoc cref="TunnelUdpPort"/>
-    public static ushort TunnelPortBeside(ushort vxlanPort) => vxlanPort == 4789 ? (ushort)4790 : (ushort)4789;
+    public static ushort TunnelPortBeside(ushort vxlanPort) => vxlanPort == TunnelPorts.First ? TunnelPorts.Last : TunnelPorts.First;
+
+    /// <summary>The results of <see cref="TunnelPortBeside"/>.</summary>
+    public static (ushort First, ushort Last) TunnelPorts => (4789, 4790);
 
     /// <summary>
     /// The VXLAN device's MTU, larger than the containers'. The kernel then answers packets that exceed the underlay's with ICMP "too big" from the destination,

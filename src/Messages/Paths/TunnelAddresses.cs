@@ -21,19 +21,23 @@ public sealed record TunnelAddresses(IPAddress Source, IPAddress Destination)
 
     /// <summary>Derives them from the ids. Of two hosts with the same number, the later takes the next, which all hosts work out alike.</summary>
     /// <param name="hosts">In order.</param>
-    public static SortedDictionary<NodeId, TunnelAddresses> Assign(IEnumerable<NodeId> hosts)
+    public static SortedDictionary<NodeId, TunnelAddresses> Assign(IEnumerable<NodeId> hosts) => Number(hosts, Numbers, number =>
+        new TunnelAddresses(Ipv4.ToAddress(Ipv4.ToUnit(Sources.BaseAddress) + number), Ipv4.ToAddress(Ipv4.ToUnit(Destinations.BaseAddress) + number)));
+
+    /// <summary>Gives each host a number below <paramref name="numbers"/>, which must exceed the count of hosts.</summary>
+    internal static SortedDictionary<NodeId, T> Number<T>(IEnumerable<NodeId> hosts, uint numbers, Func<uint, T> make)
     {
-        SortedDictionary<NodeId, TunnelAddresses> assigned = [];
+        SortedDictionary<NodeId, T> assigned = [];
         HashSet<uint> taken = [];
         foreach (NodeId host in hosts)
         {
-            uint number = (uint)(host.Value % Numbers);
+            uint number = (uint)(host.Value % numbers);
             while (!taken.Add(number))
             {
-                number = (number + 1) % Numbers;
+                number = (number + 1) % numbers;
             }
 
-            assigned[host] = new(Ipv4.ToAddress(Ipv4.ToUnit(Sources.BaseAddress) + number), Ipv4.ToAddress(Ipv4.ToUnit(Destinations.BaseAddress) + number));
+            assigned[host] = make(number);
         }
 
         return assigned;

@@ -11,6 +11,7 @@ namespace MeshNet.Node.Paths;
 public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslated) : ITunnelKernel
 {
     private static readonly byte[] s_purpose = "meshnet tunnel 1"u8.ToArray();
+    private static readonly byte[] s_innerPurpose = "meshnet inner tunnel 1"u8.ToArray();
 
     public ushort Port { get; } = port;
 
@@ -31,7 +32,7 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
 
     public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => Try(result =>
     {
-        WireGuardSecret shared = Shared(plan.Secret);
+        WireGuardSecret shared = Shared(plan.Secret, s_purpose);
         TunnelPeers peers = new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, shared))])
         {
             KeepsUnknown = plan.KeepsUnknown,
@@ -39,6 +40,8 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
             Addresses = plan.Own,
             Relays = plan.Relays,
             Narrow = plan.Narrow,
+            Inner = plan.Inner,
+            InnerShared = Shared(plan.Secret, s_innerPurpose),
         };
         Key = tunnel.Ensure(peers, result);
     });
@@ -59,8 +62,8 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
     };
 
     /// <summary>Derives the preshared key, so that a host without the current mesh secret, such as a removed one, cannot connect even with a known key.</summary>
-    private static WireGuardSecret Shared(ClusterSecret secret) =>
-        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, secret.Bytes.ToArray(), WireGuardKey.Length, salt: [], info: s_purpose));
+    private static WireGuardSecret Shared(ClusterSecret secret, byte[] purpose) =>
+        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, secret.Bytes.ToArray(), WireGuardKey.Length, salt: [], info: purpose));
 
     private static KernelResult Try(Action<KernelResult> operation)
     {

@@ -57,11 +57,12 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
             await probe.ConfigureAwait(false));
     }
 
-    /// <summary>The containers' MTU exceeds what fits through a tunnel or a narrow path, and in direct mode through VXLAN; such packets get a "too big" error.</summary>
-    private static int PacketBytesMax(TracePath path, bool isDirect) =>
+    /// <summary>The containers' MTU exceeds what fits through a tunnel, a relay or a narrow path, and in direct mode through VXLAN; such packets get a "too big" error.</summary>
+    private int PacketBytesMax(TracePath path, bool isDirect) =>
         path.PeerVtep is not { } vtep || isDirect
             ? path.Plan.Mtu
-            : (path.TunnelMtu ?? (path.UnderlayBytesMax - (path.Plan.IsEncrypted ? OverlayPlan.TunnelOverhead : 0))) - OverlayPlan.Overhead(vtep);
+            : (host.Tunnel.RelayedMtuTo(vtep) ?? path.TunnelMtu ?? (path.UnderlayBytesMax - (path.Plan.IsEncrypted ? OverlayPlan.TunnelOverhead : 0)))
+                - OverlayPlan.Overhead(vtep);
 
     private (TraceOverlay Overlay, Link? Port) ReadOverlay(TracePath path)
     {

@@ -35,6 +35,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     private TimeSpan _nextDial;
     private TimeSpan _nextRelay;
     private int _relayChanges;
+    private bool _wasUp;
 
     public NodeId Peer => peer;
 
@@ -58,6 +59,9 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
 
     /// <summary>Null until this host has dialled the peer.</summary>
     public PeerDial? Dialled { get; private set; }
+
+    /// <summary>When the path in use last came up; null if none has.</summary>
+    public TimeSpan? ConnectedAt { get; private set; }
 
     public TimeSpan PingedAt { get; set; }
 
@@ -94,6 +98,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         Endpoint = endpoint;
         Direct.FailAfter(now, MissesMax, SilenceMax);
         Relayed.FailAfter(now, MissesMax, SilenceMax);
+        (ConnectedAt, _wasUp) = (InUse.IsUp && !_wasUp ? now : ConnectedAt, InUse.IsUp);
         return isNew || Direct.HasFailed;
     }
 

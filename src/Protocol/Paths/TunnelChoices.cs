@@ -7,4 +7,7 @@ namespace MeshNet.Protocol.Paths;
 public sealed record TunnelChoices(ImmutableSortedDictionary<NodeId, NodeId> Relays, ImmutableSortedDictionary<NodeId, PeerDial> Dials, bool IsRelay)
 {
     public static readonly TunnelChoices None = new(ImmutableSortedDictionary<NodeId, NodeId>.Empty, ImmutableSortedDictionary<NodeId, PeerDial>.Empty, IsRelay: false);
+
+    /// <summary>When the path in use to each peer last came up.</summary>
+    public ImmutableSortedDictionary<NodeId, TimeSpan> Connected { get; init; } = ImmutableSortedDictionary<NodeId, TimeSpan>.Empty;
 }

@@ -24,7 +24,10 @@ internal sealed class TunnelProbes(ProbeContext context)
     public TunnelChoices Choices => !IsNeeded ? TunnelChoices.None : new(
         Tunnels.Where(tunnel => tunnel.Relay is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Relay!.Value),
         Tunnels.Where(tunnel => tunnel.Dialled is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Dialled!),
-        _isRelay);
+        _isRelay)
+    {
+        Connected = Tunnels.Where(tunnel => tunnel.ConnectedAt is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.ConnectedAt!.Value),
+    };
 
     public IEnumerable<PeerTunnel> Tunnels => context.Peers.Values.Select(peer => peer.Tunnel).OfType<PeerTunnel>();
 

@@ -75,6 +75,24 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
         await Task.WhenAll(peers.Select(peer => Nat.Talk(Home, peer)));
     }
 
+    [Fact]
+    public async Task A_relay_cannot_read_what_it_forwards_even_when_the_inner_tunnel_is_gone()
+    {
+        await Nat.HasPath(Home, Mobile, "relayed");
+        await Task.WhenAll(Nat.Talk(Home, Mobile), Nat.Talk(Home, Public));
+        Assert.Equal(["replies", "clear"], await OnRelay(Public));
+        Assert.Equal(["replies"], await OnRelay(Mobile));
+
+        await KillDaemon(Home);
+        _ = (await Nat[Home].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "ip", "link", "delete", "mnwg0i")).Output;
+        Assert.Empty(await OnRelay(Mobile));
+
+        await Nat.Run("start", Home, LabHost.MeshNetDaemon);
+        await Nat.Talk(Home, Mobile);
+
+        async Task<string[]> OnRelay(int to) => await Wiretap.ObserveOnRelay(Nat, Public, Home, $"c{Home}", await Nat.AddressOf(to));
+    }
+
     [Theory]
     [InlineData(Public)]
     [InlineData(Office)]

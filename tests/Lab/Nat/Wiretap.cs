@@ -14,14 +14,21 @@ internal static class Wiretap
     /// <param name="host">The host of the container that sends.</param>
     /// <param name="container">Its name.</param>
     /// <param name="address">Of the container that answers.</param>
-    public static async Task<string[]> Observe(NatLab nat, string router, int host, string container, string address) =>
+    public static Task<string[]> Observe(NatLab nat, string router, int host, string container, string address) =>
+        Capture(nat, router, "", nat[1].Address, host, container, address);
+
+    /// <summary>The same for root on a relay, who captures on all interfaces of the tunnel's namespace, where packets have left WireGuard.</summary>
+    public static Task<string[]> ObserveOnRelay(NatLab nat, int relay, int host, string container, string address) =>
+        Capture(nat, "switch", $"nsenter --net={nat[relay].NamespaceOf("mnwg0")}", "192.0.2.1", host, container, address);
+
+    private static async Task<string[]> Capture(NatLab nat, string router, string enter, string lastTo, int host, string container, string address) =>
         (await nat.Lab.Script("exec", [router, "sh", "-ec", $"""
             files=$(mktemp -d)
-            timeout 30 tcpdump -n -i any --immediate-mode -U -w - >$files/seen 2>$files/began & capture=$!
+            timeout 30 {enter} tcpdump -n -i any --immediate-mode -U -w - >$files/seen 2>$files/began & capture=$!
             trap 'rm -r $files' EXIT
             until grep -qs listening $files/began; do kill -0 $capture; sleep 0.05; done
             nsenter --net={await nat[host].NetworkNamespaceOf(container)} ping -c 3 -i 0.1 -W 1 -p {Hex(Payload)} {address} | grep -q 'bytes from' && echo replies || true
-            until grep -q -- '{Last}' $files/seen; do kill -0 $capture; ping -c 1 -W 1 -p {Hex(Last)} {nat[1].Address} >/dev/null; done
+            until grep -q -- '{Last}' $files/seen; do kill -0 $capture; {enter} ping -c 1 -W 0.2 -p {Hex(Last)} {lastTo} >/dev/null 2>&1 || true; done
             kill $capture
             wait $capture || true
             grep -q -- '{Payload}' $files/seen && echo clear || true

@@ -1,0 +1,186 @@
+using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Paths;
+using MeshNet.Linux.Routes;
+
+namespace MeshNet.Linux.WireGuard;
+
+/// <summary>Reconciles an <see cref="InnerTunnelPlan"/>: the device, whose socket is in the tunnel's namespace too, and the routes that lead relayed VXLAN into it.</summary>
+/// <param name="outer">The name of the first WireGuard device.</param>
+/// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
+internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
+{
+    public const string Table = "ip meshnet_inner";
+
+    private const ushort ListenPort = 7949;
+    private const uint RouteTable = 100;
+    private const string Senders = "senders";
+    private const string Relayed = "relayed";
+
+    /// <summary>Probes stay outside the inner tunnel, because a relay's answer to them takes the way back that its NAT has noted.</summary>
+    private static readonly PolicyRule s_rule = new(AddressFamily.InterNetwork, Priority: 1, RouteTable) { UdpPorts = OverlayPlan.TunnelPorts };
+
+    private readonly PeerWriter _peers = new(wireGuard, NameBeside(outer), followsRoaming: false);
+
+    private string Name => NameBeside(outer);
+
+    /// <summary>
+    /// A packet is made to look as if it came from the endpoint that its sender has here. WireGuard would otherwise answer to the relay, even after that has failed.
+    /// The second rule fails closed when the routes have gone with their device.
+    /// </summary>
+    public static string Body(string outer, IPAddress source, ushort port) => $$"""
+        map {{Senders}} {
+            type inet_service : ipv4_addr
+        }
+        set {{Relayed}} {
+            type ipv4_addr
+        }
+        chain input {
+            type filter hook input priority filter; policy accept;
+            iifname "{{outer}}" ip saddr set udp dport map @{{Senders}} ip daddr set {{source}} udp sport set {{port}} udp dport set {{ListenPort}}
+        }
+        chain output {
+            type filter hook output priority filter; policy accept;
+            oifname "{{outer}}" {{TunnelTraffic.Vxlan}} ip daddr @{{Relayed}} drop
+        }
+
+        """;
+
+    /// <summary>The MTU of VXLAN packets to a host; null unless they take the inner tunnel.</summary>
+    public static int? MtuTo(OverlayNamespace inside, IPAddress destination) => Routes(inside).FirstOrDefault(route => route.Destination.Contains(destination))?.Mtu;
+
+    /// <summary>Before the outer device hands a host's packets to a relay: leads them into the inner tunnel, or drops them until that exists.</summary>
+    public void Divert(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
+    {
+        if (plan.Inner is not { } inner || !inner.Peers.Any(peer => peer.RelayedMtu is not null))
+        {
+            return;
+        }
+
+        if (inside.Netlink.Links.Find(Name) is { IsUp: true } device)
+        {
+            result.Try(KernelObject.Entry, Name, () => EnsureRoutes(inside, device, inner, keepsFormer: true, result));
+        }
+
+        EnsureTable(inside, plan, keepsFormer: true, result);
+    }
+
+    /// <summary>After the outer device has the plan.</summary>
+    /// <param name="own">The outer device's key, which this one has too.</param>
+    public void Ensure(OverlayNamespace inside, TunnelPeers plan, WireGuardSecret own, TimeProvider clock, KernelResult result)
+    {
+        if (plan.Inner is not { } inner)
+        {
+            if (!plan.KeepsUnknown)
+            {
+                result.Edited(new NftablesTable(Table, [], "", inside.Namespace).Delete());
+                result.Edited(Delete(inside) ? $"removed {Name}" : null);
+            }
+
+            return;
+        }
+
+        EnsureTable(inside, plan, plan.KeepsUnknown, result);
+        Link device = EnsureDevice(inside, inner.Mtu, result);
+        EnsureAddress(inside, new(device.Index, plan.Addresses!.Source, 32), result);
+        _peers.Ensure(inside.Namespace, new(own, ListenPort, [.. inner.Peers.Select(peer => Peer(peer, inner.Port, plan.InnerShared))]), plan.KeepsUnknown, clock, result);
+        EnsureRoutes(inside, device, inner, plan.KeepsUnknown, result);
+    }
+
+    /// <summary>wireguard-go would keep the namespace alive, so the device must go first.</summary>
+    public bool Delete(OverlayNamespace inside) => inside.Netlink.Links.Delete(Name);
+
+    private static string NameBeside(string outer) => outer + "i";
+
+    /// <summary>The keepalives keep a session at hand, so that a move to a relay needs no handshake.</summary>
+    private static WireGuardPeer Peer(InnerPeer peer, ushort ownPort, WireGuardSecret? shared)
+    {
+        IPEndPoint endpoint = new(peer.Addresses.Destination, ownPort);
+        return new(peer.Key)
+        {
+            Shared = shared,
+            Endpoint = endpoint,
+            Dial = peer.ConnectedAt is { } at ? new(endpoint, at) : null,
+            Allowed = [TunnelEnd.Whole(peer.Addresses.Source), TunnelEnd.Whole(peer.Addresses.Destination)],
+            Keepalive = peer.ConnectedAt is null ? TimeSpan.Zero : WireGuardPeer.NatKeepalive,
+        };
+    }
+
+    private static IEnumerable<Route> Routes(OverlayNamespace inside) => inside.Netlink.Routes.ListAllTables().Where(route => route.Table == RouteTable);
+
+    /// <summary>On a device without an address, even the loose reverse path filter drops all packets.</summary>
+    private static void EnsureAddress(OverlayNamespace inside, InterfaceAddress wanted, KernelResult result)
+    {
+        InterfaceAddress[] present = [.. inside.Netlink.Addresses.List().Where(address => address.LinkIndex == wanted.LinkIndex && !address.Address.IsIPv6LinkLocal)];
+        if (!present.SequenceEqual([wanted]))
+        {
+            Array.ForEach(present, inside.Netlink.Addresses.Delete);
+            inside.Netlink.Addresses.Add(wanted);
+            result.Edited($"gave the inner tunnel the address {wanted}");
+        }
+    }
+
+    private static void EnsureRoutes(OverlayNamespace inside, Link device, InnerTunnelPlan plan, bool keepsFormer, KernelResult result)
+    {
+        if (!inside.Netlink.Rules.List(AddressFamily.InterNetwork).Contains(s_rule))
+        {
+            inside.Netlink.Rules.Add(s_rule);
+            result.Edited($"added the routing rule {s_rule}");
+        }
+
+        Route[] present = [.. Routes(inside)];
+        Route[] wanted =
+        [
+            .. from peer in plan.Peers
+               where peer.RelayedMtu is not null
+               select new Route(TunnelEnd.Whole(peer.Addresses.Destination)) { Table = RouteTable, LinkIndex = device.Index, Mtu = peer.RelayedMtu },
+        ];
+        foreach (Route missing in wanted.Except(present))
+        {
+            inside.Netlink.Routes.Replace(missing);
+            result.Edited($"set the route {missing}");
+        }
+
+        foreach (Route former in keepsFormer ? [] : present.ExceptBy(wanted.Select(route => route.Destination), route => route.Destination))
+        {
+            inside.Netlink.Routes.Delete(former);
+            result.Edited($"removed the route {former}");
+        }
+    }
+
+    private void EnsureTable(OverlayNamespace inside, TunnelPeers plan, bool keepsFormer, KernelResult result)
+    {
+        InnerTunnelPlan inner = plan.Inner!;
+        Dictionary<string, ImmutableSortedSet<string>> sets = new(StringComparer.Ordinal)
+        {
+            [Senders] = NftablesTable.Elements(inner.Peers.Select(peer => $"{peer.Port} : {peer.Addresses.Destination}")),
+            [Relayed] = NftablesTable.Elements(inner.Peers.Where(peer => peer.RelayedMtu is not null).Select(peer => peer.Addresses.Destination)),
+        };
+        NftablesTable table = new(Table, [], Body(outer, plan.Addresses!.Source, inner.Port), inside.Namespace);
+        result.TryEdit(KernelObject.Rules, Table, () => table.Ensure(sets, (set, _) => keepsFormer && set == Relayed));
+    }
+
+    private Link EnsureDevice(OverlayNamespace inside, int mtu, KernelResult result)
+    {
+        if (inside.Netlink.Links.Find(Name)?.Kind != wireGuard.Kind)
+        {
+            Delete(inside);
+            wireGuard.Create(inside.Namespace, new NewLink { Name = Name, Mtu = mtu, Group = OverlayNames.LinkGroup });
+            result.Edited($"created {Name}");
+        }
+
+        Link device = inside.Netlink.Links.Get(Name);
+        if (!device.IsUp || device.Mtu != mtu)
+        {
+            // The route back to its packets' sources leads to the outer device. The kernel uses the higher of this value and the namespace's, and 2 is the loose check.
+            inside.Namespace.Run(() => File.WriteAllText($"/proc/sys/net/ipv4/conf/{Name}/rp_filter", "2"));
+            LinkChange change = new() { Up = true, Mtu = mtu };
+            inside.Netlink.Links.Set(device.Index, change);
+            result.Edited($"set {Name} {change}");
+        }
+
+        return device;
+    }
+}

@@ -1,0 +1,38 @@
+namespace MeshNet.Messages;
+
+/// <summary>
+/// The desired state of the inner tunnel: a second WireGuard device whose packets travel inside the first, so that a relay forwards only ciphertext (ADR 99).
+/// </summary>
+/// <param name="Port">This host's number among the <see cref="Ports"/>.</param>
+/// <param name="Mtu">The device's.</param>
+public sealed record InnerTunnelPlan(ushort Port, int Mtu, ImmutableArray<InnerPeer> Peers)
+{
+    /// <summary>WireGuard's header and tag, in UDP and IPv4.</summary>
+    public const int Overhead = 60;
+
+    /// <summary>A relay rewrites the source address, so the destination port says which host has sent a packet.</summary>
+    public static readonly (ushort First, ushort Last) Ports = (16_384, 49_151);
+
+    /// <summary>The MTU inside a tunnel with this one. WireGuard pads packets to 16 bytes.</summary>
+    public static int MtuInside(int outer) => (outer - Overhead) / 16 * 16;
+
+    /// <summary>Derives each host's port from its id. Of two hosts with the same port, the later takes the next, which all hosts work out alike.</summary>
+    /// <param name="hosts">In order.</param>
+    public static SortedDictionary<NodeId, ushort> AssignPorts(IEnumerable<NodeId> hosts) =>
+        TunnelAddresses.Number(hosts, (uint)(Ports.Last - Ports.First + 1), number => (ushort)(Ports.First + number));
+
+    public bool Equals(InnerTunnelPlan? other) => other is not null && (Port, Mtu) == (other.Port, other.Mtu) && Peers.SequenceEqual(other.Peers);
+
+    public override int GetHashCode() => HashCode.Combine(Port, Mtu, Peers.Length);
+}
+
+/// <summary>A tunnelled host, as a peer of the inner tunnel.</summary>
+/// <param name="Port">Its number among the <see cref="InnerTunnelPlan.Ports"/>.</param>
+public sealed record InnerPeer(WireGuardKey Key, TunnelAddresses Addresses, ushort Port)
+{
+    /// <summary>Set while containers' packets for it take a relay, and therefore the inner tunnel.</summary>
+    public int? RelayedMtu { get; init; }
+
+    /// <summary>When its path last came up, which is the moment for a handshake. Null before that, and for a host of 0.2.0, which would not answer.</summary>
+    public TimeSpan? ConnectedAt { get; init; }
+}
