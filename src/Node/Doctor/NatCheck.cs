@@ -5,6 +5,8 @@ namespace MeshNet.Node.Doctor;
 /// <summary>Says how this host can be reached, and what would turn its relayed paths into direct ones.</summary>
 public static class NatCheck
 {
+    private const string BothFamilies = "for a direct path, give this host an address of the other family, and join again";
+
     /// <returns>Nothing in a mesh whose hosts are all open.</returns>
     public static IEnumerable<Diagnosis> Evaluate(ImmutableArray<NodeRow> nodes, Ports ports)
     {
@@ -14,7 +16,10 @@ public static class NatCheck
             return [];
         }
 
-        string seen = Describe(self);
+        bool hasOtherFamily = nodes.Any(node => node is { Inbound: "open", Status: not "left" } && IsIpv6(node) != IsIpv6(self));
+        string seen = hasOtherFamily
+            ? $"this host uses {(IsIpv6(self) ? "IPv6" : "IPv4")} and the open hosts do not, so those that have both families relay for it"
+            : Describe(self);
         string[] relayed =
         [
             .. nodes.Where(node => node.Path == PathSummary.Relayed || (node is { Path: PathSummary.None, Status: "alive" } && node.IsOutboundOnly() && self.IsOutboundOnly()))
@@ -23,9 +28,11 @@ public static class NatCheck
         string shared = self.Inbound == "translated" && nodes.Any(node => node.IsOutboundOnly() && node.Path == "lan")
             ? "; hosts behind one router each need their own meshnet.overlay.wireguard-port"
             : "";
-        Problem note = DoctorProblems.NeedsRelay.Raise("", (nat: seen, hosts: string.Join(", ", relayed), advice: Repair(self, ports) + shared));
+        Problem note = DoctorProblems.NeedsRelay.Raise("", (nat: seen, hosts: string.Join(", ", relayed), advice: hasOtherFamily ? BothFamilies : Repair(self, ports) + shared));
         return [Diagnosis.Of("NAT", seen, relayed.Length == 0 ? [] : [note])];
     }
+
+    private static bool IsIpv6(NodeRow node) => node.Address.StartsWith('[');
 
     private static string Describe(NodeRow self)
     {

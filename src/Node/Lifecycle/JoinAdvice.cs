@@ -26,7 +26,13 @@ internal static class JoinAdvice
     public static IEnumerable<string> Notes(MembershipView members, MeshView view, IPAddress? seenAs)
     {
         Member self = Self(members);
-        if (self.IsOutboundOnly)
+        Member[] open = [.. members.Members.Values.Where(member => member.Status != MemberStatus.Left && member.Reach is { Inbound: Inbound.Open })];
+        if (open.FirstOrDefault(member => member.Address.AddressFamily != self.Address.AddressFamily) is { } other)
+        {
+            yield return $"this host uses {JoinFailure.Family(self.Address)} and the mesh {JoinFailure.Family(other.Address)}: its traffic goes through WireGuard, "
+                + "and through hosts that have both where it must";
+        }
+        else if (self.IsOutboundOnly)
         {
             yield return $"this host is behind {Barrier(self)}{(seenAs is null ? "" : $", seen as {seenAs}")}: its traffic to other sites goes through WireGuard";
         }
@@ -36,7 +42,6 @@ internal static class JoinAdvice
             yield return $"WireGuard is missing here, so this host's containers cannot reach those {(self.IsOutboundOnly ? "at other sites" : "of hosts behind NAT")}: {own}";
         }
 
-        Member[] open = [.. members.Members.Values.Where(member => member.Status != MemberStatus.Left && member.Reach is { Inbound: Inbound.Open })];
         if (self.IsOutboundOnly && open.Length > 0 && open.All(member => Error(member) is not null))
         {
             yield return $"WireGuard is missing on every open host, so this host's containers cannot reach those at other sites. On {open[0].Name}: {Error(open[0])}";

@@ -7,8 +7,8 @@ internal static class JoinFailure
     public static string Explain(IPEndPoint contact, IPEndPoint own, SocketError tcp) => tcp switch
     {
         _ when contact.AddressFamily != own.AddressFamily =>
-            $"That is an {Family(contact)} address, but this host has no route to it and would use {Family(own)} ({own.Address}): join through an "
-            + $"{Family(own)} address, since all hosts of a mesh use one family",
+            $"That is an {Family(contact)} address, but this host has no route to it and would use {Family(own)} ({own.Address}): join through the "
+            + $"{Family(own)} address of a member that has both",
         SocketError.Success =>
             $"TCP port {contact.Port} answers there, but UDP does not: if the token is right, open UDP port {contact.Port} on that host and its provider's firewall, and "
             + "check that this host's network lets UDP out. MeshNet cannot work over TCP alone",
@@ -20,5 +20,5 @@ internal static class JoinFailure
             + $"forward the ports, or let it call this host: repeat this command with --wait, and meanwhile run 'meshnet join {own.Address}' there",
     };
 
-    private static string Family(IPEndPoint address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4";
+    public static string Family(IPEndPoint address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4";
 }

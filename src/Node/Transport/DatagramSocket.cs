@@ -17,12 +17,13 @@ internal sealed class DatagramSocket : IDisposable
     public DatagramSocket(PacketNetworkOptions options, NetworkCounters counters)
     {
         _counters = counters;
-        _socket = new Socket(options.Listen.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
+        (_socket, IPEndPoint local) = GossipSockets.Create(options.Listen, SocketType.Dgram, ProtocolType.Udp);
+        _socket.Blocking = false;
         try
         {
             SetBuffer(LibC.SO_RCVBUFFORCE, SocketOptionName.ReceiveBuffer, options.ReceiveBufferBytes);
             SetBuffer(LibC.SO_SNDBUFFORCE, SocketOptionName.SendBuffer, options.SendBufferBytes);
-            _socket.Bind(options.Listen);
+            _socket.Bind(local);
         }
         catch (SocketException error)
         {
@@ -92,7 +93,7 @@ internal sealed class DatagramSocket : IDisposable
                 _socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
                 EndPoint source = any;
                 int length = _socket.ReceiveFrom(buffer, ref source);
-                handler.Receive(PacketKind.Datagram, (IPEndPoint)source, buffer.AsSpan(0, length));
+                handler.Receive(PacketKind.Datagram, GossipSockets.Sender(source), buffer.AsSpan(0, length));
             }
             catch (SocketException)
             {

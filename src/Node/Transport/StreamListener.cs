@@ -19,11 +19,11 @@ internal sealed class StreamListener : IDisposable
         _options = options;
         _counters = counters;
         _budget = new InboundBudget(options.InboundBytesMax);
-        _socket = new Socket(options.Listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        (_socket, IPEndPoint local) = GossipSockets.Create(options.Listen, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             // .NET sets SO_REUSEADDR on Linux by itself: a restart need not wait for the former daemon's connections.
-            _socket.Bind(options.Listen);
+            _socket.Bind(local);
             _socket.Listen();
         }
         catch (SocketException error)
@@ -60,7 +60,7 @@ internal sealed class StreamListener : IDisposable
 
     private void Admit(Socket connection, IPacketHandler handler, CancellationToken stop)
     {
-        IPEndPoint source = (IPEndPoint)connection.RemoteEndPoint!;
+        IPEndPoint source = GossipSockets.Sender(connection.RemoteEndPoint!);
         lock (_gate)
         {
             int open = _perAddress.GetValueOrDefault(source.Address);

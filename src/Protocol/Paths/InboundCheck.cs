@@ -2,7 +2,8 @@ namespace MeshNet.Protocol.Paths;
 
 /// <summary>
 /// Decides whether other hosts can send to this one unasked. It is behind NAT if an open member sees its packets come from an address that it does not have, and behind a
-/// firewall if, at its join, the contact cannot connect back. It is open again once no member sees a foreign address and one has connected back.
+/// firewall if, at its join, the contact cannot connect back. It is open again once no member sees a foreign address and one has connected back. All open hosts advertise one
+/// address family, so that they can reach each other: a host of the other family counts as behind a firewall.
 /// </summary>
 internal sealed class InboundCheck(LinkContext context)
 {
@@ -95,7 +96,7 @@ internal sealed class InboundCheck(LinkContext context)
         }
 
         join.Peer = new(from, ack.Own);
-        if (context.IsOwn(ack.Seen.Address) && ack.Inbound == Inbound.Open)
+        if (context.IsOwn(ack.Seen.Address) && ack.Inbound == Inbound.Open && context.IsOwnFamily(ack.Own))
         {
             // Also if this first answer came late, and the request has gone out: behind a firewall, the mesh's state would never arrive.
             (join.IsDecided, join.Deadline, _nextProbe) = (false, context.Now + DialBackTimeout, context.Now);
@@ -103,7 +104,7 @@ internal sealed class InboundCheck(LinkContext context)
         }
 
         // A contact that is not open is on this host's LAN, so this host is most likely behind the same NAT or firewall.
-        context.Inbound = context.IsOwn(ack.Seen.Address) ? ack.Inbound : Inbound.Translated;
+        context.Inbound = !context.IsOwn(ack.Seen.Address) ? Inbound.Translated : ack.Inbound == Inbound.Open ? Inbound.Filtered : ack.Inbound;
         join.IsDecided = true;
     }
 
@@ -165,7 +166,8 @@ internal sealed class InboundCheck(LinkContext context)
 
     /// <summary>The one member that sees a foreign address may be down, so every open member must have answered since this start.</summary>
     private bool MayBeOpen() =>
-        !Foreign.Any() && (context.Inbound == Inbound.Filtered || context.Peers.All(peer => peer.IsOutboundOnly || _sightings.ContainsKey(peer.Id)));
+        !Foreign.Any() && context.Peers.All(peer => peer.IsOutboundOnly || context.IsOwnFamily(peer.Address))
+        && (context.Inbound == Inbound.Filtered || context.Peers.All(peer => peer.IsOutboundOnly || _sightings.ContainsKey(peer.Id)));
 
     private void Note(NodeId by, IPEndPoint at, IPAddress seen)
     {

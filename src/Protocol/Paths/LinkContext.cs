@@ -30,6 +30,8 @@ internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint 
 
     public bool IsOwn(IPAddress address) => address.Equals(Self.Address.Address) || Underlay.Has(address);
 
+    public bool IsOwnFamily(IPEndPoint address) => address.AddressFamily == Self.Address.AddressFamily;
+
     public ImmutableArray<IPAddress> OtherAddressesOf(NodeId peer) => Records.GetValueOrDefault(peer)?.Addresses ?? [];
 
     public void Send(IPEndPoint to, IWireMessage message) => send(to, message);

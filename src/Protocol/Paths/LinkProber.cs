@@ -231,12 +231,23 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         return
         [
             .. own.Concat(joined is null ? [] : [joined]).Distinct()
-                .Where(address => address.AddressFamily == context.Self.Address.AddressFamily && !(address.Port == context.Self.Address.Port && context.IsOwn(address.Address))),
+                .Where(address => HasUsableFamily(member, address) && !(address.Port == context.Self.Address.Port && context.IsOwn(address.Address))),
         ];
     }
 
+    /// <summary>Two hosts that advertise different families use whichever both have.</summary>
+    private bool HasUsableFamily(Member member, IPEndPoint address) =>
+        context.IsOwnFamily(address)
+        || (!context.IsOpen && !context.IsOwnFamily(member.Address) && context.Underlay.Published.Any(own => own.AddressFamily == address.AddressFamily));
+
     private bool IsPlain(Member member, IPAddress address, LinkAck ack)
     {
+        if (!context.IsOwnFamily(member.Address))
+        {
+            // A VXLAN device has one family.
+            return false;
+        }
+
         bool isAdvertised = address.Equals(member.Address.Address);
         if (!context.IsOwn(ack.Seen.Address) || !(isAdvertised || context.OtherAddressesOf(member.Id).Contains(address)))
         {

@@ -105,6 +105,34 @@ public sealed class GrowingMeshTests
     }
 
     [LongFact]
+    public async Task A_host_with_only_ipv6_joins_through_one_with_both_and_reaches_one_with_only_ipv4()
+    {
+        await using NatLab nat = await Blank(3, "--underlay", "both");
+        await Shell(nat[2], "ip -6 address flush dev eth0");
+        await Shell(nat[3], "ip -4 address flush dev eth0");
+        string token = await Init(nat[1]);
+        _ = (await Join(nat[2], token, nat[1].Address)).Output;
+
+        CommandResult join = await Join(nat[3], token, "fd00:205::10");
+
+        Assert.Contains("this host uses IPv6 and the mesh IPv4", join.Output + join.Stderr, StringComparison.Ordinal);
+        await nat.StartServers();
+        await nat.AllTalk();
+        Assert.Equal(1, await nat.RelayOf(3, 2));
+        await Task.WhenAll(nat.CarriesLargePackets(2, 3), nat.CarriesLargePackets(3, 1));
+        foreach (int host in (int[])[3, 1])
+        {
+            await nat.Run("stop", host, LabHost.MeshNetDaemon);
+            await nat.Run("start", host, LabHost.MeshNetDaemon);
+        }
+
+        await nat.Serve(3, "later", "--network", NatLab.Network);
+        await nat.Fetches(2, "c2", "later");
+        await Task.WhenAll(nat.Lab.Hosts.Select(host => Eventually.Prints(
+            $"{host.Name} has no problem", () => host.MeshNet("status"), text => !text.Contains("problem:", StringComparison.Ordinal), NatLab.Timeout)));
+    }
+
+    [LongFact]
     public async Task A_join_that_fails_says_what_is_blocked_and_where()
     {
         await using NatLab nat = await Blank(2);

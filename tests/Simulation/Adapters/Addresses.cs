@@ -9,4 +9,6 @@ internal static class Addresses
 
     public static IPEndPoint Of(int index, bool isPublic) =>
         new(new IPAddress([.. isPublic ? [203, 0] : new byte[] { 192, 168 }, (byte)(index / PerOctet), (byte)((index % PerOctet) + 1)]), Port);
+
+    public static IPAddress Ipv6Of(int index) => IPAddress.Parse($"2001:db8:{index:x}::1");
 }

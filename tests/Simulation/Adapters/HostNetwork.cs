@@ -19,6 +19,11 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
 
     public IPAddress? SecondAddress { get; init; }
 
+    /// <summary>On the internet; the advertised one of a host without IPv4.</summary>
+    public IPAddress? Ipv6 { get; init; }
+
+    public bool HasIpv4 => !Address.Address.Equals(Ipv6);
+
     public IPAddress? LanAddress => Site is null ? SecondAddress : Address.Address;
 
     /// <summary>Its LAN carries nothing from it or to it, though it keeps its address.</summary>
@@ -35,9 +40,9 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     /// <summary>What its daemon reads from its kernel and its settings.</summary>
     public LocalUnderlay Local => new()
     {
-        Addresses = [.. new[] { Address.Address, SecondAddress }.OfType<IPAddress>()
+        Addresses = [.. new[] { Address.Address, SecondAddress, Ipv6 }.OfType<IPAddress>().Distinct()
             .Select(own => new SubnetAddress(own, own.Equals(LanAddress) ? Lan!.Subnet.PrefixLength : 32))],
-        Published = SecondAddress is { } published ? [published] : [],
+        Published = [.. new[] { SecondAddress, HasIpv4 ? Ipv6 : null }.OfType<IPAddress>()],
         Relays = Relays,
         Punches = Punches,
     };

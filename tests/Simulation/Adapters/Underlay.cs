@@ -36,10 +36,17 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
     {
         Site? lan = place is null or { Site: 0 } ? null : Sites[place.Site] = Sites.GetValueOrDefault(place.Site) ?? new(place.Site, place.Router ?? Router.Cone);
         IPAddress? onLan = lan?.NewAddress();
+        IPAddress? ipv6 = place?.HasIpv6 == true ? Addresses.Ipv6Of(index) : null;
+        IPEndPoint advertised = place?.HasIpv4 == false ? new(ipv6!, Addresses.Port) : Addresses.Of(index, isPublic: place is not null);
         HostNetwork host = place?.Router is null
-            ? new(this, index, Addresses.Of(index, isPublic: place is not null)) { Lan = lan, SecondAddress = onLan }
+            ? new(this, index, advertised) { Lan = lan, SecondAddress = onLan, Ipv6 = ipv6 }
             : new(this, index, new(onLan!, Addresses.Port)) { Lan = lan, Site = lan };
         (host.Site?.Hosts ?? _hosts).Add(host.Address.Address, host);
+        if (ipv6 is not null)
+        {
+            _hosts[ipv6] = host;
+        }
+
         if (host.SecondAddress is { } second)
         {
             lan!.Hosts.Add(second, host);
@@ -138,7 +145,15 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
         HostNetwork? receiver;
         IPEndPoint source = new(from.Address.Address, port);
         IPEndPoint? inside = to;
-        if (from.Lan?.Subnet.Contains(to.Address) == true)
+        if (to.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6)
+        {
+            (receiver, source) = from.Ipv6 is null ? (null, source) : (_hosts.GetValueOrDefault(to.Address), new IPEndPoint(from.Ipv6, port));
+        }
+        else if (!from.HasIpv4)
+        {
+            receiver = null;
+        }
+        else if (from.Lan?.Subnet.Contains(to.Address) == true)
         {
             source = new(from.LanAddress!, port);
             receiver = from.Lan.Hosts.GetValueOrDefault(to.Address) is { } neighbour && from.SharesLanWith(neighbour) ? neighbour : null;

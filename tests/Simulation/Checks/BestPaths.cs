@@ -9,6 +9,7 @@ internal static class BestPaths
     public static PathKind Between(Host from, Host to) => (from.Network.Site, to.Network.Site) switch
     {
         _ when from.Network.SharesLanWith(to.Network) => PathKind.Lan,
+        _ when !(from.Network.HasIpv4 && to.Network.HasIpv4) && (from.Network.Ipv6 is null || to.Network.Ipv6 is null) => PathKind.Relayed,
         (null, _) or (_, null) => PathKind.Direct,
         ({ Router: not Router.Symmetric }, { Router: not Router.Symmetric }) when from.Network.Punches && to.Network.Punches => PathKind.Punched,
         _ => PathKind.Relayed,
@@ -17,7 +18,7 @@ internal static class BestPaths
     /// <summary>Where one host's overlays should send the packets for another's containers.</summary>
     public static IPAddress VtepOf(Host to, Host from) =>
         from.Network.SharesLanWith(to.Network) ? to.Network.LanAddress!
-        : from.Network.Site is null && to.Network.Site is null ? to.Address.Address
+        : IsOpen(from) && IsOpen(to) ? to.Address.Address
         : new HostPaths(from.Ask<MeshView>(from.Parts!.Mesh, GetMeshView.Instance)).AddressesOf(to.Id).Destination;
 
     /// <summary>The first pair whose status names another path than the best, as a sentence.</summary>
@@ -30,7 +31,7 @@ internal static class BestPaths
             {
                 PeerStatus? path = status.Peers.GetValueOrDefault(to.Id);
                 PathKind best = Between(from, to);
-                bool isTunnelled = best != PathKind.Lan && (from.Network.Site ?? to.Network.Site) is not null;
+                bool isTunnelled = best != PathKind.Lan && !(IsOpen(from) && IsOpen(to));
                 if (path is null || (path.Kind, path.IsTunnelled) != (best, isTunnelled))
                 {
                     return $"the path from {from.Name} to {to.Name} should be {best}{(isTunnelled ? " and tunnelled" : "")}, and is {path}";
@@ -58,4 +59,6 @@ internal static class BestPaths
             }
         }
     }
+
+    private static bool IsOpen(Host host) => host.Network is { Site: null, HasIpv4: true };
 }

@@ -412,12 +412,15 @@ internal sealed class Host
         }
 
         SortedSet<NodeId> members = [_world.Hosts[0].Id, .. _world.Hosts[0].Disk.Rows(Buckets.Watermark).Select(row => LogRows.Owner(row.Key))];
-        Host[] others = [.. _world.Members.Where(other => other != this && other.IsUp && members.Contains(other.Id) && (other.Network.Site ?? Network.Site) == Network.Site)];
+        Host[] others = [.. _world.Members.Where(other => other != this && other.IsUp && members.Contains(other.Id) && (other.Network.Site ?? Network.Site) == Network.Site
+            && other.Network.HasIpv4 && (Network.HasIpv4 || other.Network.Ipv6 is not null))];
         return others.Length == 0 ? _world.Hosts[0] : others[Random.Next(others.Length)];
     }
 
     private IPEndPoint AddressOf(Host contact) =>
-        contact.Network.Site is { } site && site != Network.Lan ? new(site.Public, Addresses.Port) : contact.Address;
+        contact.Network.Site is { } site && site != Network.Lan ? new(site.Public, Addresses.Port)
+        : Network.HasIpv4 ? contact.Address
+        : new(contact.Network.Ipv6!, Addresses.Port);
 
     private void OnCrashedInCommit()
     {

@@ -12,6 +12,15 @@ internal sealed record Placement(Router? Router, int Site)
     /// <summary>On the internet, and on a private LAN that is no site's.</summary>
     public static readonly Placement TwoAddresses = new(null, byte.MaxValue);
 
+    /// <summary>On the internet, with an IPv6 address beside the advertised one.</summary>
+    public static readonly Placement DualStack = Open with { HasIpv6 = true };
+
+    public static readonly Placement Ipv6Only = DualStack with { HasIpv4 = false };
+
+    public bool HasIpv4 { get; private init; } = true;
+
+    public bool HasIpv6 { get; private init; }
+
     public static Placement Cone(int site) => new(Adapters.Router.Cone, site);
 
     public static Placement Symmetric(int site) => new(Adapters.Router.Symmetric, site);

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using MeshNet.Simulation.Checks;
 using static MeshNet.Simulation.Cluster.Placement;
 
@@ -28,6 +29,40 @@ internal static class NatJoins
         flows = new(stage.World, stage.World.Live.Containers.Values.Select(live => live.Container));
         flows.Run(100, step: 100);
         flows.RequireNoLoss("R26", "at rest");
+    }
+
+    public static void Ipv6Host(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, DualStack, DualStack, Ipv6Only, Open, Cone(1));
+        mesh.RequireBestPaths("at rest");
+        mesh.RequireHealing(1, "nothing", output);
+        mesh.Hosts[2].Crash();
+        mesh.Hosts[2].Start();
+        mesh.RequireHealing(1, "the daemon of the IPv6 host restarts", output);
+        mesh.RelayOf(mesh.Hosts[2], mesh.Hosts[3]).LosePower();
+        mesh.RequireHealing(10, "its relay loses power", output);
+    }
+
+    /// <summary>Hosts behind NAT cannot be told the new address. Each finds it in DNS, and calls it every 5 s as its daemon does.</summary>
+    public static void OpenHostMoves(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Cone(1), Cone(2), Symmetric(3));
+        Host open = mesh.Hosts[0];
+        foreach ((int round, int dnsDelay) in ((int[])[1, 120]).Index())
+        {
+            open.Move(Adapters.Addresses.Of(100 + round, isPublic: true));
+            mesh.Stage.Pass(dnsDelay * 1000);
+            foreach (Host host in mesh.Hosts.Skip(1))
+            {
+                foreach (int after in (int[])[0, 5, 10])
+                {
+                    mesh.Stage.World.Loop.Schedule(TimeSpan.FromSeconds(after), () => host.Parts!.Membership.Tell(new TryAddress(open.Address), ActorRefs.NoSender));
+                }
+            }
+
+            mesh.RequireHealing(25, $"DNS has the new address {dnsDelay} s late", output);
+            mesh.Stage.ComeToRest(60);
+        }
     }
 
     /// <summary>A silent contact may be of an earlier version, so the joiner sends its request, which says that it is open.</summary>

@@ -1,0 +1,15 @@
+namespace MeshNet.Node.Transport;
+
+/// <summary>On the wildcard address, gossip listens for both IPv4 and IPv6, so that a host of the other family can join through this one.</summary>
+internal static class GossipSockets
+{
+    /// <returns>A socket that is not bound yet, and the address to bind it to.</returns>
+    public static (Socket Socket, IPEndPoint Local) Create(IPEndPoint listen, SocketType type, ProtocolType protocol) =>
+        Socket.OSSupportsIPv6 && (listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any))
+            ? (new Socket(AddressFamily.InterNetworkV6, type, protocol) { DualMode = true }, new(IPAddress.IPv6Any, listen.Port))
+            : (new Socket(listen.AddressFamily, type, protocol), listen);
+
+    /// <summary>Such a socket reports an IPv4 sender in IPv6 form, which would equal no member's address.</summary>
+    public static IPEndPoint Sender(EndPoint reported) =>
+        (IPEndPoint)reported is { Address.IsIPv4MappedToIPv6: true } mapped ? new(mapped.Address.MapToIPv4(), mapped.Port) : (IPEndPoint)reported;
+}
