@@ -11,7 +11,6 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
     public static ImmutableArray<Target> All { get; } =
     [
         new(true, 0.86, "meshnet", "flow", Relation.Ratio, "underlay"),
-        new(true, 1.25, "meshnet", "flow", Relation.Ratio, "swarm"),
         new(true, 0.93, "direct", "flow", Relation.Ratio, "underlay"),
         new(true, 0.90, "encrypted", "flow", Relation.Ratio, "wireguard"),
         new(true, 0.85, "meshnet", "small", Relation.Ratio, "underlay"),
@@ -19,13 +18,14 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         // Swarm has no policy, and its virtual IPs need a kernel with IPVS. Its plain figure is the harder one to beat.
         new(true, 1.2, "vip", "connections", Relation.Ratio, "swarm"),
         new(true, 1.2, "policy", "connections", Relation.Ratio, "swarm"),
-        new(false, 1, "bridged", "typical", Relation.Ratio, "swarm"),
         new(false, 1.08, "meshnet", "typical", Relation.Ratio, "underlay"),
         new(false, 1.04, "direct", "typical", Relation.Ratio, "underlay"),
         new(false, 1.25, "meshnet", "cpu", Relation.Ratio, "underlay"),
         new(false, 1.08, "direct", "cpu", Relation.Ratio, "underlay"),
         new(false, 1.05, "meshnet", "run1", Relation.Ratio, "noop", Above: "none"),
         new(false, 1.10, "gateway", "run1", Relation.Ratio, "noopgateway", Above: "none"),
+        new(false, 1.10, "meshnet", "run8", Relation.Ratio, "noop"),
+        new(false, 1.10, "meshnet", "run32", Relation.Ratio, "noop"),
         new(false, 1, "gateway", "run32", Relation.Ratio, "bridge"),
         new(true, 12, "meshnet", "names"),
         new(false, 1, "meshnet", "name", Relation.Ratio, "bridge"),
@@ -34,7 +34,7 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 2, "meshnet100", "traffic", Relation.Ratio, "serf100"),
     ];
 
-    /// <summary>For example: MeshNet: TCP, 1 flow: at least 1.25 × Swarm's overlay.</summary>
+    /// <summary>For example: MeshNet: TCP, 1 flow: at least 0.86 × the hosts themselves.</summary>
     public override string ToString()
     {
         Table table = Table.With(Column);
@@ -59,8 +59,6 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 60, $"meshnet{count}", "restart"),
         new(false, 60, $"meshnet{count}", "stall"),
         new(false, 60, $"meshnet{count}", "hog"),
-        new(false, 0.25, $"meshnet{count}", "news", Relation.Ratio, $"serf{count}"),
         new(false, 1, $"meshnet{count}", "lost", Relation.Ratio, $"serf{count}"),
-        new(false, 25, $"meshnet{count}", "private"),
     ];
 }

@@ -1,11 +1,10 @@
 # What a network costs those who start containers: docker run, the names, and how soon the other host knows.
 
-# The own gateway is a setting of the hosts, so its rows cannot take turns with the others. The driver that does nothing has no names and only one link.
+# The own gateway is a setting of the hosts, so its rows cannot take turns with the others.
 measure_containers() {
   local rows targets='none|bridge|noop|meshnet'
   mapfile -t rows < <(due "${container_rows[@]}" | grep -v gateway)
   measure_runs "${rows[@]}"
-  mapfile -t rows < <(printf '%s\n' "${rows[@]}" | grep -vx noop)
   measure_in_turns "${rows[@]}"
   mapfile -t rows < <(printf '%s\n' "${container_rows[@]}" | grep gateway)
   if [ ${#rows[@]} != 0 ]; then with_own_gateway measure_own_gateway "${rows[@]}"; fi
@@ -13,7 +12,7 @@ measure_containers() {
 
 measure_own_gateway() {
   measure_runs none "$@"
-  if [[ " $* " = *' gateway '* ]]; then measure_in_turns gateway; fi
+  measure_in_turns "$@"
 }
 
 # measure_runs ROWS...: a ratio of two differences needs many samples, so its rows get more. In a fixed order one row would always wait for the cleanup of
@@ -30,7 +29,7 @@ measure_in_turns() {
   local row
   # In a fixed order one row would always meet the same timer of a daemon.
   # shellcheck disable=SC2046 # one word a row
-  for row in $(shuf -e "$@" $(targets='bridge|meshnet' judged "$@" "$@")); do if [ "$row" != none ]; then measure_name "$row"; fi; done
+  for row in $(shuf -e "$@" $(targets='bridge|meshnet' judged "$@" "$@")); do if [[ $row != @(none|noop*) ]]; then measure_name "$row"; fi; done
   # Backwards, so that the bridge is measured shortly before the own gateway, which is compared with it.
   for row in $(printf '%s\n' "$@" | tac); do measure_long "$row"; done
 }
@@ -43,9 +42,9 @@ measure_long() {
   if ((round > whole_rounds)); then return; fi
   # etcd's has one host less than the others, and a quick run no time for it.
   if [[ $row != @(bridge|gateway) ]] && [[ $row != etcd || $whole_rounds != 1 ]]; then timed "$row" run32 run_at_once "$row" 32; fi
-  if [ "$row" != none ]; then sample "$row" names "$(ask_names "$row" | awk '/Queries per second/ { print $NF / 1000 }')"; fi
+  if [[ $row != @(none|noop*) ]]; then sample "$row" names "$(ask_names "$row" | awk '/Queries per second/ { print $NF / 1000 }')"; fi
   timed "$row" run8 run_at_once "$row" 8
-  if [[ $row = @(none|bridge) ]]; then return; fi
+  if [[ $row = @(none|bridge|noop*) ]]; then return; fi
   timed "$row" answer start_answering "$row"
   docker_on $near rm -f answering >/dev/null
   if [ "$row" = gateway ]; then return; fi

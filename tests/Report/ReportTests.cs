@@ -55,13 +55,13 @@ public sealed class ReportTests
     [Fact]
     public void Many_hosts_are_judged_beside_as_many_of_Serf_and_one_failed_join_is_a_miss()
     {
-        string[] report = Markdown.Of(Measured("1 serf25 news 100", "1 serf150 news 800", "1 meshnet150 news 160", "1 meshnet150 failed 1", "1 meshnet150 hog 9")).Split('\n');
+        string[] report = Markdown.Of(Measured("1 serf25 lost 100", "1 serf150 lost 800", "1 meshnet150 lost 160", "1 meshnet150 failed 1", "1 meshnet150 hog 9")).Split('\n');
 
         Assert.Equal(
             [
                 "| **MeshNet**, 150 hosts: failed joins: at most 0.00 | 1.00 | **missed** |",
                 "| **MeshNet**, 150 hosts: at rest after a CPU hog: at most 60.0 s | 9.00 | reached |",
-                "| **MeshNet**, 150 hosts: news is known to all: at most 0.25 × Serf, 150 hosts | 0.20 | reached |",
+                "| **MeshNet**, 150 hosts: a dead host is known to all: at most 1.00 × Serf, 150 hosts | 0.20 | reached |",
             ],
             report.Where(line => line.Contains("at most", StringComparison.Ordinal)));
     }
