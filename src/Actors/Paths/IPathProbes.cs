@@ -12,8 +12,8 @@ public interface IPathProbes : IBlockingAdapter
     /// <summary>The tunnel addresses that containers' packets came from or went to in the last 30 s; null while the kernel does not note them.</summary>
     IReadOnlySet<IPAddress>? ReadTraffic();
 
-    /// <summary>Sends a datagram from WireGuard's port with a TTL of 2, which makes a mapping in this host's NAT and never reaches the far one. Best effort.</summary>
-    void OpenMapping(IPEndPoint endpoint);
+    /// <summary>Sends a datagram from WireGuard's port with this TTL, which makes a mapping in this host's NAT before the far one sends. Best effort.</summary>
+    void OpenMapping(IPEndPoint endpoint, int hops);
 
     /// <summary>Sends a probe on any path but gossip's. No container receives it. One that this host's firewall or routes refuse counts as sent.</summary>
     void Send(PathProbe probe);

@@ -57,7 +57,7 @@ internal sealed class ProbeSender(PathsSetup setup, ILoggingAdapter log, Action<
         switch (effect)
         {
             case PathEffect.OpenMapping open:
-                setup.Probes.OpenMapping(open.Endpoint);
+                setup.Probes.OpenMapping(open.Endpoint, open.Hops);
                 break;
             case PathEffect.Listen listen:
                 _listeners.Add((listen.From.Peer, listen.From.Path), setup.Probes.Listen(listen.From, listen.ProbeId));

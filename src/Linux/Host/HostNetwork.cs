@@ -49,7 +49,7 @@ public sealed class HostNetwork(RoutingNetlink netlink)
     }
 
     /// <summary>A default route matches any destination, so any address of the family will do; these are reserved for documentation.</summary>
-    private static IPAddress Anywhere(AddressFamily family) => IPAddress.Parse(family == AddressFamily.InterNetwork ? "192.0.2.1" : "2001:db8::1");
+    public static IPAddress Anywhere(AddressFamily family) => IPAddress.Parse(family == AddressFamily.InterNetwork ? "192.0.2.1" : "2001:db8::1");
 
     /// <summary>The interface that has an address; null when none has.</summary>
     public HostAddress? Find(IPAddress address) => ListAddresses().FirstOrDefault(candidate => candidate.Address.Equals(address));

@@ -6,7 +6,6 @@ namespace MeshNet.Linux.Paths;
 /// <summary>The first step of hole punching. A packet that reached the far NAT before its own host had sent one could make it choose another port.</summary>
 internal static class NatMapping
 {
-    private const int Hops = 2;
     private const int UdpHeaderBytes = 8;
     private const int ChecksumOffset = 6;
 
@@ -14,9 +13,9 @@ internal static class NatMapping
     private const int Ipv6Level = 41;
     private const int Ipv6Checksum = 7;
 
-    /// <summary>Sends an empty datagram from a port that WireGuard has, which passes this host's NAT and expires one hop later.</summary>
+    /// <summary>Sends an empty datagram from a port that WireGuard has, which passes this host's NAT and expires before it reaches the far one.</summary>
     /// <returns>False if it could not be sent, as without a route of that family.</returns>
-    public static bool Open(NetworkNamespace host, ushort port, IPEndPoint to)
+    public static bool Open(NetworkNamespace host, ushort port, IPEndPoint to, int hops)
     {
         byte[] header = new byte[UdpHeaderBytes];
         BinaryPrimitives.WriteUInt16BigEndian(header, port);
@@ -25,7 +24,7 @@ internal static class NatMapping
         try
         {
             using Socket socket = host.CreateSocket(to.AddressFamily, SocketType.Raw, ProtocolType.Udp);
-            (socket.Blocking, socket.Ttl) = (false, Hops);
+            (socket.Blocking, socket.Ttl) = (false, (short)hops);
             if (to.AddressFamily == AddressFamily.InterNetworkV6)
             {
                 socket.SetRawSocketOption(Ipv6Level, Ipv6Checksum, BitConverter.GetBytes(ChecksumOffset));

@@ -125,7 +125,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     }
 
     /// <inheritdoc cref="NatMapping.Open"/>
-    public bool OpenMapping(ushort port, IPEndPoint to) => NatMapping.Open(host.Namespace, port, to);
+    public bool OpenMapping(ushort port, IPEndPoint to, int hops) => NatMapping.Open(host.Namespace, port, to, hops);
 
     /// <summary>Whether another host answers a ping through the tunnel; null if it is not a peer.</summary>
     /// <param name="vtep">The other host's address.</param>

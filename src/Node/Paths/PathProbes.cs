@@ -20,7 +20,7 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
 
     public IReadOnlySet<IPAddress>? ReadTraffic() => tunnel.ReadTraffic();
 
-    public void OpenMapping(IPEndPoint endpoint) => tunnel.OpenMapping(wireGuardPort, endpoint);
+    public void OpenMapping(IPEndPoint endpoint, int hops) => tunnel.OpenMapping(wireGuardPort, endpoint, hops);
 
     public IDisposable Watch(Action<uint> answered)
     {

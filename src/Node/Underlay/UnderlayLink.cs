@@ -116,7 +116,10 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         }
 
         UnderlayLink? link = Resume(advertise, last, settings, new UnderlayChoice([.. addresses], host.Network.SuggestAdvertised));
-        return link is null ? null : link with { Local = OtherAddresses.Describe(all, link, settings) };
+
+        // A firewall admits answers only to the address that packets leave from, which may be a temporary one (RFC 8981).
+        IPAddress? leaving = host.SourceTo(HostNetwork.Anywhere(AddressFamily.InterNetworkV6))?.Address;
+        return link is null ? null : link with { Local = OtherAddresses.Describe([.. all.OrderBy(address => !address.Address.Equals(leaving))], link, settings) };
     }
 
     internal static UnderlayLink? Resume(string advertise, LastUnderlay? last, MeshNetSettings settings, UnderlayChoice choice)

@@ -31,7 +31,8 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
 
     /// <inheritdoc cref="PathsRecord.Links"/>
     public ImmutableSortedDictionary<NodeId, PeerLink> Links =>
-        _peers.Where(peer => peer.Value.Current is { } link && (!link.Remote.Equals(peer.Value.Member.Address) || (link.IsPlain && !context.IsOpen)))
+        _peers.Where(peer => peer.Value.Current is { } link
+                && (!link.Remote.Equals(peer.Value.Member.Address) || (!context.IsOpen && (link.IsPlain || peer.Value.Member.IsOutboundOnly))))
             .Select(peer => KeyValuePair.Create(peer.Key, peer.Value.Current!))
             .Concat(context.IsOpen ? [] : _known.Where(known => IsEarlierNeighbour(known.Key, known.Value)))
             .ToImmutableSortedDictionary();

@@ -7,7 +7,7 @@ public abstract record PathEffect
     public (NodeId Peer, PathAsk Message)? Then { get; init; }
 
     /// <summary>Makes a mapping for this endpoint in this host's NAT, without reaching the far one.</summary>
-    public sealed record OpenMapping(IPEndPoint Endpoint) : PathEffect;
+    public sealed record OpenMapping(IPEndPoint Endpoint, int Hops) : PathEffect;
 
     /// <summary>Starts capturing the packets of a peer's probe.</summary>
     public sealed record Listen(ProbeTarget From, ulong ProbeId) : PathEffect;

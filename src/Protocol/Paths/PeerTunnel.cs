@@ -10,6 +10,12 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     /// <summary>With 2 % loss in each direction, a path that works misses so many in a row once in two days.</summary>
     private const int MissesMax = 4;
 
+    /// <summary>The TTL of the first packet that opens this host's NAT. It passes one router, and cannot reach the far one.</summary>
+    private const int NearHops = 2;
+
+    /// <summary>Of the later ones, which also pass a second and a third NAT. A peer that is so near has opened its own by then.</summary>
+    private const int FarHops = 4;
+
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1.4);
 
     /// <summary>Between the pings of a path without traffic. It keeps NAT mappings, and lets <c>no-path</c> show within 30 s (I10).</summary>
@@ -21,7 +27,10 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     /// <summary>The time that an endpoint gets: one handshake, whenever WireGuard sends it.</summary>
     private static readonly TimeSpan DialTime = TimeSpan.FromSeconds(6);
 
-    /// <summary>Between opening this host's NAT and dialling. The far NAT may give its host another port if a packet arrives before that host has opened it.</summary>
+    /// <summary>
+    /// Between the two steps that open this host's NAT, and from the second to dialling. The far NAT may give its host another port if a packet arrives before that
+    /// host has opened it.
+    /// </summary>
     private static readonly TimeSpan OpeningTime = TimeSpan.FromSeconds(0.9);
 
     /// <summary>Two handshakes that cross may both fail, so one end lets the other try first.</summary>
@@ -34,6 +43,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     private int _nextEndpoint;
     private TimeSpan _nextDial;
     private TimeSpan _nextRelay;
+    private TimeSpan? _farOpeningAt;
     private int _relayChanges;
     private bool _wasUp;
 
@@ -143,20 +153,21 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         }
 
         ImmutableArray<IPEndPoint> endpoints = candidates.EndpointsOf(peer);
-        bool isDue = now >= _nextDial;
-        if (!endpoints.SequenceEqual(_endpoints))
+        bool isNew = !endpoints.SequenceEqual(_endpoints);
+        if (isNew)
         {
-            (_endpoints, _nextEndpoint, _nextDial, isDue) = (endpoints, 0, now + Delay(candidates), true);
+            (_endpoints, _nextEndpoint, _nextDial, _farOpeningAt) = (endpoints, 0, now + Delay(candidates), now + OpeningTime);
         }
 
-        if (!isDue || endpoints.IsEmpty)
+        if (!(isNew || now >= _farOpeningAt || now >= _nextDial) || endpoints.IsEmpty)
         {
             return;
         }
 
+        _farOpeningAt = isNew ? _farOpeningAt : null;
         foreach (IPEndPoint endpoint in IsPunching(candidates) ? endpoints : [])
         {
-            add(new PathEffect.OpenMapping(endpoint));
+            add(new PathEffect.OpenMapping(endpoint, isNew ? NearHops : FarHops));
         }
 
         if (now >= _nextDial)
@@ -179,7 +190,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
             (false, true) => TimeSpan.Zero,
             (true, false) => 2 * DialTime,
             (true, true) => turn,
-            (false, false) => OpeningTime + turn,
+            (false, false) => (2 * OpeningTime) + turn,
         };
     }
 }

@@ -22,7 +22,7 @@ internal sealed class TunnelCandidates(MeshView view)
     public bool AllowsDirect(NodeId peer) =>
         Paths.IsOpen(view.Self) || Paths.IsOpen(peer) || Paths.IsDirect(view.Self, peer) || (Paths.RecordOf(view.Self).Punches && Paths.RecordOf(peer).Punches);
 
-    /// <summary>Public addresses first, then where open hosts see the peer, then a forwarded port.</summary>
+    /// <summary>An address at which the peer has answered first, then its public ones, where open hosts see it, and a forwarded port.</summary>
     public ImmutableArray<IPEndPoint> EndpointsOf(NodeId peer)
     {
         ushort port = view.Tunnels[peer].Port;
@@ -45,6 +45,9 @@ internal sealed class TunnelCandidates(MeshView view)
             ];
             endpoints = seen.Length == 0 ? []
                 : addresses.Select(address => new IPEndPoint(address, port)).Concat(seen).Concat(seen.Select(endpoint => new IPEndPoint(endpoint.Address, port)));
+
+            // From behind a second router, as in a virtual machine, a host reaches the LAN in front of it, but cannot be reached from there.
+            endpoints = Paths.RecordOf(view.Self).Links.GetValueOrDefault(peer) is { } link ? endpoints.Prepend(new(link.Remote.Address, port)) : endpoints;
         }
 
         return [.. endpoints.Distinct().Where(endpoint => !own.Contains(endpoint.Address) && own.Any(address => address.AddressFamily == endpoint.AddressFamily))];

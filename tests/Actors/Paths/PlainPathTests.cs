@@ -145,7 +145,7 @@ public sealed class PlainPathTests : ActorTestKit
 
         public IReadOnlySet<IPAddress>? ReadTraffic() => throw NoTunnel();
 
-        public void OpenMapping(IPEndPoint endpoint) => throw NoTunnel();
+        public void OpenMapping(IPEndPoint endpoint, int hops) => throw NoTunnel();
 
         public IDisposable Watch(Action<uint> answered) => new MemoryStream();
 

@@ -138,7 +138,7 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
 
     IReadOnlySet<IPAddress>? IPathProbes.ReadTraffic() => throw NotTunnelled();
 
-    void IPathProbes.OpenMapping(IPEndPoint endpoint) => throw NotTunnelled();
+    void IPathProbes.OpenMapping(IPEndPoint endpoint, int hops) => throw NotTunnelled();
 
     void IPathProbes.Send(PathProbe probe) => throw NotTunnelled();
 

@@ -109,7 +109,7 @@ public sealed class RelayTests
             EndPoint from = new IPEndPoint(lab.Vtep(B), 7001);
             far.Bind(from);
             far.ReceiveTimeout = 10_000;
-            Assert.True(lab.Overlays[A].Tunnel.OpenMapping(Port, (IPEndPoint)from));
+            Assert.True(lab.Overlays[A].Tunnel.OpenMapping(Port, (IPEndPoint)from, hops: 2));
             far.ReceiveFrom(new byte[1], ref from);
             Assert.Equal(new IPEndPoint(lab.Vtep(A), Port), from);
         }

@@ -74,7 +74,7 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
 
     public IReadOnlySet<IPAddress>? ReadTraffic() => _traffic.Where(seen => Now - seen.Value < TrafficLife).Select(seen => seen.Key).ToHashSet();
 
-    public void OpenMapping(IPEndPoint endpoint)
+    public void OpenMapping(IPEndPoint endpoint, int hops)
     {
         network.WireBytes += Underlay.HeaderBytes;
         network.Site?.Leave(Now, new(network.Address.Address, Port), endpoint, isStream: false);

@@ -35,7 +35,7 @@ internal static class NatJoins
     {
         NatMesh mesh = new(nodes, seed, DualStack, DualStack, Ipv6Only, Open, Cone(1));
         mesh.RequireBestPaths("at rest");
-        mesh.RequireHealing(1, "nothing", output);
+        mesh.RequireHealing(1, "the join", output);
         mesh.Hosts[2].Crash();
         mesh.Hosts[2].Start();
         mesh.RequireHealing(1, "the daemon of the IPv6 host restarts", output);
