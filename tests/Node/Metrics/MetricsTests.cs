@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using MeshNet.Actors.Clients;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Linux.Links;
@@ -147,6 +148,10 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         {
             Addresses = [new AddressUse("demo", 1, 2, 3, 248)],
         };
+        _world.Node.Answers[typeof(GetClientsStatus)] = () => new ClientsStatus(
+            null,
+            ImmutableSortedDictionary<string, ClientTraffic>.Empty.Add("laptop", new(new([.. new byte[WireGuardKey.Length]]), DateTimeOffset.UnixEpoch.AddDays(1), 1, 2)),
+            []);
         using (NetlinkSocket kernel = NetlinkSocket.Open())
         {
             Assert.Null(new LinkOperations(kernel).Find("mn-no-such-link"));
