@@ -31,7 +31,6 @@ internal sealed class NameLookupActor : CoalescingActor, IWithTimers
     private ExternalAddress? _external;
     private ExternalAddress? _stored;
     private MembershipView? _members;
-    private ImmutableArray<SeedName> _contacts;
     private ImmutableArray<SeedName> _called = [];
     private int _callsLeft;
     private bool _isLookingUp;
@@ -39,11 +38,11 @@ internal sealed class NameLookupActor : CoalescingActor, IWithTimers
     public NameLookupActor(DaemonContext context, IActorRef membership, ExternalAddress? external)
     {
         (_context, _rows, _membership, _external) = (context, new(context.Store), membership, external);
-        (_contacts, _stored) = (_rows.Contacts, _rows.External);
+        _stored = _rows.External;
         ReceiveNewest<MembershipView>(view => _members = view);
         Receive<AlsoTry>(also =>
         {
-            (_contacts, _called, _callsLeft) = (_rows.Contacts, also.Names, CallRounds);
+            (_called, _callsLeft) = (also.Names, CallRounds);
             LookUp();
         });
         Receive<Due>(_ => LookUp());
@@ -83,7 +82,7 @@ internal sealed class NameLookupActor : CoalescingActor, IWithTimers
         if (!_isLookingUp)
         {
             _isLookingUp = true;
-            IEnumerable<SeedName> known = _members?.IsCutOff == true ? _contacts.Concat(_context.Settings.Bootstrap?.Seeds ?? []) : [];
+            IEnumerable<SeedName> known = _members?.IsCutOff == true ? _rows.Contacts.Concat(_context.Settings.Bootstrap?.Seeds ?? []) : [];
             LookUpAsync([.. known.Union(_callsLeft > 0 ? _called : [])], _context.Settings.GossipPort, _external).PipeTo(Self);
         }
     }
