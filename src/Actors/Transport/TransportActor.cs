@@ -121,13 +121,18 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
     private void Send(SendTo send)
     {
         PacketSealer? sealer = send.Under is { } key ? _session.Keys.SealerOf(key) : _session.Keys.Sealer;
-        if (_session.Addresses.TryFind(send.To, out IPEndPoint address) && sealer is not null)
+        if (!_session.Addresses.TryFind(send.To, out IPEndPoint address) || sealer is null)
         {
-            _sender.Send(new GossipPeer(send.To, address), send.Message, sealer);
+            _session.Counters.WithoutAddress++;
+        }
+        else if (send.Message is Withdrawal)
+        {
+            // It goes under a retired key, under which no envelope is accepted, and to a host that this one has reached without one.
+            _sender.Send(address, send.Message, sealer);
         }
         else
         {
-            _session.Counters.WithoutAddress++;
+            _sender.Send(new GossipPeer(send.To, address), send.Message, sealer);
         }
     }
 
