@@ -11,11 +11,16 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
 
     public IPEndPoint Address { get; set; } = address;
 
-    /// <summary>Null for a host that all others can send to.</summary>
-    public Site? Site { get; init; }
+    /// <summary>Null for a host on the internet.</summary>
+    public Site? Site { get; set; }
+
+    /// <inheritdoc cref="Placement.IsForwarded"/>
+    public bool IsForwarded { get; init; }
+
+    public IPEndPoint Advertised => IsForwarded ? new(Site!.Public, Address.Port) : Address;
 
     /// <summary>Its site, or the LAN of its second address.</summary>
-    public Site? Lan { get; init; }
+    public Site? Lan { get; set; }
 
     public IPAddress? SecondAddress { get; init; }
 
@@ -42,7 +47,7 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     {
         Addresses = [.. new[] { Address.Address, SecondAddress, Ipv6 }.OfType<IPAddress>().Distinct()
             .Select(own => new SubnetAddress(own, own.Equals(LanAddress) ? Lan!.Subnet.PrefixLength : 32))],
-        Published = [.. new[] { SecondAddress, HasIpv4 ? Ipv6 : null }.OfType<IPAddress>()],
+        Published = [.. new[] { IsForwarded ? Address.Address : SecondAddress, HasIpv4 ? Ipv6 : null }.OfType<IPAddress>()],
         Relays = Relays,
         Punches = Punches,
     };
@@ -60,6 +65,14 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     public PacketNetworkStatus Status => PacketNetworkStatus.Empty;
 
     public bool SharesLanWith(HostNetwork other) => Lan is not null && Lan == other.Lan && !IsLanDown && !other.IsLanDown;
+
+    /// <summary>A host behind NAT takes another router as its default route.</summary>
+    public void MoveTo(Site site)
+    {
+        Site!.Hosts.Remove(Address.Address);
+        (Site, Lan, Address) = (site, site, new(site.NewAddress(), Addresses.Port));
+        site.Hosts.Add(Address.Address, this);
+    }
 
     public void Start(IPacketHandler handler) => Handler = handler;
 

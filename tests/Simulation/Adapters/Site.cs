@@ -22,7 +22,7 @@ internal sealed class Site(int number, Router router)
 
     public Dictionary<IPAddress, HostNetwork> Hosts { get; } = [];
 
-    /// <summary>The host to which the router forwards the gossip port.</summary>
+    /// <summary>The host to which the router forwards the gossip port, or all ports if it <see cref="HostNetwork.IsForwarded"/>.</summary>
     public HostNetwork? Forwarded { get; set; }
 
     public IPAddress NewAddress() => Ipv4.ToAddress(Ipv4.ToUnit(Subnet.BaseAddress) + (uint)++_lastHost);
@@ -66,12 +66,14 @@ internal sealed class Site(int number, Router router)
             return used.Inside;
         }
 
-        return outside.Port == Addresses.Port ? Forwarded?.Address : null;
+        return Forwards(outside.Port) ? new(Forwarded!.Address.Address, outside.Port) : null;
     }
+
+    private bool Forwards(int port) => Forwarded is not null && (port == Addresses.Port || (Forwarded.IsForwarded && port < FirstFreePort));
 
     private int PortFor(IPEndPoint inside)
     {
-        bool isTaken = _mappings.Exists(mapping => mapping.Outside.Port == inside.Port) || (inside.Port == Forwarded?.Address.Port && !inside.Equals(Forwarded.Address));
+        bool isTaken = _mappings.Exists(mapping => mapping.Outside.Port == inside.Port) || (Forwards(inside.Port) && !inside.Address.Equals(Forwarded!.Address.Address));
         return router == Router.Symmetric ? ++_lastPort : _mappings.Find(mapping => mapping.Inside.Equals(inside))?.Outside.Port ?? (isTaken ? ++_lastPort : inside.Port);
     }
 

@@ -40,7 +40,12 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
         IPEndPoint advertised = place?.HasIpv4 == false ? new(ipv6!, Addresses.Port) : Addresses.Of(index, isPublic: place is not null);
         HostNetwork host = place?.Router is null
             ? new(this, index, advertised) { Lan = lan, SecondAddress = onLan, Ipv6 = ipv6 }
-            : new(this, index, new(onLan!, Addresses.Port)) { Lan = lan, Site = lan };
+            : new(this, index, new(onLan!, Addresses.Port)) { Lan = lan, Site = lan, IsForwarded = place.IsForwarded };
+        if (host.IsForwarded)
+        {
+            lan!.Forwarded = host;
+        }
+
         (host.Site?.Hosts ?? _hosts).Add(host.Address.Address, host);
         if (ipv6 is not null)
         {

@@ -11,6 +11,7 @@ internal static class BestPaths
         _ when from.Network.SharesLanWith(to.Network) => PathKind.Lan,
         _ when !(from.Network.HasIpv4 && to.Network.HasIpv4) && (from.Network.Ipv6 is null || to.Network.Ipv6 is null) => PathKind.Relayed,
         (null, _) or (_, null) => PathKind.Direct,
+        _ when from.Network.IsForwarded || to.Network.IsForwarded => PathKind.Direct,
         ({ Router: not Router.Symmetric }, { Router: not Router.Symmetric }) when from.Network.Punches && to.Network.Punches => PathKind.Punched,
         _ => PathKind.Relayed,
     };
@@ -52,7 +53,7 @@ internal static class BestPaths
             foreach (RemoteEndpoint entry in host.Kernel.Overlays.Values.SelectMany(overlay => overlay.Entries.Values))
             {
                 if (!TunnelAddresses.Contains(entry.Vtep) && world.Live.Containers.GetValueOrDefault(entry.Endpoint) is { } live
-                    && world.Hosts.First(owner => owner.Name == live.Host).Network.Site != host.Network.Site)
+                    && world.Hosts.First(owner => owner.Name == live.Host) is var peer && peer.Network.Site != host.Network.Site && !(IsOpen(peer) && IsOpen(host)))
                 {
                     throw new Violation("R26", $"{host.Name} sends the packets for {live.Host} to {entry.Vtep} without WireGuard, although a router is between them");
                 }
@@ -60,5 +61,5 @@ internal static class BestPaths
         }
     }
 
-    private static bool IsOpen(Host host) => host.Network is { Site: null, HasIpv4: true };
+    private static bool IsOpen(Host host) => host.Network is { Site: null, HasIpv4: true } or { IsForwarded: true };
 }

@@ -93,7 +93,7 @@ internal sealed class Host
 
     public IActorRef? AdminActor { get; private set; }
 
-    public IPEndPoint Address => Network.Address;
+    public IPEndPoint Address => Network.Advertised;
 
     public bool HasStarted => _starts > 0;
 
@@ -353,7 +353,8 @@ internal sealed class Host
         {
             // Without sites no path fails on its own, and the probes of plain paths would only slow large worlds down.
             system.ActorOf(PortTestActor.Props(Parts.Transport, new QuietPortProbe(), Parts.Of<PathsActor>()), "port-tests");
-            Parts.Of<PathsActor>().Tell(new ChangeUnderlay(Address.Address, VxlanPort: 7948, Record.UnderlayMtu, MeasuredMtus.Unlimited, (_, _) => { }), ActorRefs.NoSender);
+            Parts.Of<PathsActor>().Tell(
+                new ChangeUnderlay(Network.Address.Address, VxlanPort: 7948, Record.UnderlayMtu, MeasuredMtus.Unlimited, (_, _) => { }), ActorRefs.NoSender);
         }
 
         if (HasMoved)
@@ -419,7 +420,7 @@ internal sealed class Host
 
     private IPEndPoint AddressOf(Host contact) =>
         contact.Network.Site is { } site && site != Network.Lan ? new(site.Public, Addresses.Port)
-        : Network.HasIpv4 ? contact.Address
+        : Network.HasIpv4 ? contact.Network.Address
         : new(contact.Network.Ipv6!, Addresses.Port);
 
     private void OnCrashedInCommit()

@@ -21,7 +21,12 @@ internal sealed record Placement(Router? Router, int Site)
 
     public bool HasIpv6 { get; private init; }
 
+    /// <summary>Its router forwards all its ports, and it advertises the router's address.</summary>
+    public bool IsForwarded { get; private init; }
+
     public static Placement Cone(int site) => new(Adapters.Router.Cone, site);
+
+    public static Placement Forwarded(int site) => Cone(site) with { IsForwarded = true };
 
     public static Placement Symmetric(int site) => new(Adapters.Router.Symmetric, site);
 

@@ -65,6 +65,20 @@ internal static class NatJoins
         }
     }
 
+    /// <summary>The router has no NAT loopback, so the neighbour never reaches the address that the server advertises.</summary>
+    public static void ForwardedServer(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Forwarded(1), Cone(1), Open, Cone(2));
+        mesh.RequireHealing(1, "the joins", output);
+        foreach (Host host in mesh.Hosts.Take(2))
+        {
+            host.Crash();
+            host.Start();
+            mesh.RequireHealing(1, $"the daemon of {host.Name} restarts", output);
+            mesh.Stage.ComeToRest(60);
+        }
+    }
+
     /// <summary>A silent contact may be of an earlier version, so the joiner sends its request, which says that it is open.</summary>
     public static void LateAnswer(int nodes, ulong seed, TextWriter output)
     {

@@ -57,6 +57,23 @@ internal static class NatPaths
         mesh.RequireHealing(10, "a relay loses power", output);
     }
 
+    /// <summary>A host leaves its neighbour for a mobile network, and returns while its daemon is down.</summary>
+    public static void Roam(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh mesh = new(nodes, seed, Open, Cone(1), Cone(1), Cone(2));
+        (Underlay underlay, Host roamer) = (mesh.Stage.World.Underlay, mesh.Hosts[2]);
+        roamer.Network.MoveTo(underlay.Sites[3] = new(3, Router.Symmetric));
+        roamer.TellAddress();
+        mesh.RequireHealing(5, "the default route moves to a mobile network", output);
+        mesh.Stage.ComeToRest(60);
+
+        roamer.Crash();
+        roamer.Network.MoveTo(underlay.Sites[1]);
+        roamer.Start();
+        mesh.RequireHealing(5, "the daemon starts on its first LAN again", output);
+        mesh.Stage.ComeToRest(60);
+    }
+
     public static void Idle(int nodes, ulong seed, TextWriter output)
     {
         NatMesh mesh = new(nodes, seed, Open, Cone(1), Firewall(2), Symmetric(3));
