@@ -31,14 +31,14 @@ public sealed class SidePort
 
     /// <summary>Binds the UDP port of a host that is in no mesh, unless it is bound already.</summary>
     /// <exception cref="PortException">The port is in use.</exception>
-    public void Listen(IPEndPoint listen, IPacketHandler handler)
+    public void Listen(PacketNetworkOptions options, IPacketHandler handler)
     {
         lock (_gate)
         {
-            if (!listen.Equals(_own?.Address))
+            if (!options.Listen.Equals(_own?.Address))
             {
                 StopListening();
-                _own = new(listen, handler);
+                _own = new(options, handler);
             }
         }
     }
@@ -83,10 +83,10 @@ public sealed class SidePort
     {
         private readonly CancellationTokenSource _stop = new();
 
-        public OwnSocket(IPEndPoint address, IPacketHandler handler)
+        public OwnSocket(PacketNetworkOptions options, IPacketHandler handler)
         {
-            Address = address;
-            Socket = new(new() { Listen = address }, new());
+            Address = options.Listen;
+            Socket = new(options, new());
             Socket.RunAsync(handler, _stop.Token).ObserveLoop("the bootstrap listener");
         }
 

@@ -94,7 +94,10 @@ public static class SettingsLoader
             LogFormat = root.Choice("log-format", ("text", LogFormat.Text), ("json", LogFormat.Json)),
             UnderlayMtu = AdapterSections.ReadUnderlayMtu(driver),
             DatagramBytesMax = GossipSection.ReadDatagramBytes(gossip, membership.NewsBytesMax),
-            Packets = GossipSection.ReadPackets(gossip, new IPEndPoint(ReadListenAddress(root, advertise), gossipPort), membership.MembersMax),
+            Packets = GossipSection.ReadPackets(gossip, new IPEndPoint(ReadListenAddress(root, advertise), gossipPort), membership.MembersMax) with
+            {
+                IsDualStack = root.Address("listen-address") is null,
+            },
             Membership = membership,
             Mesh = mesh,
             Driver = AdapterSections.ReadDriver(driver),

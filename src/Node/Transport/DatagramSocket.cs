@@ -17,7 +17,7 @@ internal sealed class DatagramSocket : IDisposable
     public DatagramSocket(PacketNetworkOptions options, NetworkCounters counters)
     {
         _counters = counters;
-        (_socket, IPEndPoint local) = GossipSockets.Create(options.Listen, SocketType.Dgram, ProtocolType.Udp);
+        (_socket, IPEndPoint local) = GossipSockets.Create(options, SocketType.Dgram, ProtocolType.Udp);
         _socket.Blocking = false;
         try
         {

@@ -7,6 +7,9 @@ public sealed record PacketNetworkOptions
 {
     public required IPEndPoint Listen { get; init; }
 
+    /// <summary>Listens on all addresses of both families, in place of the wildcard address in <see cref="Listen"/>.</summary>
+    public bool IsDualStack { get; init; }
+
     /// <summary>For the kernel's queue of datagrams: 4 MiB hold a push from each of 1,000 members while the daemon is busy.</summary>
     public int ReceiveBufferBytes { get; init; } = 4 * 1024 * 1024;
 

@@ -19,7 +19,7 @@ internal sealed class StreamListener : IDisposable
         _options = options;
         _counters = counters;
         _budget = new InboundBudget(options.InboundBytesMax);
-        (_socket, IPEndPoint local) = GossipSockets.Create(options.Listen, SocketType.Stream, ProtocolType.Tcp);
+        (_socket, IPEndPoint local) = GossipSockets.Create(options, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             // .NET sets SO_REUSEADDR on Linux by itself: a restart need not wait for the former daemon's connections.

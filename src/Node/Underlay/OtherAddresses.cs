@@ -17,6 +17,7 @@ internal static class OtherAddresses
         IEnumerable<HostAddress> offered = all
             .Where(address => address.LinkName == link.LinkName || IsUplink(address))
             .Where(address => address.Address.AddressFamily == link.Own.AddressFamily || address.LinkName == link.LinkName || !LocalUnderlay.IsPrivate(address.Address))
+            .Where(address => address.Address.AddressFamily == link.Own.AddressFamily || settings.Packets.IsDualStack)
             .OrderBy(address => !address.Address.Equals(link.Own))
             .DistinctBy(address => (address.LinkName, address.Address.AddressFamily))
             .Where(address => !address.Address.Equals(link.Address.Address));

@@ -32,7 +32,7 @@ public sealed partial class ReferenceTests
         Assert.Equal(new MeshSettings(), settings.Mesh);
         Assert.Equal(new DriverSettings(), settings.Driver);
         Assert.Equal(new GatewaySettings(), settings.GatewayBridge.Bridges);
-        Assert.Equal(new PacketNetworkOptions { Listen = settings.Packets.Listen }, settings.Packets);
+        Assert.Equal(new PacketNetworkOptions { Listen = settings.Packets.Listen, IsDualStack = true }, settings.Packets);
         Assert.Equal((7947, 7948, "0.0.0.0:7947"), (settings.GossipPort, settings.VxlanPort, settings.Packets.Listen.ToString()));
         Assert.Equal(new ManagementSettings(new IPEndPoint(IPAddress.Loopback, 8558), IsReadOnly: true, Token: null), settings.Management);
         Assert.Null(settings.Advertise);

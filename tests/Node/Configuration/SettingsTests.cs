@@ -1,6 +1,7 @@
 using Akka.Event;
 using MeshNet.Hocon;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Transport;
 
 namespace MeshNet.Node.Tests.Configuration;
 
@@ -61,6 +62,20 @@ public sealed class SettingsTests : IDisposable
     [InlineData("listen-address = 10.1.2.3, gossip-port = 5", "10.1.2.3:5")]
     public void Gossip_listens_in_the_family_in_which_the_node_is_reached(string setting, string listen) =>
         Assert.Equal(listen, Load($"meshnet {{ {setting} }}").Packets.Listen.ToString());
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("0.0.0.0", false)]
+    public async Task Gossip_listens_on_ipv6_too_unless_an_ipv4_address_is_set(string listen, bool acceptsIpv6)
+    {
+        PacketNetworkOptions options = Load($"meshnet.listen-address = \"{listen}\"").Packets;
+        await using SocketPacketNetwork network = new(options with { Listen = new(options.Listen.Address, 0) });
+        using TcpClient client = new(AddressFamily.InterNetworkV6);
+
+        Exception? refusal = await Record.ExceptionAsync(() => client.ConnectAsync(IPAddress.IPv6Loopback, network.LocalEndPoint.Port));
+
+        Assert.Equal(acceptsIpv6, refusal is null);
+    }
 
     [Fact]
     public void Resolvers_have_a_port_or_that_of_dns()
