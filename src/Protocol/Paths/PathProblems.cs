@@ -49,6 +49,6 @@ public static class PathProblems
             let others = view.Nodes.Where(other => other.Key != host.Key && !paths.IsPlain(other.Key, host.Key)).Select(other => other.Value.Name).ToArray()
             where others.Length > 0
             select EarlierVersion.Raise(host.Value.Name, (host: host.Value.Name, others: Printable.List([.. others.Order(StringComparer.Ordinal)])));
-        return missing.Concat(earlier);
+        return missing.Concat(earlier).Concat(PrivacyProblems.OfRelays(view, status));
     }
 }

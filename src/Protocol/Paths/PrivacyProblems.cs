@@ -20,6 +20,22 @@ public static class PrivacyProblems
         Help = "Until then, only networks with `-o encrypted` are private on this path. To accept clear text, set `overlay.trusted-subnets`.",
     };
 
+    public static readonly ProblemType<(string relay, string host)> RelayReads = new(
+        "relay-reads-traffic",
+        Severity.Notice,
+        "the relay {relay} can read containers' traffic to {host}, because that host runs an earlier version of MeshNet: update it",
+        Remedy.Inspect("meshnet node ls"))
+    {
+        MessageHasAdvice = true,
+        Help = "The traffic is inside WireGuard on its way to the relay and from there. Only hosts of 0.3.0 and later also encrypt it for each other.",
+    };
+
+    public static IEnumerable<Problem> OfRelays(MeshView view, PathsStatus status) =>
+        from peer in status.Peers
+        where peer.Value.Relay is { } relay && view.Nodes.ContainsKey(relay) && !new HostPaths(view).Privacy.Follows(peer.Key)
+        let name = view.Nodes[peer.Key].Name
+        select RelayReads.Raise(name, (relay: view.Nodes[peer.Value.Relay!.Value].Name, host: name));
+
     public static IEnumerable<Problem> Of(MeshView view)
     {
         PathPrivacy privacy = new HostPaths(view).Privacy;

@@ -51,6 +51,21 @@ public sealed class PathPrivacyTests
         Assert.Equal("the path to peer is now inside WireGuard", Assert.Single(ViewEvents.Between(off, required)).Text);
     }
 
+    [Theory]
+    [InlineData(ProtocolRevision.NatTraversal, "the relay hub can read containers' traffic to peer")]
+    [InlineData(ProtocolRevision.Sites, null)]
+    public void A_relayed_path_to_an_earlier_version_gives_a_notice(ProtocolRevision revision, string? notice)
+    {
+        NodeId hub = new(78);
+        MeshView view = View("10.0.0.1", "10.0.0.2", EncryptionStage.Required);
+        NodeRecord peer = view.Nodes[s_peer];
+        view = view with { Nodes = view.Nodes.Add(hub, peer with { Name = "hub" }).SetItem(s_peer, peer with { Revision = revision }) };
+        PeerStatus relayed = new(PathKind.Relayed, IsTunnelled: true) { Relay = hub };
+        PathsStatus status = new(Inbound.Translated, NatKind.Symmetric, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty.Add(s_peer, relayed));
+
+        Assert.Equal(notice, PathProblems.Of(view, status, []).SingleOrDefault()?.Message.Split(',')[0]);
+    }
+
     [Fact]
     public void A_test_changes_no_path_and_fails_until_one_end_has_an_answer()
     {
