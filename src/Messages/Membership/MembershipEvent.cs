@@ -126,7 +126,7 @@ public abstract record MembershipEvent : IAbout
     public sealed record TableFull(int Limit, NodeId Refused) : MembershipEvent
     {
         public override string Text =>
-            $"host {Refused.ToShortString()} is not accepted: the mesh has {Limit} members, which is this version's limit; "
+            $"host {Refused.ToShortString()} is not accepted: the mesh has {Limit} members, the limit of membership.members-max; "
             + "remove hosts that are gone with 'meshnet node rm'";
 
         public override bool IsWarning => true;

@@ -45,7 +45,7 @@ public static class Rows
             Path = path.Kind,
             Relay = path.Relay,
             Tunnelled = path.Tunnelled,
-            Encryption = path.DescribeEncryption(),
+            Encryption = row.IsMember() ? path.DescribeEncryption() : "",
             RoundTripMs = path.RoundTripMs,
             PathError = path.Error,
             PathAddress = $"{PathAnswers.PlainAddress(view, members, member)}",

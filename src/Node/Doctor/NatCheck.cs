@@ -18,7 +18,7 @@ public static class NatCheck
 
         bool hasOtherFamily = nodes.Any(node => node is { Inbound: "open", Status: not "left" } && IsIpv6(node) != IsIpv6(self));
         string seen = hasOtherFamily
-            ? $"this host uses {(IsIpv6(self) ? "IPv6" : "IPv4")} and the open hosts do not, so those that have both families relay for it"
+            ? $"this host uses {(IsIpv6(self) ? "IPv6" : "IPv4")} and an open host advertises {(IsIpv6(self) ? "IPv4" : "IPv6")}, so hosts that have both families relay for it"
             : Describe(self);
         string[] relayed =
         [

@@ -23,7 +23,7 @@ internal static class ProblemExamples
         ["host-cloned"] = "two machines use host id {c2775e10}: {192.168.205.12:7947} and {192.168.205.13:7947}; one is a clone of the other. A quarantine does not prove "
             + "which: it can hit the original. On the machine that you know to be the copy, run 'meshnet reset --force', start the daemon, then run 'meshnet join' "
             + "without --replace. If the original is in quarantine, follow its status after that",
-        ["mesh-full"] = "host {c2775e10} is not accepted: the mesh has {10000} members, which is this version's limit; remove hosts that are gone with 'meshnet node rm'",
+        ["mesh-full"] = "host {c2775e10} is not accepted: the mesh has {10000} members, the limit of membership.members-max; remove hosts that are gone with 'meshnet node rm'",
         ["removal-pending"] = "{docker-node3} ({c2775e10}) was removed by {docker-node1} in epoch {4}: {docker-node1} takes over its addresses and networks{} after {}"
             + "the acknowledgement of {docker-node2}",
         ["bootstrap-secret-unusable"] = "{/etc/meshnet/meshnet.conf:4:17}: the secret file {/etc/meshnet/secret} cannot be used: {Could not find file '/etc/meshnet/secret'}",
