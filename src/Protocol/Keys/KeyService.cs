@@ -342,6 +342,7 @@ public sealed class KeyService
     {
         _ring = ring;
         (_peerSwitchedAt, _allSwitchedAt) = (null, null);
+        _lockout.Notice();
         Write(ring.ToRow());
         Use();
     }

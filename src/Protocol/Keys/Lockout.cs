@@ -55,7 +55,8 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
             || ring.Keys.Any(key => key.Id.Generation > ring.Newest.Id.Generation)
             // A host joined with a valid credential, unknown to the last key's maker.
             || members.All.Any(member => !HasKey(member, ring, news) && members.Record(member) is { } record && ring.Find(record.Newest.Fingerprint) is not null
-                && IsEntitled(member, ring, news, generation));
+                && IsEntitled(member, ring, news, generation))
+            || MayBeUnknownToAbsentHost(ring, news);
         _dueSince = isNeeded ? _dueSince ?? context.Now : null;
         if (_dueSince is null)
         {
@@ -113,6 +114,12 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
         ];
         return [.. named, .. ring.Keys.Zip(ring.Keys.Skip(1)).Where(pair => named.Contains(pair.Second.Id.Fingerprint)).Select(pair => pair.First.Id.Fingerprint)];
     }
+
+    /// <summary>A host accepts a key only from a maker that it knows, and may have been away since before that one joined. Then a host that joined earlier makes another.</summary>
+    private bool MayBeUnknownToAbsentHost(Keyring ring, KeyNews? news) =>
+        ring.IsSettled && news is not null && Admissions.Of(news.By) is { } maker && Admissions.Own.Rank < maker.Rank
+        && members.All.Any(member => news.For(member) is not null && Admissions.Of(member)?.Rank <= maker.Rank && member != news.By
+            && members.Record(member)?.Newest.Fingerprint != ring.Newest.Id.Fingerprint);
 
     private IEnumerable<Removal> Exposed(Keyring ring, KeyNews? news) => context.Epochs.Removals.Values.Where(removal =>
         removal.Node != context.Self

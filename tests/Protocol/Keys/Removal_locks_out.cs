@@ -65,6 +65,26 @@ public sealed class Removal_locks_out
     }
 
     [Fact]
+    public void A_host_that_was_off_returns_although_a_host_that_it_never_met_made_the_key()
+    {
+        LockoutMesh mesh = new(5);
+        mesh.Cluster.Stop(1);
+        int newcomer = mesh.Join(0, mesh.Token(0));
+        mesh.Pass(3);
+        mesh.Cluster.Stop(4);
+        mesh.Remove(0, 4);
+        Array.ForEach([0, 2, 3], mesh.Cluster.Stop);
+        mesh.Pass(20);
+        Assert.Equal(mesh.Cluster.Nodes[newcomer], mesh.Cluster.News(newcomer)?.By);
+
+        Array.ForEach([0, 2, 3], mesh.Boot);
+        mesh.Pass(30);
+        mesh.Boot(1);
+        mesh.Pass(20);
+        Assert.True(mesh.HaveOneKey(0, 1, 2, 3, newcomer));
+    }
+
+    [Fact]
     public void Of_the_hosts_that_joined_beyond_a_partition_only_those_with_a_valid_token_get_the_key()
     {
         LockoutMesh mesh = new(5);
