@@ -10,7 +10,7 @@ namespace MeshNet.Node.Clients;
 internal sealed class ClientRoutes(IMeshControl control) : IDisposable
 {
     public const string Path = "/meshnet/clients";
-    public const string SurveyPath = "/meshnet/survey/clients";
+    public const string MeshWidePath = "/meshnet/survey/clients";
 
     private const string Example = """{"Name": "laptop", "Networks": ["demo"], "PublicKey": "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo="}""";
 
@@ -38,14 +38,14 @@ internal sealed class ClientRoutes(IMeshControl control) : IDisposable
     {
         ManagementRoutes.Get(routes, Path, ModelJson.Default.ClientRowArray, context => control.Clients.ListAsync(context.RequestAborted))
             .Describe("Lists the WireGuard clients of all hosts, with the traffic of this host's");
-        ManagementRoutes.Get(routes, SurveyPath, ModelJson.Default.ClientRowArray, context => SurveyAsync(context.RequestAborted))
+        ManagementRoutes.Get(routes, MeshWidePath, ModelJson.Default.ClientRowArray, context => ListMeshWideAsync(context.RequestAborted))
             .Describe("Lists the WireGuard clients of all hosts, with their traffic")
             .WithDescription("Cached: the hosts are queried at most once a second.");
     }
 
     public void Dispose() => _others.Dispose();
 
-    private async Task<ClientRow[]> SurveyAsync(CancellationToken cancellation)
+    private async Task<ClientRow[]> ListMeshWideAsync(CancellationToken cancellation)
     {
         ClientRow[] clients = await control.Clients.ListAsync(cancellation).ConfigureAwait(false);
         string[] hosts = [.. clients.Where(client => client.Traffic is null).Select(client => client.Node).Distinct()];

@@ -16,9 +16,9 @@ public sealed class HostLabels
         Self = self;
         _labels = (
             from host in hosts
-            group host.Key by NameComparer.Fold(host.Value.Name.Split('.')[0]) into namesakes
-            from id in namesakes
-            select KeyValuePair.Create(id, namesakes.Count() == 1 && namesakes.Key.Length > 0 && DnsName.IsValid(namesakes.Key) ? namesakes.Key : id.ToShortString()))
+            group host.Key by NameComparer.Fold(host.Value.Name.Split('.')[0]) into sameName
+            from id in sameName
+            select KeyValuePair.Create(id, sameName.Count() == 1 && sameName.Key.Length > 0 && DnsName.IsValid(sameName.Key) ? sameName.Key : id.ToShortString()))
             .ToImmutableSortedDictionary();
         _hosts = ImmutableSortedDictionary.Create<NameText, NodeId>(NameText.Order)
             .SetItems(_labels.Select(host => KeyValuePair.Create((NameText)host.Value, host.Key)))

@@ -52,7 +52,7 @@ public static class ClientCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            ClientRow[] clients = await daemon.GetAsync(ClientRoutes.SurveyPath, ModelJson.Default.ClientRowArray, cancellation).ConfigureAwait(false);
+            ClientRow[] clients = await daemon.GetAsync(ClientRoutes.MeshWidePath, ModelJson.Default.ClientRowArray, cancellation).ConfigureAwait(false);
             context.Show(parsed, clients, ModelJson.Default.ClientRowArray, output =>
                 Table.Print(output, ["NAME", "HOST", "NETWORKS", "ADDRESSES", "HANDSHAKE", "RECEIVED", "SENT", "EXPIRES"], clients.Select(Cells)));
         }));
