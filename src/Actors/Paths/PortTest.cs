@@ -1,6 +1,6 @@
 namespace MeshNet.Actors.Paths;
 
-/// <summary>A path probe started on this host, and its results so far.</summary>
+/// <summary>A port test started on this host, and its results so far.</summary>
 internal sealed class PortTest
 {
     private readonly TestPorts _wanted;
@@ -24,6 +24,9 @@ internal sealed class PortTest
 
     public ulong ProbeId => _wanted.ProbeId;
 
+    /// <summary>One for all peers; null if none is plain, or this host cannot listen.</summary>
+    public IProbeListener? Listener { get; init; }
+
     /// <summary>Null for a host whose VXLAN port is not probed.</summary>
     public IPAddress? AddressOf(NodeId peer) => _wanted.Peers.GetValueOrDefault(peer);
 
@@ -38,15 +41,11 @@ internal sealed class PortTest
         ? report with { DatagramOut = answer.DatagramHeard, VxlanOut = answer.VxlanHeard }
         : report with { DatagramIn = true });
 
-    /// <summary>A packet arrived at the VXLAN port.</summary>
-    public void Heard(IPAddress source, ulong probeId)
+    /// <summary>Call it at every answer: the packets of many peers would overflow the listener's queue.</summary>
+    public void ReadListener()
     {
-        if (probeId != ProbeId)
-        {
-            return;
-        }
-
-        foreach ((NodeId peer, _) in _wanted.Peers.Where(peer => source.Equals(peer.Value)))
+        IReadOnlyList<IPAddress> sources = Listener?.TakeSources() ?? [];
+        foreach ((NodeId peer, _) in _wanted.Peers.Where(peer => sources.Contains(peer.Value)))
         {
             Change(peer, report => report with { VxlanIn = true });
         }
@@ -63,15 +62,9 @@ internal sealed class PortTest
     }
 }
 
-/// <summary>A probe started by another host, and what has arrived from it.</summary>
-internal sealed class IncomingPortTest(ulong probeId, IPAddress? address)
+/// <summary>A port test started by another host, and what has arrived from it.</summary>
+/// <param name="Address">Null for a pair that is not plain.</param>
+internal sealed record IncomingPortTest(ulong ProbeId, IPAddress? Address, IProbeListener? Listener)
 {
-    public ulong ProbeId => probeId;
-
-    /// <summary>Null for a pair that is not plain.</summary>
-    public IPAddress? Address => address;
-
     public bool DatagramHeard { get; set; }
-
-    public bool VxlanHeard { get; set; }
 }

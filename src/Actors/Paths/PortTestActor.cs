@@ -1,5 +1,6 @@
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Paths;
 
@@ -16,9 +17,6 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
     /// <summary>Gossip with a host behind NAT never uses TCP. This is enough for its acknowledged segments, and spares the relay.</summary>
     private const int SegmentsPaddingBytes = 2_000;
 
-    /// <summary>Several, because even a healthy path can lose one.</summary>
-    private const int Packets = 3;
-
     private const int IncomingProbesMax = 64;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
@@ -26,34 +24,32 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
 
     private readonly IActorRef _transport;
     private readonly IActorRef? _mesh;
-    private readonly IPortProbe _probe;
+    private readonly IProbeSockets _sockets;
+    private readonly Func<IPAddress> _own;
     private readonly ITimeProvider _time = Context.System.Scheduler;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<NodeId, IncomingPortTest> _incoming = [];
     private MeshView? _view;
     private PortTest? _run;
-    private IDisposable? _listening;
 
-    private PortTestActor(IActorRef transport, IPortProbe probe, IActorRef paths, IActorRef? mesh)
+    private PortTestActor(IActorRef transport, IProbeSockets sockets, Func<IPAddress> own, IActorRef paths, IActorRef? mesh)
     {
-        _mesh = mesh;
-        _transport = transport;
-        _probe = probe;
+        (_transport, _sockets, _own, _mesh) = (transport, sockets, own, mesh);
         Receive<TestPorts>(Begin);
         Receive<Received>(paths.Tell, received => received.Message is PathAsk { Stage: >= PathStage.Offer });
         Receive<Received>(OnReceived);
         Receive<MeshView>(view => _view = view.Revision < _view?.Revision ? _view : view);
         // While the state database is unwritable, the next published view supplies the addresses.
         Receive<Refused>(_ => { });
-        Receive<PacketHeard>(OnHeard);
         Receive<ReportDue>(Report);
         Receive<RunEnds>(_ => End());
     }
 
+    /// <param name="own">This host's underlay address, which may change.</param>
     /// <param name="paths">The <see cref="PathsActor"/>, whose messages have the same wire type, so that earlier versions ignore them without counting a drop.</param>
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
-    public static Props Props(IActorRef transport, IPortProbe probe, IActorRef paths, IActorRef? mesh = null) =>
-        BackOffSupervisor.Create(() => new PortTestActor(transport, probe, paths, mesh));
+    public static Props Props(IActorRef transport, IProbeSockets sockets, Func<IPAddress> own, IActorRef paths, IActorRef? mesh = null) =>
+        BackOffSupervisor.Create(() => new PortTestActor(transport, sockets, own, paths, mesh));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -67,7 +63,8 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
-        _listening?.Dispose();
+        _run?.Listener?.Dispose();
+        _incoming.Values.ToList().ForEach(incoming => incoming.Listener?.Dispose());
     }
 
     /// <summary>
@@ -90,8 +87,8 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
             return;
         }
 
-        _run = new PortTest(wanted, Sender, _time);
-        Listen();
+        (NodeId first, IPAddress? address) = wanted.Peers.FirstOrDefault(peer => peer.Value is not null);
+        _run = new PortTest(wanted, Sender, _time) { Listener = Listen(first, address, wanted.ProbeId) };
         foreach (NodeId peer in wanted.Peers.Keys)
         {
             _transport.Tell(new SendTo(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare, PaddingFor(peer))));
@@ -117,27 +114,19 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
                 break;
             case PathAnswer answer when _run?.ProbeId == answer.ProbeId:
                 _run.Heard(received.From, answer);
+                _run.ReadListener();
                 break;
         }
     }
 
     private void Accept(NodeId from, IPAddress? address, ulong probeId)
     {
-        _incoming[from] = new IncomingPortTest(probeId, address);
-        Listen();
+        _incoming.GetValueOrDefault(from)?.Listener?.Dispose();
+        _incoming[from] = new(probeId, address, Listen(from, address, probeId));
         _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Ready, false, false, PaddingFor(from), _time.Now)));
         _transport.Tell(new SendTo(from, new PathAnswer(probeId, PathStage.Datagram, false, false, PaddingBytes: 0, Clock: null)));
         SendPackets(from, address, probeId);
         Timers.StartSingleTimer((from, probeId), new ReportDue(from, probeId), ReportDelay);
-    }
-
-    private void OnHeard(PacketHeard heard)
-    {
-        _run?.Heard(heard.Source, heard.ProbeId);
-        foreach (IncomingPortTest incoming in _incoming.Values.Where(incoming => incoming.ProbeId == heard.ProbeId && heard.Source.Equals(incoming.Address)))
-        {
-            incoming.VxlanHeard = true;
-        }
     }
 
     private void Report(ReportDue due)
@@ -145,9 +134,9 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
         if (Incoming(due.Peer, due.ProbeId) is { } incoming)
         {
             _incoming.Remove(due.Peer);
-            _transport.Tell(new SendTo(
-                due.Peer, new PathAnswer(due.ProbeId, PathStage.Report, incoming.DatagramHeard, incoming.VxlanHeard, PaddingFor(due.Peer), Clock: null)));
-            StopListeningIfIdle();
+            using IProbeListener? listener = incoming.Listener;
+            bool hasArrived = listener?.TakeSources().Contains(incoming.Address) == true;
+            _transport.Tell(new SendTo(due.Peer, new PathAnswer(due.ProbeId, PathStage.Report, incoming.DatagramHeard, hasArrived, PaddingFor(due.Peer), Clock: null)));
         }
     }
 
@@ -155,8 +144,9 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
     {
         PortTest run = _run!;
         _run = null;
+        run.ReadListener();
+        run.Listener?.Dispose();
         run.Asker.Tell(run.ToReports());
-        StopListeningIfIdle();
     }
 
     private IncomingPortTest? Incoming(NodeId peer, ulong probeId) => _incoming.GetValueOrDefault(peer) is { } incoming && incoming.ProbeId == probeId ? incoming : null;
@@ -165,41 +155,31 @@ public sealed class PortTestActor : TransportReceiver, IWithTimers
     {
         IPAddress? from = _view is { } view && new HostPaths(view).LinkBetween(view.Self, peer)?.Local is { } local
             && !local.Equals(view.Nodes.GetValueOrDefault(view.Self)?.Vtep) ? local : null;
-        for (int sent = 0; to is not null && sent < Packets; sent++)
-        {
-            _probe.Send(to, probeId, from);
-        }
+        Try(to, address => _sockets.Send(new(probeId, new(peer, ProbePath.Vxlan, address) { Source = from ?? _own() }, ProbePurpose.Liveness, Bytes: 0)));
     }
 
-    private void Listen()
+    private IProbeListener? Listen(NodeId peer, IPAddress? from, ulong probeId)
     {
-        if (_listening is not null)
-        {
-            return;
-        }
+        IProbeListener? listener = null;
+        Try(from, address => listener = _sockets.Listen(new(peer, ProbePath.Vxlan, address), probeId));
+        return listener;
+    }
 
-        IActorRef self = Self;
+    /// <summary>Skips a pair that is not plain. After a failure the probe is reported as lost, and the log says why.</summary>
+    private void Try(IPAddress? address, Action<IPAddress> step)
+    {
         try
         {
-            _listening = _probe.Listen((source, probeId) => self.Tell(new PacketHeard(source, probeId), ActorRefs.NoSender));
+            if (address is not null)
+            {
+                step(address);
+            }
         }
         catch (IOException failure)
         {
-            // The probes are reported as not received, and the log says why.
-            _log.Warning("cannot listen for packets to the VXLAN port: {0}", failure.Message);
+            _log.Warning("the VXLAN port cannot be tested: {0}", failure.Message);
         }
     }
-
-    private void StopListeningIfIdle()
-    {
-        if (_run is null && _incoming.Count == 0)
-        {
-            _listening?.Dispose();
-            _listening = null;
-        }
-    }
-
-    private sealed record PacketHeard(IPAddress Source, ulong ProbeId);
 
     private sealed record ReportDue(NodeId Peer, ulong ProbeId);
 

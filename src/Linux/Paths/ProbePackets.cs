@@ -52,6 +52,23 @@ public static class ProbePackets
         return frame;
     }
 
+    /// <summary>Empties an IPv4 or IPv6 socket of <see cref="Listen"/>, and gives the sources of the packets to this port.</summary>
+    public static List<IPAddress> TakeSources(Socket listener, int port)
+    {
+        ArgumentNullException.ThrowIfNull(listener);
+        List<IPAddress> sources = [];
+        Span<byte> packet = stackalloc byte[IPv4HeaderBytes + UdpHeaderBytes + PayloadBytes];
+        int udp = listener.AddressFamily == AddressFamily.InterNetworkV6 ? 0 : IPv4HeaderBytes;
+        EndPoint from = new IPEndPoint(udp == 0 ? IPAddress.IPv6Any : IPAddress.Any, 0);
+        while (listener.Available > 0)
+        {
+            listener.ReceiveFrom(packet, ref from);
+            sources.AddRange(BinaryPrimitives.ReadUInt16BigEndian(packet[(udp + 2)..]) == port ? [((IPEndPoint)from).Address] : []);
+        }
+
+        return sources;
+    }
+
     /// <summary>Opens a socket that queues one probe's packets and nothing else, however much traffic there is.</summary>
     /// <param name="family">IPv4 or IPv6 for what passes the firewall, whichever socket owns the port; <see cref="AddressFamily.Packet"/> for any frame.</param>
     /// <exception cref="IOException">The socket cannot be opened.</exception>

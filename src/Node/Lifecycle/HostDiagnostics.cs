@@ -7,6 +7,7 @@ using MeshNet.Node.Cli;
 using MeshNet.Node.Clients;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Daemon;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
@@ -24,7 +25,11 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
     /// <summary>A short timeout, as a running container is found at once.</summary>
     private static readonly CgroupProcessesOptions Running = new() { Limit = TimeSpan.FromMilliseconds(300) };
 
-    public IPortProbe Probe(Func<IPAddress> own) => new VxlanPortProbe(own, settings().VxlanPort);
+    public IProbeSockets OpenProbes(DisposeStack opened)
+    {
+        OverlayHost host = opened.Add(OverlayHosts.Open(settings()));
+        return new PathProbes(host, host.Tunnel, settings().VxlanPort, (ushort)settings().Tunnel.Port);
+    }
 
     public async Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation)
     {

@@ -42,7 +42,7 @@ public interface IMeshAdapters
 public interface IHostDiagnostics
 {
     /// <summary>Probes the VXLAN port of other hosts.</summary>
-    IPortProbe Probe(Func<IPAddress> own);
+    IProbeSockets OpenProbes(DisposeStack opened);
 
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>

@@ -186,8 +186,9 @@ public sealed class RunningMesh : IAsyncDisposable
         IActorRef lookups = Start(context, PropsFactory.Create(() => new NameLookupActor(context, parts.Membership, external)), $"name-lookups-{life}", opened);
         LastSeen lastSeen = new();
         Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, lastSeen.See)), $"last-seen-{life}", opened);
-        IPortProbe probe = context.Adapters.Diagnostics.Probe(() => watch.Current.Own);
-        IActorRef portTests = Start(context, PortTestActor.Props(parts.Transport, probe, parts.Of<PathsActor>(), parts.Mesh), $"port-tests-{life}", opened);
+        IProbeSockets probes = context.Adapters.Diagnostics.OpenProbes(opened);
+        IActorRef portTests = Start(
+            context, PortTestActor.Props(parts.Transport, probes, () => watch.Current.Own, parts.Of<PathsActor>(), parts.Mesh), $"port-tests-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {

@@ -31,7 +31,7 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
     public IProbeListener Listen(ProbeTarget from, ulong probeId)
     {
         using NetworkNamespace? inside = OpenTunnel(from);
-        return new Listener(ProbePackets.Listen(inside ?? host.Namespace, from.Direct is null ? from.To.AddressFamily : AddressFamily.Packet, probeId));
+        return new Listener(ProbePackets.Listen(inside ?? host.Namespace, from.Direct is null ? from.To.AddressFamily : AddressFamily.Packet, probeId), vxlanPort);
     }
 
     public void Send(PathProbe probe)
@@ -100,9 +100,11 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
         public void Dispose() => pings.Answered -= answered;
     }
 
-    private sealed class Listener(Socket socket) : IProbeListener
+    private sealed class Listener(Socket socket, int port) : IProbeListener
     {
         public bool HasArrived => socket.Available > 0;
+
+        public IReadOnlyList<IPAddress> TakeSources() => ProbePackets.TakeSources(socket, port);
 
         public void Dispose() => socket.Dispose();
     }

@@ -195,7 +195,14 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
     private bool LetsOut(IPEndPoint peer)
     {
         using Socket socket = host.Namespace.CreateSocket(peer.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        return VxlanPortProbe.Send(socket, peer, trial: 0) != SocketError.AccessDenied;
+        try
+        {
+            return socket.SendTo(ProbePackets.Payload(probeId: 0), peer) > 0;
+        }
+        catch (SocketException refusal)
+        {
+            return refusal.SocketErrorCode != SocketError.AccessDenied;
+        }
     }
 
     private static async Task<TraceProbe?> ProbeAsync(ContainerSide? inside, TracePath path, TraceContainer container, int packetBytesMax, CancellationToken cancellation)

@@ -17,8 +17,8 @@ internal sealed class LinkChoice(Member member)
 
     private static readonly BackOff s_scanIntervals = new(LinkProber.Interval, TimeSpan.FromSeconds(16));
 
-    private readonly Dictionary<IPEndPoint, int> _answers = [];
-    private readonly HashSet<IPEndPoint> _awaited = [];
+    /// <summary>Of the addresses that could replace the current one. One miss fails them.</summary>
+    private readonly Dictionary<IPEndPoint, ProbeSeries> _others = [];
     private int _scans;
     private int _relayedAnswers;
 
@@ -48,8 +48,7 @@ internal sealed class LinkChoice(Member member)
         {
             Candidates = candidates;
             Current = Current is not null && candidates.Contains(Current.Remote) ? Current : null;
-            _answers.Clear();
-            _awaited.Clear();
+            _others.Clear();
             Rescan();
         }
     }
@@ -75,7 +74,8 @@ internal sealed class LinkChoice(Member member)
             NextScan = now + s_scanIntervals.After(++_scans);
             foreach (IPEndPoint other in Candidates.Where(IsWorthTrying))
             {
-                _answers[other] = _awaited.Add(other) ? _answers.GetValueOrDefault(other) : 0;
+                SeriesOf(other).FailAfter(now, misses: 1, TimeSpan.Zero);
+                SeriesOf(other).Probed(now);
                 due.Add(other);
             }
         }
@@ -90,7 +90,8 @@ internal sealed class LinkChoice(Member member)
             return;
         }
 
-        _awaited.Remove(link.Remote);
+        ProbeSeries series = SeriesOf(link.Remote);
+        series.ForgetMisses();
         if (Current is not null && !Current.Remote.Equals(link.Remote))
         {
             if (!IsWorthTrying(link.Remote))
@@ -98,17 +99,18 @@ internal sealed class LinkChoice(Member member)
                 return;
             }
 
-            if ((_answers[link.Remote] = _answers.GetValueOrDefault(link.Remote) + 1) < (Probes.Misses >= MissesMax ? FailoverAnswersMin : AnswersMin))
+            series.Answered(now, roundTrip: null);
+            if (series.Answers < (Probes.Misses >= MissesMax ? FailoverAnswersMin : AnswersMin))
             {
                 Rescan();
                 return;
             }
 
-            _answers.Clear();
+            _others.Clear();
         }
         else if (Probes.Misses >= MissesMax)
         {
-            _answers.Clear();
+            _others.Clear();
         }
 
         (Current, _relayedAnswers) = (link, 0);
@@ -123,6 +125,8 @@ internal sealed class LinkChoice(Member member)
             Probes.ForgetMisses();
         }
     }
+
+    private ProbeSeries SeriesOf(IPEndPoint other) => _others.GetValueOrDefault(other) ?? (_others[other] = new());
 
     private bool IsWorthTrying(IPEndPoint other) =>
         Current is null || (!other.Equals(Current.Remote) && (Probes.Misses >= MissesMax || Candidates.IndexOf(other) < Candidates.IndexOf(Current.Remote)));

@@ -3,12 +3,7 @@ namespace MeshNet.Protocol.Paths;
 /// <summary>What the parts of one <see cref="GossipPaths"/> share: what this host knows of itself and of the members, and the probes in flight.</summary>
 internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint firstSequence, Action<IPEndPoint, IWireMessage> send)
 {
-    /// <summary>An answer counts however late it is, until this many later probes have displaced its own.</summary>
-    private const int PendingMax = 512;
-
-    private readonly Dictionary<uint, SentProbe> _pending = [];
-    private readonly Queue<uint> _order = new();
-    private uint _sequence = firstSequence;
+    private readonly PendingProbes<SentProbe> _pending = new(firstSequence, capacity: 512);
 
     public GossipPeer Self { get; set; } = self;
 
@@ -37,29 +32,14 @@ internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint 
     public void Send(IPEndPoint to, IWireMessage message) => send(to, message);
 
     /// <param name="to">Null for a probe that a relay carries.</param>
-    public LinkProbe NewProbe(NodeId target, IPEndPoint? to)
-    {
-        _sequence += _sequence + 1 == LinkAck.Hint ? 2U : 1;
-        _pending[_sequence] = new(target, to, Now);
-        _order.Enqueue(_sequence);
-        if (_order.Count > PendingMax)
-        {
-            _pending.Remove(_order.Dequeue());
-        }
-
-        return new(_sequence, target, Self.Address);
-    }
+    public LinkProbe NewProbe(NodeId target, IPEndPoint? to) => new((uint)_pending.Add(new(target, to, Now)), target, Self.Address);
 
     /// <returns>Null if no such probe was sent to that host.</returns>
     public SentProbe? Find(NodeId from, uint sequence) =>
-        _pending.GetValueOrDefault(sequence) is { } probe && (probe.Target == from || probe.Target == default) && from != Self.Id ? probe : null;
+        _pending.Find(sequence) is { } probe && (probe.Target == from || probe.Target == default) && from != Self.Id ? probe : null;
 
     /// <summary>After a change of address, what answers say of the former one is of no use.</summary>
-    public void ForgetProbes()
-    {
-        _pending.Clear();
-        _order.Clear();
-    }
+    public void ForgetProbes() => _pending.Clear();
 }
 
 internal sealed record SentProbe(NodeId Target, IPEndPoint? To, TimeSpan SentAt);

@@ -164,6 +164,8 @@ public sealed class PlainPathTests : ActorTestKit
     {
         public bool HasArrived { get; set; }
 
+        public IReadOnlyList<IPAddress> TakeSources() => throw new InvalidOperationException("no port is tested here");
+
         public void Dispose() => close();
     }
 }

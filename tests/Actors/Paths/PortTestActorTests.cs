@@ -1,6 +1,7 @@
 using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 using MeshNet.Deterministic;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Tests.Paths;
 
@@ -25,7 +26,7 @@ public sealed class PortTestActorTests : ActorTestKit
         {
             IActorRef transport = system.ActorOf(PropsFactory.Create(() => new Carrier(_wire, self, address)), $"transport-{address}");
             FakePort port = new(_wire, address);
-            _wire.Nodes[self] = system.ActorOf(PortTestActor.Props(transport, port, ActorRefs.Nobody), $"paths-{address}");
+            _wire.Nodes[self] = system.ActorOf(PortTestActor.Props(transport, port, () => address, ActorRefs.Nobody), $"paths-{address}");
         }
 
         RunUntilIdle();
@@ -118,7 +119,7 @@ public sealed class PortTestActorTests : ActorTestKit
     [Fact]
     public void After_a_second_failure_a_trial_waits_for_a_moment()
     {
-        _wire.Listeners.Add(First.Address, (_, _) => { });
+        _wire.Listeners.Add(First.Address, []);
         ExpectFailure<ArgumentException>(Begin);
         ExpectFailure<ArgumentException>(Begin);
         _wire.Listeners.Clear();
@@ -174,7 +175,7 @@ public sealed class PortTestActorTests : ActorTestKit
     {
         public Dictionary<NodeId, IActorRef> Nodes { get; } = [];
 
-        public Dictionary<IPAddress, Action<IPAddress, ulong>> Listeners { get; } = [];
+        public Dictionary<IPAddress, List<IPAddress>> Listeners { get; } = [];
 
         public Func<NodeId, IWireMessage, bool> Loses { get; set; } = (_, _) => false;
 
@@ -204,25 +205,33 @@ public sealed class PortTestActorTests : ActorTestKit
         }
     }
 
-    private sealed class FakePort(Wire wire, IPAddress own) : IPortProbe
+    private sealed class FakePort(Wire wire, IPAddress own) : IProbeSockets
     {
-        public IDisposable Listen(Action<IPAddress, ulong> heard)
+        public IProbeListener Listen(ProbeTarget from, ulong probeId)
         {
-            wire.Listeners.Add(own, heard);
-            return new Ear(wire, own);
+            wire.Listeners.Add(own, []);
+            return new Listener(wire, own);
         }
 
-        public void Send(IPAddress to, ulong trial, IPAddress? from)
+        public void Send(PathProbe probe)
         {
-            wire.Packets.Add((from ?? own, to));
-            if (!own.Equals(wire.LosesPacketsOf) && wire.Listeners.TryGetValue(to, out Action<IPAddress, ulong>? heard))
+            wire.Packets.Add((probe.Target.Source!, probe.Target.To));
+            if (!own.Equals(wire.LosesPacketsOf))
             {
-                heard(own, trial);
+                wire.Listeners.GetValueOrDefault(probe.Target.To)?.Add(own);
             }
         }
 
-        private sealed class Ear(Wire wire, IPAddress own) : IDisposable
+        private sealed class Listener(Wire wire, IPAddress own) : IProbeListener
         {
+            public bool HasArrived => wire.Listeners[own].Count > 0;
+
+            public IReadOnlyList<IPAddress> TakeSources()
+            {
+                (List<IPAddress> sources, wire.Listeners[own]) = (wire.Listeners[own], []);
+                return sources;
+            }
+
             public void Dispose() => wire.Listeners.Remove(own);
         }
     }

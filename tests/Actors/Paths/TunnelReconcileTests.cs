@@ -140,9 +140,9 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
 
     void IPathProbes.OpenMapping(IPEndPoint endpoint, int hops) => throw NotTunnelled();
 
-    void IPathProbes.Send(PathProbe probe) => throw NotTunnelled();
+    void IProbeSockets.Send(PathProbe probe) => throw NotTunnelled();
 
-    IProbeListener IPathProbes.Listen(ProbeTarget from, ulong probeId) => throw NotTunnelled();
+    IProbeListener IProbeSockets.Listen(ProbeTarget from, ulong probeId) => throw NotTunnelled();
 
     IDisposable IPathProbes.Watch(Action<uint> answered) => throw NotTunnelled();
 

@@ -26,6 +26,12 @@ public sealed class ProbePacketsTests
         Assert.Equal(0, listener.Available);
         Deliver(ProbeId);
         Assert.NotEqual(0, listener.Available);
+        if (!isFrames)
+        {
+            Assert.Empty(ProbePackets.TakeSources(listener, port.Port + 1));
+            Deliver(ProbeId);
+            Assert.Equal([port.Address], ProbePackets.TakeSources(listener, port.Port));
+        }
 
         // The port's owner gets a packet after the listener does.
         void Deliver(ulong probeId)

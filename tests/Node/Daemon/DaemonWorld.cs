@@ -30,6 +30,7 @@ using MeshNet.Node.Underlay;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Daemon;
 
@@ -160,7 +161,7 @@ internal sealed class FakeDisk : IDurableStore
 }
 
 /// <summary>Edges that count what stands open, and fail where the test says.</summary>
-internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IPortProbe
+internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IProbeSockets
 {
     public static readonly IPEndPoint Own = new(IPAddress.Parse("192.0.2.10"), 7946);
 
@@ -226,7 +227,7 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IPortProbe
         return new(store, null!, []);
     }
 
-    public IPortProbe Probe(Func<IPAddress> own) => this;
+    public IProbeSockets OpenProbes(DisposeStack opened) => this;
 
     public IHostDiagnostics Diagnostics => this;
 
@@ -245,11 +246,11 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IPortProbe
 
     public Task<string> DescribeEngineAsync(CancellationToken cancellation) => Task.FromResult("version 29.1");
 
-    public void Send(IPAddress to, ulong trial, IPAddress? from)
+    public void Send(PathProbe probe)
     {
     }
 
-    public IDisposable Listen(Action<IPAddress, ulong> heard) => new MemoryStream();
+    public IProbeListener Listen(ProbeTarget from, ulong probeId) => throw new IOException("this host has no sockets");
 }
 
 /// <summary>What an actor answers, and what it has heard.</summary>

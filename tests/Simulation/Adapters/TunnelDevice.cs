@@ -206,6 +206,8 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
     {
         public bool HasArrived { get; set; }
 
+        public IReadOnlyList<IPAddress> TakeSources() => throw new NotSupportedException("no port is tested in the simulator");
+
         public void Dispose() => close();
     }
 
