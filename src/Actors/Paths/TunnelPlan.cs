@@ -88,7 +88,7 @@ public sealed record TunnelPlan(IPAddress Vtep, int Mtu, ImmutableArray<TunnelPe
         return new(ports[view.Self], InnerTunnelPlan.MtuInside(mtus.Own - OverlayPlan.TunnelOverhead),
         [
             .. from peer in peers
-               let hasInner = view.Nodes[peer].Revision >= ProtocolRevision.Sites
+               let hasInner = paths.HasInnerTunnel(peer)
                select new InnerPeer(view.Tunnels[peer].Key!, paths.AddressesOf(peer), ports[peer])
                {
                    RelayedMtu = hasInner && choices.Relays.ContainsKey(peer) ? InnerTunnelPlan.MtuInside(mtus.To(peer, isTunnelled: true, isEncrypted: false).Vxlan) : null,

@@ -2,13 +2,12 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.Paths;
 
-/// <summary>Keeps an <see cref="EchoSocket"/> open in the tunnel's namespace, from the first ping on. The far kernel answers without its daemon. Thread-safe.</summary>
+/// <summary>Keeps an <see cref="EchoSocket"/> for each of the host's addresses in the tunnel's namespace. The far kernel answers without its daemon. Thread-safe.</summary>
 public sealed class TunnelPings : IDisposable
 {
     private readonly Lock _lock = new();
-    private NetworkNamespace? _inside;
-    private EchoSocket? _socket;
-    private IPAddress? _source;
+    private readonly Dictionary<IPAddress, EchoSocket> _sockets = [];
+    private (NetworkNamespace Namespace, TunnelAddresses Own)? _inside;
 
     /// <summary>Raised from any thread, with the number of a ping that was answered.</summary>
     public event Action<uint>? Answered;
@@ -21,34 +20,29 @@ public sealed class TunnelPings : IDisposable
     {
         lock (_lock)
         {
-            if (_inside is not null && (!source.Equals(_source) || _socket!.Receiving.IsCompleted))
+            if (_inside is { } inside && _sockets.GetValueOrDefault(source) is not { Receiving.IsCompleted: false })
             {
-                Close();
-                (_socket, _source) = (new(_inside, to, source, answered => Answered?.Invoke(answered)), source);
+                _sockets.GetValueOrDefault(source)?.Dispose();
+                _sockets[source] = new(inside.Namespace, to, source, answered => Answered?.Invoke(answered));
             }
 
-            return _socket?.Send(to, packetBytes, number) == true;
+            return _sockets.GetValueOrDefault(source)?.Send(to, packetBytes, number) == true;
         }
     }
 
     public void Dispose() => Use(null);
 
-    /// <param name="inside">Null closes the socket, which would keep its namespace alive.</param>
-    internal void Use(NetworkNamespace? inside)
+    /// <param name="inside">Null closes the sockets, which would keep their namespace alive.</param>
+    internal void Use((NetworkNamespace, TunnelAddresses)? inside)
     {
         lock (_lock)
         {
             if (_inside != inside)
             {
-                Close();
+                _sockets.Values.ToList().ForEach(socket => socket.Dispose());
+                _sockets.Clear();
                 _inside = inside;
             }
         }
-    }
-
-    private void Close()
-    {
-        _socket?.Dispose();
-        (_socket, _source) = (null, null);
     }
 }

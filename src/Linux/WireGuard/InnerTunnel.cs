@@ -1,4 +1,3 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
@@ -16,11 +15,19 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
 
     private const ushort ListenPort = 7949;
     private const uint RouteTable = 100;
+    private const uint PingTable = 101;
     private const string Senders = "senders";
     private const string Relayed = "relayed";
 
-    /// <summary>Probes stay outside the inner tunnel, because a relay's answer to them takes the way back that its NAT has noted.</summary>
-    private static readonly PolicyRule s_rule = new(AddressFamily.InterNetwork, Priority: 1, RouteTable) { UdpPorts = OverlayPlan.TunnelPorts };
+    /// <summary>
+    /// VXLAN takes the inner tunnel to relayed peers. Pings between two destination addresses always take it, so that a host answers them whichever path it has chosen.
+    /// Other pings stay outside, because a relay's answer to them takes the way back that its NAT has noted.
+    /// </summary>
+    private static readonly PolicyRule[] s_rules =
+    [
+        new(AddressFamily.InterNetwork, Priority: 1, RouteTable) { UdpPorts = OverlayPlan.TunnelPorts },
+        new(AddressFamily.InterNetwork, Priority: 2, PingTable) { Source = TunnelAddresses.Destinations },
+    ];
 
     private readonly PeerWriter _peers = new(wireGuard, NameBeside(outer), followsRoaming: false);
 
@@ -49,7 +56,8 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         """;
 
     /// <summary>The MTU of VXLAN packets to a host; null unless they take the inner tunnel.</summary>
-    public static int? MtuTo(OverlayNamespace inside, IPAddress destination) => Routes(inside).FirstOrDefault(route => route.Destination.Contains(destination))?.Mtu;
+    public static int? MtuTo(OverlayNamespace inside, IPAddress destination) =>
+        Routes(inside).FirstOrDefault(route => route.Table == RouteTable && route.Destination.Contains(destination))?.Mtu;
 
     /// <summary>Before the outer device hands a host's packets to a relay: leads them into the inner tunnel, or drops them until that exists.</summary>
     public void Divert(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
@@ -84,7 +92,9 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
 
         EnsureTable(inside, plan, plan.KeepsUnknown, result);
         Link device = EnsureDevice(inside, inner.Mtu, result);
-        EnsureAddress(inside, new(device.Index, plan.Addresses!.Source, 32), result);
+
+        // On a device without an address, even the loose reverse path filter drops all packets.
+        new TunnelRoutes(inside.Netlink, device, plan, result).EnsureAddresses(plan.Addresses!.Source);
         _peers.Ensure(inside.Namespace, new(own, ListenPort, [.. inner.Peers.Select(peer => Peer(peer, inner.Port, plan.InnerShared))]), plan.KeepsUnknown, clock, result);
         EnsureRoutes(inside, device, inner, plan.KeepsUnknown, result);
     }
@@ -108,31 +118,20 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         };
     }
 
-    private static IEnumerable<Route> Routes(OverlayNamespace inside) => inside.Netlink.Routes.ListAllTables().Where(route => route.Table == RouteTable);
-
-    /// <summary>On a device without an address, even the loose reverse path filter drops all packets.</summary>
-    private static void EnsureAddress(OverlayNamespace inside, InterfaceAddress wanted, KernelResult result)
-    {
-        InterfaceAddress[] present = [.. inside.Netlink.Addresses.List().Where(address => address.LinkIndex == wanted.LinkIndex && !address.Address.IsIPv6LinkLocal)];
-        if (!present.SequenceEqual([wanted]))
-        {
-            Array.ForEach(present, inside.Netlink.Addresses.Delete);
-            inside.Netlink.Addresses.Add(wanted);
-            result.Edited($"gave the inner tunnel the address {wanted}");
-        }
-    }
+    private static IEnumerable<Route> Routes(OverlayNamespace inside) => inside.Netlink.Routes.ListAllTables().Where(route => route.Table is RouteTable or PingTable);
 
     private static void EnsureRoutes(OverlayNamespace inside, Link device, InnerTunnelPlan plan, bool keepsFormer, KernelResult result)
     {
-        if (!inside.Netlink.Rules.List(AddressFamily.InterNetwork).Contains(s_rule))
+        foreach (PolicyRule missing in s_rules.Except(inside.Netlink.Rules.List(AddressFamily.InterNetwork)))
         {
-            inside.Netlink.Rules.Add(s_rule);
-            result.Edited($"added the routing rule {s_rule}");
+            inside.Netlink.Rules.Add(missing);
+            result.Edited($"added the routing rule {missing}");
         }
 
         Route[] present = [.. Routes(inside)];
         Route[] wanted =
         [
+            new(TunnelAddresses.Destinations) { Table = PingTable, LinkIndex = device.Index },
             .. from peer in plan.Peers
                where peer.RelayedMtu is not null
                select new Route(TunnelEnd.Whole(peer.Addresses.Destination)) { Table = RouteTable, LinkIndex = device.Index, Mtu = peer.RelayedMtu },

@@ -83,7 +83,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 }
 
                 Address(inside, plan, result);
-                Pings.Use(plan.Addresses is null ? null : inside.Namespace);
+                Pings.Use(plan.Addresses is null ? null : (inside.Namespace, plan.Addresses));
                 result.Try(KernelObject.Rules, TunnelRelay.Table, () => new TunnelRelay(inside.Namespace, deviceName).Ensure(plan, result));
                 result.Try(KernelObject.Rules, TunnelTraffic.Table, () => new TunnelTraffic(inside.Namespace).Ensure(plan, result));
                 result.Try(KernelObject.Link, "the inner tunnel", () => _inner.Ensure(inside, plan, own, Clock, result));
@@ -182,7 +182,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         RoutingNetlink netlink = inside.Netlink;
         Link device = netlink.Links.Get(deviceName);
         TunnelRoutes routes = new(netlink, device, plan, result);
-        if (routes.EnsureAddresses())
+        if (routes.EnsureAddresses(plan.Addresses is { } tunnel ? [plan.Own, tunnel.Source, tunnel.Destination] : [plan.Own]))
         {
             // wireguard-go keeps sending from the host's former address until it rebinds its port.
             wireGuard.Apply(inside.Namespace, deviceName, new(null, plan.Port, [], []));

@@ -4,7 +4,7 @@ using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.WireGuard;
 
-/// <summary>Reconciles the addresses and routes of the WireGuard device.</summary>
+/// <summary>Reconciles the addresses and routes of a WireGuard device.</summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 internal sealed class TunnelRoutes(RoutingNetlink netlink, Link device, TunnelPeers plan, KernelResult result)
 {
@@ -12,9 +12,8 @@ internal sealed class TunnelRoutes(RoutingNetlink netlink, Link device, TunnelPe
     private static readonly IPNetwork s_tunnelled = new(TunnelAddresses.Sources.BaseAddress, TunnelAddresses.Sources.PrefixLength - 1);
 
     /// <returns>Whether a former underlay address was removed.</returns>
-    public bool EnsureAddresses()
+    public bool EnsureAddresses(params IPAddress[] own)
     {
-        IPAddress[] own = plan.Addresses is { } tunnel ? [plan.Own, tunnel.Source, tunnel.Destination] : [plan.Own];
         InterfaceAddress[] wanted = [.. own.Select(address => new InterfaceAddress(device.Index, address, TunnelEnd.Whole(address).PrefixLength))];
         InterfaceAddress[] present = [.. netlink.Addresses.List().Where(address => address.LinkIndex == device.Index && !address.Address.IsIPv6LinkLocal)];
         foreach (InterfaceAddress missing in wanted.Except(present))

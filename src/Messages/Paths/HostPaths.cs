@@ -69,6 +69,9 @@ public sealed class HostPaths(MeshView view)
             : new VxlanRoute.Tunnelled(AddressesOf(peer).Destination);
     }
 
+    /// <summary>Whether containers' packets take the inner tunnel while they are relayed to a peer. A host of 0.2.0 has none.</summary>
+    public bool HasInnerTunnel(NodeId peer) => view.Nodes[peer].Revision >= ProtocolRevision.Sites && To(peer) is VxlanRoute.Tunnelled;
+
     /// <summary>The end of a message about a tunnel that fails: the setting that would do without it. Empty if there is none.</summary>
     public string ClearTextAdvice(NodeId peer) => !Privacy.Forbids(view.Self, peer) ? ""
         : Privacy.PolicyOf(view.Self).EncryptsAll || Privacy.PolicyOf(peer).EncryptsAll ? "; to allow clear text instead, turn off meshnet.overlay.encrypt-all-paths on both hosts"

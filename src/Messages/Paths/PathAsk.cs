@@ -116,4 +116,7 @@ public enum ProbePath : byte
 
     /// <summary>A ping inside WireGuard, through the peer's relay.</summary>
     Relay = 5,
+
+    /// <summary>A ping inside the inner tunnel, as the containers' packets take it to a relayed peer. Each direction takes its sender's relay.</summary>
+    Inner = 6,
 }

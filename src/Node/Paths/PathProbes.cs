@@ -37,7 +37,7 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
     public void Send(PathProbe probe)
     {
         (ProbeTarget to, ulong probeId) = (probe.Target, probe.Id);
-        if (to.Path is ProbePath.Tunnel or ProbePath.Relay)
+        if (to.Path is ProbePath.Tunnel or ProbePath.Relay or ProbePath.Inner)
         {
             tunnel.Pings.Send(to.Source!, to.To, (uint)probeId, probe.Bytes);
             return;

@@ -62,6 +62,9 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     /// <summary>Of the whole way through <see cref="Relay"/>.</summary>
     public ProbeSeries Relayed { get; private set; } = new();
 
+    /// <summary>Of the inner tunnel on that way. It moves no traffic, because its answers take the peer's relay, which may be the one that has failed.</summary>
+    public ProbeSeries Inner { get; private set; } = new();
+
     public ProbeSeries InUse => Relay is null ? Direct : Relayed;
 
     /// <summary>The last two pings of the path in use have no answer yet, or it has never answered.</summary>
@@ -78,6 +81,12 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     /// <summary>Something has happened that may have changed the paths, so idle ones are pinged too.</summary>
     public bool IsProbeDue { get; set; }
 
+    /// <summary>While both answer, one ping through the inner tunnel tests the relay too.</summary>
+    private bool IsInnerSettled => Inner is { IsUp: true, Misses: 0 } && Relayed is { IsUp: true, Misses: 0 };
+
+    /// <summary>The series that a ping on this path counts for.</summary>
+    public ProbeSeries[] SeriesOf(ProbePath path) => path == ProbePath.Tunnel ? [Direct] : path == ProbePath.Relay ? [Relayed] : IsInnerSettled ? [Inner, Relayed] : [Inner];
+
     /// <summary>The paths to ping at this tick: all while there is traffic, else those that are unsettled or whose turn it is.</summary>
     public IEnumerable<ProbePath> DuePaths(TimeSpan now, bool isBusy, TunnelCandidates candidates)
     {
@@ -87,9 +96,15 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
             yield return ProbePath.Tunnel;
         }
 
+        bool hasInner = Relay is not null && Relayed.IsUp && candidates.Paths.HasInnerTunnel(peer);
         if (Relay is not null && IsDue(Relayed))
         {
-            yield return ProbePath.Relay;
+            yield return hasInner && IsInnerSettled ? ProbePath.Inner : ProbePath.Relay;
+        }
+
+        if (hasInner && !IsInnerSettled)
+        {
+            yield return ProbePath.Inner;
         }
 
         bool IsDue(ProbeSeries path) => isBusy || IsProbeDue || now - path.ProbedAt >= IdleInterval || (!path.HasFailed && (path.Misses > 0 || path.Answers < AnswersMin));
@@ -108,6 +123,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         Endpoint = endpoint;
         Direct.FailAfter(now, MissesMax, SilenceMax);
         Relayed.FailAfter(now, MissesMax, SilenceMax);
+        Inner.FailAfter(now, MissesMax, SilenceMax);
         (ConnectedAt, _wasUp) = (InUse.IsUp && !_wasUp ? now : ConnectedAt, InUse.IsUp);
         return isNew || Direct.HasFailed;
     }
@@ -125,7 +141,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         {
             if ((!allowsDirect || Endpoint is null || Direct.HasFailed) && relays() is [var best, ..])
             {
-                (Relay, Relayed) = (best, new());
+                Take(best);
             }
         }
         else if (allowsDirect && Direct.Answers >= (Relayed.IsUp ? AnswersMin : 1))
@@ -134,12 +150,12 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
         }
         else if (!candidates.MayRelay(current))
         {
-            (Relay, Relayed) = (relays() is [var other, ..] ? other : null, new());
+            Take(relays() is [var other, ..] ? other : null);
         }
         else if (Relayed.HasFailed && now >= _nextRelay && relays() is var all && all.Exists(other => other != current))
         {
             // If the peer is down, every relay fails, so the pauses grow.
-            (Relay, Relayed) = (all[(all.IndexOf(current) + 1) % all.Count], new());
+            Take(all[(all.IndexOf(current) + 1) % all.Count]);
             // The first relay that takes over may be replaced at once.
             _nextRelay = now + s_relayPauses.After(++_relayChanges) - s_relayPauses.First;
         }
@@ -177,6 +193,8 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
             Dialled = new(Endpoint, now);
         }
     }
+
+    private void Take(NodeId? next) => (Relay, Relayed, Inner) = (next, new(), new());
 
     private bool IsPunching(TunnelCandidates candidates) => !candidates.Paths.IsOpen(candidates.View.Self) && !candidates.Paths.IsOpen(peer);
 

@@ -153,15 +153,15 @@ internal sealed class TunnelProbes(ProbeContext context)
 
     private ProbeTarget TargetOf(NodeId peer, ProbePath path)
     {
-        TunnelAddresses addresses = Candidates!.Paths.AddressesOf(peer);
-        return new(peer, path, path == ProbePath.Relay ? addresses.Destination : addresses.Source) { Source = Candidates.Paths.AddressesOf(Candidates.View.Self).Source };
+        (TunnelAddresses own, TunnelAddresses far) = (Candidates!.Paths.AddressesOf(Candidates.View.Self), Candidates.Paths.AddressesOf(peer));
+        return new(peer, path, path == ProbePath.Tunnel ? far.Source : far.Destination) { Source = path == ProbePath.Inner ? own.Destination : own.Source };
     }
 
     private void Ping(PeerTunnel tunnel, ProbePath path)
     {
-        (ProbeSeries series, TimeSpan sentAt) = (path == ProbePath.Relay ? tunnel.Relayed : tunnel.Direct, context.Now);
-        series.Probed(sentAt);
-        context.Send(TargetOf(tunnel.Peer, path), ProbePurpose.Liveness, bytes: 0, at => series.Answered(at, at - sentAt));
+        (ProbeSeries[] all, TimeSpan sentAt) = (tunnel.SeriesOf(path), context.Now);
+        Array.ForEach(all, series => series.Probed(sentAt));
+        context.Send(TargetOf(tunnel.Peer, path), ProbePurpose.Liveness, bytes: 0, at => Array.ForEach(all, series => series.Answered(at, at - sentAt)));
     }
 
     private void FollowRelaying()

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace MeshNet.Lab.Tests.Nat;
 
 /// <summary>What happens to routers, relays and daemons while containers talk. MESHNET_TESTS_NAT_SECONDS=600 runs the two lasting conditions for ten minutes each.</summary>
@@ -69,6 +71,26 @@ public sealed class NatHealingTests(NatHealingTests.Sites sites) : NatTest(sites
 
         await relayed.LostNothing($"a relay while the daemon of {whose} is killed");
         await punched.LostNothing($"a punched path while the daemon of {whose} is killed");
+    }
+
+    [LongFact]
+    public async Task An_inner_tunnel_that_drops_packets_is_a_problem_on_both_hosts_within_30_s()
+    {
+        await Nat.HasPath(Home, Mobile, "relayed");
+        await using PingStream ping = await Nat.Ping(Home, Mobile);
+        Afterwards(() => InTunnel("table ip broken; delete table ip broken"));
+
+        await InTunnel("table ip broken { chain in { type filter hook input priority 0; iifname mnwg0i drop; }; }");
+
+        await Task.WhenAll(Says(Home, isBroken: true), Says(Mobile, isBroken: true));
+        await InTunnel("delete table ip broken");
+        await Task.WhenAll(Says(Home, isBroken: false), Says(Mobile, isBroken: false), Nat.HasPath(Home, Mobile, "relayed"), Nat.Talk(Home, Mobile));
+
+        async Task InTunnel(string rules) => _ = (await Nat[Mobile].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "nft", rules)).Output;
+
+        Task Says(int host, bool isBroken) => Eventually.Becomes(
+            $"{Nat[host].Name} {(isBroken ? "names" : "no longer names")} the inner tunnel", () => Nat[host].MeshNet("status"),
+            status => Regex.IsMatch(status.Stdout, @"the inner tunnel through it does not answer.*\[no-path\]", RegexOptions.Singleline) == isBroken, TimeSpan.FromSeconds(30));
     }
 
     /// <summary>A pair has only one first packet, so each direction is tried on another pair.</summary>

@@ -89,6 +89,12 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
             return;
         }
 
+        if (to.Path == ProbePath.Inner)
+        {
+            Route(new(_plan!.Own!.Source, to.To) { Echo = (uint)probe.Id, Bytes = TunnelPacket.BytesMin + InnerTunnelPlan.Overhead, InnerSource = to.Source });
+            return;
+        }
+
         for (int sent = 0; sent < 3; sent++)
         {
             underlay.Carry(network, VxlanPort, new(to.To, VxlanPort), bytes: 16, (receiver, _) => receiver.Tunnel._listeners.GetValueOrDefault(probe.Id)?.HasArrived = true);
@@ -149,11 +155,15 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         {
             arrive(network);
         }
+        else if (packet is { InnerSource: { } sender, IsReply: false })
+        {
+            Route(packet with { Source = own.Source, Destination = sender, IsReply = true, Translated = [] });
+        }
         else if (!packet.IsReply)
         {
             Route(packet with { Source = packet.Destination, Destination = packet.Source, IsReply = true });
         }
-        else if (packet.Translated is [.. var earlier, var asker])
+        else if (packet is { InnerSource: null, Translated: [.. var earlier, var asker] })
         {
             Route(packet with { Destination = asker, Translated = earlier });
         }
@@ -230,6 +240,9 @@ internal sealed record TunnelPacket(IPAddress Source, IPAddress Destination)
     public uint Echo { get; init; }
 
     public bool IsReply { get; init; }
+
+    /// <summary>Set for a ping inside the inner tunnel, whose answer takes the receiver's own path to this address.</summary>
+    public IPAddress? InnerSource { get; init; }
 
     /// <summary>The sources that relays have replaced, in place of their connection tracking.</summary>
     public ImmutableArray<IPAddress> Translated { get; init; } = [];
