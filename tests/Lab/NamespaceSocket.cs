@@ -12,13 +12,15 @@ internal static class NamespaceSocket
     private const int ReceiveBufferBytes = 32 * 1024 * 1024;
 
     /// <param name="networkNamespace">The file of the namespace.</param>
-    public static Task<Socket> OpenIcmp(string networkNamespace) => Open(networkNamespace, SocketType.Raw, ProtocolType.Icmp);
+    public static Task<Socket> OpenIcmp(string networkNamespace) => Open(networkNamespace, AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Icmp);
 
     /// <param name="networkNamespace">The file of the namespace.</param>
-    public static Task<Socket> OpenUdp(string networkNamespace) => Open(networkNamespace, SocketType.Dgram, ProtocolType.Udp);
+    public static Task<Socket> OpenUdp(string networkNamespace, AddressFamily family = AddressFamily.InterNetwork) =>
+        Open(networkNamespace, family, SocketType.Dgram, ProtocolType.Udp);
 
     /// <param name="networkNamespace">The file of the namespace.</param>
-    public static Task<Socket> OpenTcp(string networkNamespace) => Open(networkNamespace, SocketType.Stream, ProtocolType.Tcp);
+    public static Task<Socket> OpenTcp(string networkNamespace, AddressFamily family = AddressFamily.InterNetwork) =>
+        Open(networkNamespace, family, SocketType.Stream, ProtocolType.Tcp);
 
     /// <summary>The packets that found its receive buffer full. The kernel's trace of drops does not have those of a raw socket.</summary>
     public static uint Dropped(Socket socket)
@@ -29,14 +31,14 @@ internal static class NamespaceSocket
         return counters[Drops];
     }
 
-    private static Task<Socket> Open(string networkNamespace, SocketType type, ProtocolType protocol) => Task.Factory.StartNew(
-        () => OpenHere(networkNamespace, type, protocol),
+    private static Task<Socket> Open(string networkNamespace, AddressFamily family, SocketType type, ProtocolType protocol) => Task.Factory.StartNew(
+        () => OpenHere(networkNamespace, family, type, protocol),
         CancellationToken.None,
         // A thread of its own, which ends with this: it must not do anything else in that namespace.
         TaskCreationOptions.LongRunning,
         TaskScheduler.Default);
 
-    private static Socket OpenHere(string networkNamespace, SocketType type, ProtocolType protocol)
+    private static Socket OpenHere(string networkNamespace, AddressFamily family, SocketType type, ProtocolType protocol)
     {
         using SafeFileHandle file = File.OpenHandle(networkNamespace, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         if (LibC.setns((int)file.DangerousGetHandle(), LibC.CLONE_NEWNET) != 0)
@@ -44,7 +46,7 @@ internal static class NamespaceSocket
             throw new IOException($"{networkNamespace} cannot be entered: {Marshal.GetPInvokeErrorMessage(LibC.errno)}");
         }
 
-        Socket socket = new(AddressFamily.InterNetwork, type, protocol);
+        Socket socket = new(family, type, protocol);
         socket.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_RCVBUFFORCE, BitConverter.GetBytes(ReceiveBufferBytes));
         return socket;
     }

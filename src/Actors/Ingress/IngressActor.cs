@@ -29,7 +29,13 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private ImmutableArray<IngressService> _services = [];
     private MeshView? _followed;
     private bool _hasApplied;
-    private ImmutableArray<PortRange>? _announced;
+    private IngressRecord? _announced;
+
+    /// <summary>Read once in a resync, and only if some container accepts IPv6.</summary>
+    private Ipv6Forwarding? _ipv6;
+
+    /// <summary>Why IPv6 clients of an open port are proxied although its containers accept IPv6; null if there is no such port.</summary>
+    private string? _whyProxied;
     private (long Count, int Limit) _refusals;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeIngress"/>.</param>
@@ -69,8 +75,10 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             places[container] = place!.Address!.Value;
         }
 
+        _whyProxied = null;
+        Ipv6Listener[] listeners = [.. _locations.Values.SelectMany(known => known.Place?.Listeners ?? [])];
         return _services.IsEmpty ? null
-            : [.. _services.Select(service => IngressRoute.Of(service, View!, _unreachable!, places) with { Exclusion = ExclusionOf(service) })];
+            : [.. _services.Select(service => WithIpv6(IngressRoute.Of(service, View!, _unreachable!, places) with { Exclusion = ExclusionOf(service) }, listeners))];
     }
 
     protected override bool IsSame(IngressRoute[] applied, IngressRoute[] desired) => applied.SequenceEqual(desired);
@@ -95,6 +103,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         }
 
         _known.Follow(view);
+        _ipv6 = pass == Pass.Change ? _ipv6 : null;
 
         // A host that has left the mesh forwards nothing.
         ImmutableArray<IngressService> services = view.Nodes.ContainsKey(view.Self) ? _known.All : [];
@@ -114,7 +123,22 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     protected override IEnumerable<Problem> Problems() => _services.SelectMany(ProblemsOf).Concat(_refusals.Count == 0 ? [] :
         [IngressProblems.ConnectionLimit.Raise(
-            "", (limit: _refusals.Limit.ToString(CultureInfo.InvariantCulture), count: _refusals.Count.ToString(CultureInfo.InvariantCulture)))]);
+            "", (limit: _refusals.Limit.ToString(CultureInfo.InvariantCulture), count: _refusals.Count.ToString(CultureInfo.InvariantCulture)))])
+        .Concat(_whyProxied is null ? [] : [IngressProblems.Ipv6Proxied.Raise("", _whyProxied)]);
+
+    private IngressRoute WithIpv6(IngressRoute route, Ipv6Listener[] listeners)
+    {
+        IngressRoute extended = Ipv6Ingress.Extend(route, View!, listeners);
+        if (extended.Ipv6Targets.IsEmpty)
+        {
+            return route;
+        }
+
+        _ipv6 ??= _kernel.ReadIpv6();
+        string? obstacle = _ipv6.Obstacle ?? (_ipv6.HasTransit || extended.Ipv6Targets[0].IsHere ? null : "a path to another host has no room for IPv6 packets of 1280 bytes");
+        _whyProxied ??= route.Exclusion is null && !_ipv6.Addresses.IsEmpty ? obstacle : null;
+        return obstacle is null ? extended : route;
+    }
 
     private IEnumerable<Problem> ProblemsOf(IngressService service)
     {
@@ -216,13 +240,21 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
                 .Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port)),
         ];
 
+        bool takesIpv6 = _ipv6?.HasTransit == true && !Faults.Any(fault => fault.Key == IIngressKernel.Ipv6Rules);
+        ImmutableArray<PortRange> ipv6 =
+        [
+            .. Ports().Where(port => takesIpv6 && port.Route.Ipv6Targets.Any(target => target.IsHere))
+                .Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port)),
+        ];
+        IngressRecord record = new(open) { Ipv6Ports = ipv6, Ipv6Addresses = ipv6.IsEmpty ? [] : [.. _ipv6!.Addresses.Take(IngressRecord.AddressesMax)] };
+
         // A host that never had ingress ports has nothing to announce.
-        if (_announced?.SequenceEqual(open) != true && (_announced is not null || !open.IsEmpty || View!.Ingress.ContainsKey(View.Self)))
+        if (record != _announced && (_announced is not null || !open.IsEmpty || !ipv6.IsEmpty || View!.Ingress.ContainsKey(View.Self)))
         {
-            _mesh.Tell(new DescribeIngress(open));
+            _mesh.Tell(new DescribeIngress(record));
         }
 
-        _announced = open;
+        _announced = record;
     }
 
     private IEnumerable<IngressPortStatus> Ports() =>
@@ -238,9 +270,14 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 /// <summary>This host's ingress ports, which forward to services. Operations are idempotent; kernel errors are reported, not thrown.</summary>
 public interface IIngressKernel : IBlockingAdapter
 {
+    /// <summary>The key of a fault that leaves IPv6 to the proxy.</summary>
+    const string Ipv6Rules = "IPv6";
+
     /// <summary>Finds the address at which this host reaches a container, from the route that its replies take.</summary>
     /// <param name="processId">Any process of the container.</param>
     IngressLocation Locate(int processId);
+
+    Ipv6Forwarding ReadIpv6();
 
     /// <summary>Forwards new connections as planned, assuming that the rules have not drifted. A port that cannot be bound is the key of its fault.</summary>
     KernelResult Apply(ImmutableArray<IngressRoute> routes);
@@ -255,4 +292,18 @@ public interface IIngressKernel : IBlockingAdapter
 /// <summary>The address at which this host reaches a container.</summary>
 /// <param name="Address">Null if it is unreachable.</param>
 /// <param name="Error">Why it is unreachable, as the end of a message about the container.</param>
-public sealed record IngressLocation(uint? Address, string Error = "");
+public sealed record IngressLocation(uint? Address, string Error = "")
+{
+    /// <summary>Empty unless its IPv6 egress leads through this host.</summary>
+    public ImmutableArray<Ipv6Listener> Listeners { get; init; } = [];
+
+    public bool Equals(IngressLocation? other) => other is not null && (Address, Error) == (other.Address, other.Error) && Listeners.SequenceEqual(other.Listeners);
+
+    public override int GetHashCode() => Address.GetHashCode();
+}
+
+/// <summary>Whether this host's kernel can forward IPv6 clients.</summary>
+/// <param name="Obstacle">Why it cannot, as the end of a message; null if it can.</param>
+/// <param name="HasTransit">It has transit links, and all of them carry IPv6.</param>
+/// <param name="Addresses">The host's IPv6 addresses.</param>
+public sealed record Ipv6Forwarding(string? Obstacle, bool HasTransit, ImmutableArray<IPAddress> Addresses);

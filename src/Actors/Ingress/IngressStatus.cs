@@ -38,6 +38,15 @@ public static class IngressProblems
         Help = "Those containers are on hosts of 0.2.0. Update them, or expose the network, and the daemon proxies the connections.",
     };
 
+    public static readonly ProblemType<string> Ipv6Proxied = new(
+        "ingress-ipv6-proxied", Severity.Notice, "ingress on this host hides the addresses of IPv6 clients, because {reason}", Remedy.Inspect("meshnet ingress ls"))
+    {
+        // The transit links follow a change of the host's settings at their next resync.
+        Delay = TimeSpan.FromSeconds(20),
+        Help = "The containers accept IPv6, but this host cannot forward it, so the daemon proxies those connections. Before you set `net.ipv6.conf.all.forwarding=1` on a "
+            + "host that relies on router advertisements, set `accept_ra=2` for that interface.",
+    };
+
     public static readonly ProblemType<(string port, string service, string host)> UnknownHost = new(
         "ingress-host-unknown", Severity.Warning, "port {port} of the service {service} is for {host}, but the mesh has no such host", Remedy.Inspect("meshnet node ls"))
     {
@@ -62,7 +71,7 @@ public static class IngressProblems
         Remedy.Inspect("meshnet ingress ls"))
     {
         MessageHasAdvice = true,
-        Help = "The daemon proxies ingress connections over IPv6, from 127.0.0.1 and from local containers, and each of them uses open files. The problem ends 2 minutes after "
-            + "the last refusal.",
+        Help = "The daemon proxies ingress connections from 127.0.0.1, from local containers, and over IPv6 where the kernel cannot forward them. Each uses open files. "
+            + "The problem ends 2 minutes after the last refusal.",
     };
 }

@@ -19,7 +19,8 @@ public sealed class TransitActor(ITransitKernel kernel, IActorRef mesh) : Reconc
         return HasIngress(view) != hadIngress || former.IsSynced != view.IsSynced || !HostPaths.AreSame(former, view) || BridgePlan.IsWanted(former) != BridgePlan.IsWanted(view);
     }
 
-    protected override TransitPlan? Desire() => HasIngress(View!) || BridgePlan.IsWanted(View!) ? TransitPlan.Of(View!, HasIngress(View!)) : null;
+    protected override TransitPlan? Desire() =>
+        (HasIngress(View!) || BridgePlan.IsWanted(View!)) && TransitPlan.Of(View!, HasIngress(View!)) is { } plan ? plan with { HasIpv6 = kernel.ForwardsIpv6() } : null;
 
     protected override KernelResult Apply(TransitPlan desired) => kernel.Reconcile(desired);
 
@@ -35,6 +36,9 @@ public sealed class TransitActor(ITransitKernel kernel, IActorRef mesh) : Reconc
 /// <summary>This host's transit links, with their routes and rules. Operations are idempotent; kernel errors are reported, not thrown.</summary>
 public interface ITransitKernel : IBlockingAdapter
 {
+    /// <summary>Whether the operator has left IPv6 on, and switched its forwarding on.</summary>
+    bool ForwardsIpv6();
+
     KernelResult Reconcile(TransitPlan plan);
 
     KernelResult Remove();

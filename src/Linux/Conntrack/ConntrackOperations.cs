@@ -24,16 +24,16 @@ public sealed class ConntrackOperations : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>The IPv4 connections that match a protocol and port. The table may hold hundreds of thousands; the rest cost no memory.</summary>
+    /// <summary>The connections of one address family that match a protocol and port. The table may hold hundreds of thousands; the rest cost no memory.</summary>
     /// <param name="isWanted">Receives the protocol number, and the port or 0 if the protocol has none.</param>
     /// <exception cref="NetlinkException">The kernel refused, or does not track connections.</exception>
-    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted)
+    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork)
     {
         ArgumentNullException.ThrowIfNull(isWanted);
         NetlinkWriter request = new();
         using (request.Message(IPCTNL_MSG_CT_GET, 0))
         {
-            request.Structure(new NetfilterHeader { Family = RoutingFamily.IPv4 });
+            request.Structure(new NetfilterHeader { Family = family == AddressFamily.InterNetworkV6 ? RoutingFamily.IPv6 : RoutingFamily.IPv4 });
         }
 
         return _socket.Dump(
@@ -59,7 +59,7 @@ public sealed class ConntrackOperations : IDisposable
     {
         using (request.Message(IPCTNL_MSG_CT_DELETE, 0))
         {
-            request.Structure(new NetfilterHeader { Family = RoutingFamily.IPv4 });
+            request.Structure(new NetfilterHeader { Family = RoutingFamily.Of(entry.Destination) });
             request.Attribute((ushort)(CTA_TUPLE_ORIG | NetlinkConstants.NLA_F_NESTED), entry.Tuple.AsSpan());
             // The id restricts the deletion to the listed entry, sparing a newer one with the same tuple.
             request.Attribute(CTA_ID, entry.Id.AsSpan());
@@ -92,18 +92,17 @@ public sealed class ConntrackOperations : IDisposable
             }
         }
 
-        if (id.IsEmpty)
+        if (id.IsEmpty || !TryReadTuple(message, CTA_TUPLE_REPLY, out Tuple reply))
         {
             return false;
         }
 
-        _ = TryReadTuple(message, CTA_TUPLE_REPLY, out Tuple reply);
-        entry = new(asked.Protocol, Ipv4.ToAddress(asked.Destination), asked.Port, tuple, id, zone) { Responder = Ipv4.ToAddress(reply.Source) };
+        entry = new(asked.Protocol, new(asked.Destination), asked.Port, tuple, id, zone) { Responder = new(reply.Source) };
         return true;
     }
 
-    /// <returns>False for a connection that is not IPv4.</returns>
-    private static bool TryReadTuple(in NetlinkMessage message, ushort type, out Tuple tuple)
+    /// <returns>False if the message has no such tuple.</returns>
+    private static bool TryReadTuple(NetlinkMessage message, ushort type, out Tuple tuple)
     {
         tuple = default;
         bool hasAddress = false;
@@ -120,11 +119,11 @@ public sealed class ConntrackOperations : IDisposable
                 {
                     switch (part.Type, field.Type)
                     {
-                        case (CTA_TUPLE_IP, CTA_IP_V4_SRC):
-                            tuple.Source = field.AsUInt32BigEndian();
+                        case (CTA_TUPLE_IP, CTA_IP_V4_SRC or CTA_IP_V6_SRC):
+                            tuple.Source = field.Data;
                             break;
-                        case (CTA_TUPLE_IP, CTA_IP_V4_DST):
-                            tuple.Destination = field.AsUInt32BigEndian();
+                        case (CTA_TUPLE_IP, CTA_IP_V4_DST or CTA_IP_V6_DST):
+                            tuple.Destination = field.Data;
                             hasAddress = true;
                             break;
                         case (CTA_TUPLE_PROTO, CTA_PROTO_NUM):
@@ -142,10 +141,10 @@ public sealed class ConntrackOperations : IDisposable
     }
 
     /// <summary>One direction of a connection.</summary>
-    private struct Tuple
+    private ref struct Tuple
     {
-        public uint Source;
-        public uint Destination;
+        public ReadOnlySpan<byte> Source;
+        public ReadOnlySpan<byte> Destination;
         public byte Protocol;
         public ushort Port;
     }

@@ -11,6 +11,9 @@ public sealed record BaseChain(string Table, string Name, string Hook)
 {
     private const string OwnTables = " meshnet_";
 
+    /// <summary>Its policy is to drop what no rule accepts.</summary>
+    public bool DropsByDefault { get; init; }
+
     /// <summary>MeshNet made it.</summary>
     public bool IsOwn => Table.Contains(OwnTables, StringComparison.Ordinal);
 
@@ -27,7 +30,10 @@ public sealed record BaseChain(string Table, string Name, string Hook)
             .. answer.RootElement.GetProperty("nftables").EnumerateArray()
                 .Where(entry => entry.TryGetProperty("chain", out JsonElement chain) && chain.TryGetProperty("type", out JsonElement type) && type.ValueEquals("filter"))
                 .Select(entry => entry.GetProperty("chain"))
-                .Select(chain => new BaseChain($"{Text(chain, "family")} {Text(chain, "table")}", Text(chain, "name"), Text(chain, "hook"))),
+                .Select(chain => new BaseChain($"{Text(chain, "family")} {Text(chain, "table")}", Text(chain, "name"), Text(chain, "hook"))
+                {
+                    DropsByDefault = chain.TryGetProperty("policy", out JsonElement policy) && policy.ValueEquals("drop"),
+                }),
         ];
     }
 

@@ -125,9 +125,10 @@ public sealed class RouteOperations(NetlinkSocket socket)
 
     public bool HasOwnRules() => ListRules().Count > 0 || ListMarkRules().Any(rule => TunnelAddresses.Sources.Contains(Ipv4.ToAddress(rule.Mark)));
 
-    internal IReadOnlyList<RoutingRule> ListRules() => ListRules<RoutingRule>(RoutingRule.TryRead);
+    internal IReadOnlyList<RoutingRule> ListRules() => ListRules<RoutingRule>(RoutingFamily.IPv4, RoutingRule.TryRead);
 
-    internal IReadOnlyList<MarkRule> ListMarkRules() => ListRules<MarkRule>(MarkRule.TryRead);
+    internal IReadOnlyList<MarkRule> ListMarkRules() =>
+        [.. ListRules<MarkRule>(RoutingFamily.IPv4, MarkRule.TryRead).Union(ListRules<MarkRule>(RoutingFamily.IPv6, MarkRule.TryRead))];
 
     internal void Set(MarkRule rule, bool isPresent)
     {
@@ -137,12 +138,12 @@ public sealed class RouteOperations(NetlinkSocket socket)
     }
 
     /// <summary>None on a kernel without policy routing.</summary>
-    private List<T> ListRules<T>(NetlinkParser<T> read)
+    private List<T> ListRules<T>(byte family, NetlinkParser<T> read)
     {
         NetlinkWriter request = new();
         using (request.Message(RTM_GETRULE, 0))
         {
-            request.Structure(new RouteHeader { Family = RoutingFamily.IPv4 });
+            request.Structure(new RouteHeader { Family = family });
         }
 
         try

@@ -13,6 +13,12 @@ public sealed class TransitLinks(OverlayHost host)
     /// <summary>The last of a block, which the VNIs of networks reach only after that whole block is used.</summary>
     private const uint Vni = (1U << 23) - 1;
 
+    /// <summary>The kernel takes IPv6 from a link with a smaller MTU.</summary>
+    private const int Ipv6MtuMin = 1280;
+
+    /// <summary>What the kernel gives an IPv6 route that has none.</summary>
+    private const uint Ipv6Metric = 1024;
+
     /// <summary>The two links, by whether they are in the tunnel.</summary>
     private static readonly bool[] s_kinds = [false, true];
 
@@ -23,7 +29,9 @@ public sealed class TransitLinks(OverlayHost host)
         ArgumentNullException.ThrowIfNull(plan);
         KernelResult result = new();
         result.TryEdit(KernelObject.Rules, TransitRules.Table, () => new NftablesTable(TransitRules.Table, [], TransitRules.Body(plan), host.Namespace).Ensure());
-        result.Try(KernelObject.Entry, "routing rules", () => EnsureRules(plan.Peers, result));
+        NftablesTable ipv6 = new(TransitRules.Ipv6Table, [], TransitRules.Ipv6Body(plan), host.Namespace);
+        bool hasRules = result.TryEdit(KernelObject.Rules, ipv6.Name, () => plan.HasIpv6 ? ipv6.Ensure() : ipv6.Delete());
+        hasRules &= result.Try(KernelObject.Entry, "routing rules", () => EnsureRules(plan.Peers, plan.HasIpv6, result));
         foreach (IGrouping<bool, TransitPeer> peers in plan.Peers.GroupBy(peer => peer.IsTunnelled))
         {
             result.Try(KernelObject.Link, NameOf(peers.Key), () =>
@@ -31,10 +39,20 @@ public sealed class TransitLinks(OverlayHost host)
                 VxlanSettings settings = peers.Key
                     ? VxlanSettings.Create(Vni, plan.Address, OverlayPlan.TunnelPortBeside(vxlanPort))
                     : VxlanSettings.Create(Vni, plan.OtherSource ?? OwnOrAny(plan.Vtep), vxlanPort);
-                int link = EnsureLink(peers.Key, settings with { Proxy = false }, plan.Address, peers.Min(peer => peer.Mtu), result);
+                int mtu = peers.Min(peer => peer.Mtu);
+                bool hasIpv6 = plan.HasIpv6 && mtu >= Ipv6MtuMin;
+                int link = EnsureLink(peers.Key, settings with { Proxy = false }, plan.Address, mtu, hasIpv6, result);
+                (IPAddress Address, TransitPeer Peer)[] hops =
+                    [.. peers.Select(peer => (peer.Address, peer)), .. peers.Where(_ => hasIpv6).Select(peer => (TransitPlan.Ipv6Of(peer.Address), peer))];
                 EnsureAddress(link, plan.Address, result);
-                EnsureEntries(link, [.. peers], result);
-                EnsureRoutes(link, [.. peers], result);
+                EnsureEntries(link, hops, result);
+                EnsureRoutes(link, plan.Address, hops, result);
+
+                // Last, because ingress takes this address as the sign that IPv6 works here.
+                if (hasIpv6 && hasRules)
+                {
+                    EnsureAddress(link, TransitPlan.Ipv6Of(plan.Address), result);
+                }
             });
         }
 
@@ -52,10 +70,31 @@ public sealed class TransitLinks(OverlayHost host)
         KernelResult result = new();
         RemoveLink(isTunnel: false, result);
         RemoveLink(isTunnel: true, result);
-        result.Try(KernelObject.Entry, "routing rules", () => EnsureRules([], result));
+        result.Try(KernelObject.Entry, "routing rules", () => EnsureRules([], hasIpv6: false, result));
+        result.TryEdit(KernelObject.Rules, TransitRules.Ipv6Table, new NftablesTable(TransitRules.Ipv6Table, [], "", host.Namespace).Delete);
         result.TryEdit(KernelObject.Rules, TransitRules.Table, new NftablesTable(TransitRules.Table, [], "", host.Namespace).Delete);
         return result;
     }
+
+    /// <summary>Whether the host has transit links, and IPv6 works on all of them.</summary>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public static bool CarryIpv6(RoutingNetlink netlink)
+    {
+        ArgumentNullException.ThrowIfNull(netlink);
+        Link[] links = [.. s_kinds.Select(isTunnel => netlink.Links.Find(NameOf(isTunnel))).OfType<Link>()];
+        return links.Length > 0 && links.All(link => CarriesIpv6(netlink, link));
+    }
+
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public static bool CarriesIpv6(RoutingNetlink netlink, Link link)
+    {
+        ArgumentNullException.ThrowIfNull(netlink);
+        return netlink.Addresses.List().Any(own => own.LinkIndex == link.Index && TransitPlan.Ipv6Addresses.Contains(own.Address));
+    }
+
+    private static bool IsIpv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
+
+    private static int BitsOf(IPAddress address) => IsIpv6(address) ? 128 : 32;
 
     private static string NameOf(bool isTunnel) => isTunnel ? OverlayNames.TunnelTransit : OverlayNames.PlainTransit;
 
@@ -65,7 +104,7 @@ public sealed class TransitLinks(OverlayHost host)
     private void RemoveLink(bool isTunnel, KernelResult result) => result.TryEdit(KernelObject.Link, NameOf(isTunnel), () =>
         Netlink.Links.Find(NameOf(isTunnel)) is { Group: OverlayNames.LinkGroup } link && Netlink.Links.Delete(link.Index) ? $"removed {link.Name}" : null);
 
-    private int EnsureLink(bool isTunnel, VxlanSettings settings, IPAddress address, int mtu, KernelResult result)
+    private int EnsureLink(bool isTunnel, VxlanSettings settings, IPAddress address, int mtu, bool hasIpv6, KernelResult result)
     {
         (string name, MacAddress mac) = (NameOf(isTunnel), TransitPlan.MacOf(address));
         Link? link = Netlink.Links.Find(name);
@@ -86,7 +125,14 @@ public sealed class TransitLinks(OverlayHost host)
 
         // Clients' addresses arrive here although their route leads elsewhere. The kernel uses the higher of this value and the host's, and 2 is the loose check.
         Set($"ipv4/conf/{name}/rp_filter", "2", result);
-        Set($"ipv6/conf/{name}/disable_ipv6", "1", result);
+        if (hasIpv6)
+        {
+            // Without a link-local address, at which the host's own services would be offered.
+            Set($"ipv6/conf/{name}/addr_gen_mode", "1", result);
+            Set($"ipv6/conf/{name}/accept_ra", "0", result);
+        }
+
+        Set($"ipv6/conf/{name}/disable_ipv6", hasIpv6 ? "0" : "1", result);
         if (!link.IsUp || link.Mtu != mtu)
         {
             LinkChange change = new() { Up = true, Mtu = mtu };
@@ -111,7 +157,7 @@ public sealed class TransitLinks(OverlayHost host)
 
     private void EnsureAddress(int link, IPAddress address, KernelResult result)
     {
-        InterfaceAddress wanted = new(link, address, 32);
+        InterfaceAddress wanted = new(link, address, BitsOf(address));
         if (!Netlink.Addresses.List().Contains(wanted))
         {
             Netlink.Addresses.Add(wanted);
@@ -119,10 +165,10 @@ public sealed class TransitLinks(OverlayHost host)
         }
     }
 
-    private void EnsureEntries(int link, TransitPeer[] peers, KernelResult result)
+    private void EnsureEntries(int link, (IPAddress Address, TransitPeer Peer)[] hops, KernelResult result)
     {
-        NeighbourEntry[] neighbours = [.. peers.Select(peer => new NeighbourEntry(peer.Address, TransitPlan.MacOf(peer.Address), IsPermanent: true))];
-        FdbEntry[] fdb = [.. peers.Select(peer => new FdbEntry(TransitPlan.MacOf(peer.Address), peer.Vtep, IsPermanent: true, IsPlain: true))];
+        NeighbourEntry[] neighbours = [.. hops.Select(hop => new NeighbourEntry(hop.Address, TransitPlan.MacOf(hop.Peer.Address), IsPermanent: true))];
+        FdbEntry[] fdb = [.. hops.Select(hop => new FdbEntry(TransitPlan.MacOf(hop.Peer.Address), hop.Peer.Vtep, IsPermanent: true, IsPlain: true)).Distinct()];
         OverlayTables present = new(Netlink.Neighbours.List(link), Netlink.Fdb.List(link));
         OverlayEdits edits = new()
         {
@@ -131,7 +177,7 @@ public sealed class TransitLinks(OverlayHost host)
             FdbRemovals = [.. present.Fdb.ExceptBy(fdb.Select(entry => entry.Mac), entry => entry.Mac).Select(entry => new FdbEdit(EditKind.Delete, entry.Mac, entry.Vtep))],
             NeighbourRemovals =
             [
-                .. present.Neighbours.Where(entry => entry.IsPermanent).ExceptBy(peers.Select(peer => peer.Address), entry => entry.Address)
+                .. present.Neighbours.Where(entry => entry.IsPermanent).ExceptBy(hops.Select(hop => hop.Address), entry => entry.Address)
                     .Select(entry => new NeighbourEdit(EditKind.Delete, entry.Address, MacAddress.Zero)),
             ],
         };
@@ -139,19 +185,16 @@ public sealed class TransitLinks(OverlayHost host)
         edits.Remove(Netlink, link, result);
     }
 
-    private void EnsureRoutes(int link, TransitPeer[] peers, KernelResult result)
+    private void EnsureRoutes(int link, IPAddress own, (IPAddress Address, TransitPeer Peer)[] hops, KernelResult result)
     {
         Route[] wanted =
         [
-            .. peers.Select(peer => new Route(new(peer.Address, 32)) { LinkIndex = link }),
-            .. peers.Select(peer => new Route(new(IPAddress.Any, 0)) { Table = peer.Mark, Gateway = peer.Address, LinkIndex = link, OnLink = true }),
+            .. hops.Select(hop => To(hop.Address, BitsOf(hop.Address))),
+            .. hops.Select(hop => To(OverlayPlan.AnyAddressLike(hop.Address), 0) with { Table = hop.Peer.Mark, Gateway = hop.Address, OnLink = true }),
         ];
 
         // Those with MeshNet's protocol number lead to exported bridges and routed networks.
-        Route[] present =
-        [
-            .. Netlink.Routes.ListAllTables().Where(route => route.LinkIndex == link && !route.IsOurs && TunnelAddresses.Contains(route.Gateway ?? route.Destination.BaseAddress)),
-        ];
+        Route[] present = [.. Netlink.Routes.ListAllTables().Where(route => route.LinkIndex == link && !route.IsOurs && IsPeer(route.Gateway ?? route.Destination.BaseAddress))];
         foreach (Route missing in wanted.Except(present))
         {
             Netlink.Routes.Replace(missing);
@@ -163,11 +206,16 @@ public sealed class TransitLinks(OverlayHost host)
             Netlink.Routes.Delete(former);
             result.Edited($"removed the route {former}");
         }
+
+        Route To(IPAddress address, int bits) => new(new(address, bits)) { LinkIndex = link, Metric = IsIpv6(address) ? Ipv6Metric : null };
+
+        // The kernel has a route of its own to this host's IPv6 address.
+        bool IsPeer(IPAddress address) => TunnelAddresses.Contains(address) || (TransitPlan.Ipv6Addresses.Contains(address) && !address.Equals(TransitPlan.Ipv6Of(own)));
     }
 
-    private void EnsureRules(ImmutableArray<TransitPeer> peers, KernelResult result)
+    private void EnsureRules(ImmutableArray<TransitPeer> peers, bool hasIpv6, KernelResult result)
     {
-        MarkRule[] wanted = [.. peers.Select(peer => new MarkRule(peer.Mark))];
+        MarkRule[] wanted = [.. peers.Select(peer => new MarkRule(peer.Mark, IsIpv6: false)), .. peers.Where(_ => hasIpv6).Select(peer => new MarkRule(peer.Mark, IsIpv6: true))];
         MarkRule[] present = [.. Netlink.Routes.ListMarkRules().Where(rule => TunnelAddresses.Sources.Contains(Ipv4.ToAddress(rule.Mark)))];
         foreach (MarkRule rule in wanted.Except(present).Concat(present.Except(wanted)))
         {

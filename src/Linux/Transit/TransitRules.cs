@@ -8,23 +8,49 @@ public static class TransitRules
 {
     public const string Table = "ip meshnet_transit";
 
+    /// <summary>It exists only while this host forwards IPv6.</summary>
+    public const string Ipv6Table = "ip6 meshnet_transit";
+
     /// <summary>Both links, for nftables.</summary>
     public const string Links = $"\"{OverlayNames.TransitPrefix}*\"";
 
     private const string IsMarkedReply = "ct direction reply ct mark & 0xf8000000 == 0xf0000000";
 
+    public static string Body(TransitPlan plan) => Body(plan, $"ip daddr {plan.Address}");
+
+    /// <summary>
+    /// IPv6 has no rp_filter to loosen. Firewalls such as firewalld check the reverse path themselves, with the packet's mark: so a client's packets carry their
+    /// peer's mark past those rules, and lose it before they are routed.
+    /// </summary>
+    public static string Ipv6Body(TransitPlan plan) => Body(plan, $"ip6 daddr {TransitPlan.Ipv6Of(plan.Address)}") + $$"""
+        chain before_firewall {
+            type filter hook prerouting priority -149; policy accept;
+            iifname {{Links}} ct direction original ip6 daddr {{TransitPlan.Ipv6Of(plan.Address)}} meta mark set ct mark
+        }
+        chain after_firewall {
+            type filter hook prerouting priority 300; policy accept;
+            iifname {{Links}} ct direction original meta mark & 0xf8000000 == 0xf0000000 meta mark set 0
+        }
+
+        """;
+
     /// <summary>
     /// A conntrack zone for each peer keeps apart the flows of a client that arrives through two hosts from one port. A packet's mark lasts only until it is routed,
     /// because other programs give meanings to its bits.
     /// </summary>
-    public static string Body(TransitPlan plan) => $$"""
+    /// <param name="toThisHost">Matches its address on the links.</param>
+    private static string Body(TransitPlan plan, string toThisHost) => $$"""
         chain zones {
             type filter hook prerouting priority raw; policy accept;
-            iifname {{Links}} ip daddr {{plan.Address}} ct original zone set ether saddr map { {{ByMac(plan, peer => (peer.Mark % ushort.MaxValue) + 1)}} }
+            iifname {{Links}} {{toThisHost}} ct original zone set ether saddr map { {{ByMac(plan, peer => (peer.Mark % ushort.MaxValue) + 1)}} }
         }
         chain prerouting {
             type filter hook prerouting priority mangle; policy accept;
             iifname {{Links}} ct direction original ct state new ct mark set ether saddr map { {{ByMac(plan, peer => peer.Mark)}} }
+        }
+        # After any firewall's reverse path check, which a reply would fail with this mark.
+        chain replies {
+            type filter hook prerouting priority 300; policy accept;
             {{IsMarkedReply}} meta mark set ct mark
         }
         chain output {
@@ -34,7 +60,7 @@ public static class TransitRules
         # The host's own services are not offered here.
         chain input {
             type filter hook input priority filter; policy accept;
-            ip daddr {{plan.Address}} ct state new drop
+            {{toThisHost}} ct state new drop
         }
         chain forward {
             type filter hook forward priority raw; policy accept;

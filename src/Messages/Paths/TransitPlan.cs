@@ -12,8 +12,14 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArr
     /// <limit of="Hosts" beyond="a hop in clear goes to the other host's own port, and hides the client's address">Hosts among which ingress keeps the client's address</limit>
     public const int PlainHostsMax = 128;
 
+    /// <summary>Unique local, "meshn" in ASCII. A host's IPv6 address on the links ends in its IPv4 address there.</summary>
+    public static readonly IPNetwork Ipv6Addresses = IPNetwork.Parse("fd6d:6573:686e::/96");
+
     /// <inheritdoc cref="HostPaths.OtherSource"/>
     public IPAddress? OtherSource { get; init; }
+
+    /// <summary>This host forwards IPv6, so its links carry that too, if their MTU allows it.</summary>
+    public bool HasIpv6 { get; init; }
 
     /// <param name="hasIngress">The mesh has an ingress port. Nothing else needs the link to plain peers.</param>
     /// <returns>Null if this host has no peer on them.</returns>
@@ -50,8 +56,12 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArr
     /// <summary>A host's MAC on both links: locally administered, and ending in its address.</summary>
     public static MacAddress MacOf(IPAddress address) => new([0x02, 0x6d, .. address.GetAddressBytes()]);
 
+    /// <summary>A host's IPv6 address on both links.</summary>
+    public static IPAddress Ipv6Of(IPAddress address) => new([.. Ipv6Addresses.BaseAddress.GetAddressBytes()[..^sizeof(uint)], .. address.GetAddressBytes()]);
+
     public bool Equals(TransitPlan? other) =>
-        other is not null && Address.Equals(other.Address) && Vtep.Equals(other.Vtep) && Equals(OtherSource, other.OtherSource) && Peers.SequenceEqual(other.Peers);
+        other is not null && Address.Equals(other.Address) && Vtep.Equals(other.Vtep) && Equals(OtherSource, other.OtherSource) && HasIpv6 == other.HasIpv6
+        && Peers.SequenceEqual(other.Peers);
 
     public override int GetHashCode() => HashCode.Combine(Address, Peers.Length);
 }

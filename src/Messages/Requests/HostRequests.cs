@@ -21,7 +21,7 @@ public sealed record ExposeNetwork(string NetworkName, IPAddress? Address = null
 public sealed record UnexposeNetwork(string NetworkName) : IMeshRequest;
 
 /// <summary>All ports that this host has opened for services. Answer: <see cref="Acknowledged"/>.</summary>
-public sealed record DescribeIngress(ImmutableArray<PortRange> Open) : IMeshRequest;
+public sealed record DescribeIngress(IngressRecord Ports) : IMeshRequest;
 
 /// <summary>How this host takes part in encrypted networks. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeTunnel(TunnelRecord Tunnel) : IMeshRequest;

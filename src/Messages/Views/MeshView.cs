@@ -24,8 +24,7 @@ public sealed record MeshView(
         ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>>.Empty;
 
     /// <summary>The ports that a host has opened for services, by host.</summary>
-    public ImmutableSortedDictionary<NodeId, ImmutableArray<PortRange>> Ingress { get; init; } =
-        ImmutableSortedDictionary<NodeId, ImmutableArray<PortRange>>.Empty;
+    public ImmutableSortedDictionary<NodeId, IngressRecord> Ingress { get; init; } = ImmutableSortedDictionary<NodeId, IngressRecord>.Empty;
 
     /// <summary>How each host takes part in encrypted networks.</summary>
     public ImmutableSortedDictionary<NodeId, TunnelRecord> Tunnels { get; init; } = ImmutableSortedDictionary<NodeId, TunnelRecord>.Empty;

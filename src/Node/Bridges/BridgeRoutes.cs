@@ -3,6 +3,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
+using MeshNet.Linux.Transit;
 using MeshNet.Node.Driver;
 
 namespace MeshNet.Node.Bridges;
@@ -72,6 +73,7 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
 
     private IEnumerable<Route> ToNetworks(BridgePlan plan, Dictionary<NodeRecord, string> detours, KernelResult result)
     {
+        bool tunnelsIpv6 = netlink.Links.Find(OverlayNames.TunnelTransit) is { } tunnel && TransitLinks.CarriesIpv6(netlink, tunnel);
         foreach (RoutedNetwork network in plan.Networks.Where(network => !network.Parts.IsEmpty))
         {
             string what = $"this host cannot reach containers of network {network.Name}";
@@ -91,16 +93,17 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
                 }
 
                 IPAddress? transit = TransitTo(plan, parts.Key);
-                if (transit is not null && network.Ipv6 is not null)
+                if (transit is not null && network.Ipv6 is not null && !tunnelsIpv6)
                 {
-                    NoRoute(result, subject, $"{what} on {parts.Key.Name} over IPv6: {Segment.Tunnelled}. Only IPv4 is routed there. The containers can still reach each other");
+                    NoRoute(result, subject, $"{what} on {parts.Key.Name} over IPv6: the tunnel carries it only with IPv6 forwarding on, and with room for packets of 1280 bytes. "
+                        + "The containers can still reach each other");
                 }
                 else if (transit is null && network.HasIpv4 && parts.Key.Vtep.AddressFamily != AddressFamily.InterNetwork)
                 {
                     NoRoute(result, subject, $"{what} on {parts.Key.Name} over IPv4: the underlay is IPv6 only. Use the containers' IPv6 addresses");
                 }
 
-                foreach (Route route in parts.SelectMany(part => To(network, part, transit)))
+                foreach (Route route in parts.SelectMany(part => To(network, part, transit, tunnelsIpv6)))
                 {
                     yield return route;
                 }
@@ -108,18 +111,19 @@ internal sealed class BridgeRoutes(RoutingNetlink netlink)
         }
     }
 
-    private static IEnumerable<Route> To(RoutedNetwork network, RoutedPart part, IPAddress? transit)
+    private static IEnumerable<Route> To(RoutedNetwork network, RoutedPart part, IPAddress? transit, bool tunnelsIpv6)
     {
         if (network.HasIpv4 && (transit ?? part.Host.Vtep).AddressFamily == AddressFamily.InterNetwork)
         {
             yield return To(part.Block, part.Host, transit) with { Metric = NetworkMetric };
         }
 
-        if (transit is null && part.Ipv6 is { } ipv6 && (part.Host.Mac is not null || part.Host.Vtep.AddressFamily == AddressFamily.InterNetworkV6))
+        if (part.Ipv6 is { } ipv6 && (transit is not null ? tunnelsIpv6 : part.Host.Mac is not null || part.Host.Vtep.AddressFamily == AddressFamily.InterNetworkV6))
         {
             yield return new Route(ipv6.ToNetwork())
             {
-                Gateway = NextHops.Of(part.Host),
+                Gateway = transit is null ? NextHops.Of(part.Host) : TransitPlan.Ipv6Of(transit),
+                OnLink = transit is not null,
                 Metric = NetworkMetric,
                 IsOurs = true,
             };

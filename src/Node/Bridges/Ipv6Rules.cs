@@ -25,6 +25,12 @@ internal sealed class Ipv6Rules(GatewayHost host)
             iifname "{{OverlayNames.GatewayLinkPrefix}}*" ip6 saddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
             iifname != "{{OverlayNames.GatewayLinkPrefix}}*" ip6 saddr @{{Networks}} ip6 daddr @{{Networks}} drop
             ip6 daddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
+            iifname "{{OverlayNames.TunnelTransit}}" ip6 saddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
+        }
+        # The transit links' rules have replaced the mark of a reply, to route it.
+        chain forward {
+            type filter hook forward priority mangle; policy accept;
+            oifname "{{OverlayNames.TunnelTransit}}" ip6 saddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
         }
 
         """;

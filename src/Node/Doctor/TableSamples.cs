@@ -16,6 +16,7 @@ namespace MeshNet.Node.Doctor;
 internal static class TableSamples
 {
     private static readonly IPEndPoint s_server = new(IPAddress.Parse("192.0.2.1"), 53);
+    private static readonly TransitPlan s_transit = new(s_server.Address, s_server.Address, [new(s_server.Address, s_server.Address, false, 1450)]);
 
     public static ImmutableArray<TableSample> All =>
     [
@@ -34,7 +35,10 @@ internal static class TableSamples
     [
         new("virtual IPs", $"ip {VirtualIpRules.Table}", VirtualIpRules.Rules([new(Ipv4.ToUnit(s_server.Address), [Ipv4.ToUnit(s_server.Address)])])),
         TableSample.Of("ingress ports", IngressRules.Table, IngressRules.Body([new IngressRoute("tcp", 80, [new(s_server.Address, 80, Members: 2, IsHere: false)])], [])),
-        TableSample.Of("the transit links", TransitRules.Table, TransitRules.Body(new(s_server.Address, s_server.Address, [new(s_server.Address, s_server.Address, false, 1450)]))),
+        TableSample.Of("the transit links", TransitRules.Table, TransitRules.Body(s_transit)),
+        TableSample.Of("IPv6 on the transit links", TransitRules.Ipv6Table, TransitRules.Ipv6Body(s_transit)),
+        TableSample.Of(
+            "IPv6 ingress", IngressRules.Ipv6Table, IngressRules.Ipv6Body([new("tcp", 80, []) { Ipv6Targets = [new(TransitPlan.Ipv6Of(s_server.Address), 80, 1, true)] }], [])),
         TableSample.Of("exported bridges and routed networks", BridgeRules.Table, BridgeRules.Body),
         TableSample.Of("routed IPv6 networks", Ipv6Rules.Table, Ipv6Rules.Body),
     ];

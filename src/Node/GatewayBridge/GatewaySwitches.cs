@@ -7,6 +7,7 @@ namespace MeshNet.Node.GatewayBridge;
 internal static class GatewaySwitches
 {
     private const string Ipv6Forwarding = "/proc/sys/net/ipv6/conf/all/forwarding";
+    private const string Ipv6Off = "/proc/sys/net/ipv6/conf/all/disable_ipv6";
 
     /// <summary>Lets replies reach a client that connected to a published port on 127.0.0.1. Our nftables table blocks other traffic to the loopback.</summary>
     private const string RouteLocalnet = $"/proc/sys/net/ipv4/conf/{GatewayLinks.Bridge}/route_localnet";
@@ -50,6 +51,9 @@ internal static class GatewaySwitches
         string path = $"/proc/sys/net/ipv4/conf/{link}/forwarding";
         return host.Run(() => !File.Exists(path) || File.ReadAllText(path).Trim() != "0");
     }
+
+    /// <summary>False if the kernel was booted without IPv6, or the operator has switched it off.</summary>
+    public static bool HasIpv6(NetworkNamespace host) => host.Run(() => File.Exists(Ipv6Off) && File.ReadAllText(Ipv6Off).Trim() == "0");
 
     /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
     public static bool IsForwardingIpv6(NetworkNamespace host) => host.Run(() => File.ReadAllText(Ipv6Forwarding).Trim() != "0");

@@ -12,6 +12,8 @@ internal sealed class ForwardingFallback(IIngressKernel kernel, NetworkNamespace
 
     public IngressLocation Locate(int processId) => kernel.Locate(processId);
 
+    public Ipv6Forwarding ReadIpv6() => kernel.ReadIpv6();
+
     public (long Count, int Limit) TakeRefusals() => kernel.TakeRefusals();
 
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => kernel.Apply(Adapt(routes));

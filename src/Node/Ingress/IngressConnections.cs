@@ -23,12 +23,22 @@ internal sealed class IngressConnections(NetworkNamespace host)
             return;
         }
 
+        Delete(present, AddressFamily.InterNetwork, route => route.Targets);
+        if (_known.Concat(present).Any(route => !route.Ipv6Targets.IsEmpty))
+        {
+            Delete(present, AddressFamily.InterNetworkV6, route => route.Ipv6Targets);
+        }
+
+        _known = present;
+    }
+
+    private void Delete(ImmutableArray<IngressRoute> present, AddressFamily family, Func<IngressRoute, IEnumerable<IngressTarget>> targetsOf)
+    {
         Dictionary<ushort, HashSet<IPAddress>> targets = _known.Concat(present).Select(route => route.Port).Distinct().ToDictionary(
             port => port,
-            port => present.Where(route => route.Port == port).SelectMany(route => route.Targets).Select(target => target.Address).ToHashSet());
+            port => present.Where(route => route.Port == port).SelectMany(targetsOf).Select(target => target.Address).ToHashSet());
         using ConntrackOperations connections = ConntrackOperations.Open(host);
-        connections.Delete(connections.List((protocol, port) => protocol == Udp && targets.ContainsKey(port))
+        connections.Delete(connections.List((protocol, port) => protocol == Udp && targets.ContainsKey(port), family)
             .Where(entry => !targets[entry.Port].Contains(entry.Responder)));
-        _known = present;
     }
 }

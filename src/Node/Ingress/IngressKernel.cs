@@ -18,6 +18,7 @@ namespace MeshNet.Node.Ingress;
 public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddress> addresses) : IIngressKernel, IDisposable
 {
     private readonly ForwardRules _forward = new(host, IngressRules.Chain);
+    private readonly Ipv6Ports _ipv6 = new(host, addresses);
     private readonly IngressConnections _connections = new(host.Namespace);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly SortedDictionary<string, List<ProxyListener>> _listeners = new(StringComparer.Ordinal);
@@ -41,13 +42,16 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
 
             InterfaceAddress? own = container.Netlink.Addresses.List().FirstOrDefault(address =>
                 address.LinkIndex == path.LinkIndex && address.Address.AddressFamily == AddressFamily.InterNetwork);
-            return own is null ? new(null, "has no IPv4 address on its egress interface") : new(Ipv4.ToUnit(own.Address));
+            return own is null ? new(null, "has no IPv4 address on its egress interface")
+                : new(Ipv4.ToUnit(own.Address)) { Listeners = Ipv6Listeners.Find(host.Netlink, container.Netlink, processId, own.Address) };
         }
         catch (IOException gone)
         {
             return new(null, $"cannot be inspected: {gone.Message}");
         }
     }
+
+    public Ipv6Forwarding ReadIpv6() => _ipv6.Read();
 
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: true);
 
@@ -92,6 +96,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
             }
         }
 
+        result.Try(KernelObject.Rules, IIngressKernel.Ipv6Rules, () => _ipv6.Converge(open, uplinks, isIncremental, result));
         result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
         result.Try(KernelObject.Rules, DockerTable.Name, () => FindDockersDrops(open, result));
         return result;

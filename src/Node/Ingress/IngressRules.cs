@@ -12,8 +12,12 @@ internal static class IngressRules
     /// <summary>nftables' family and name of the table.</summary>
     public const string Table = $"ip {Chain}";
 
+    public const string Ipv6Table = $"ip6 {Chain}";
+
     /// <summary>The iptables chain that FORWARD jumps to.</summary>
     public const string Chain = "meshnet_ingress";
+
+    private static readonly IPNetwork s_linkLocal = IPNetwork.Parse("fe80::/10");
 
     /// <summary>Accepts the DNAT traffic in both directions, which Docker's FORWARD chain would drop.</summary>
     public static ImmutableArray<string> Forward(IEnumerable<IngressRoute> routes) =>
@@ -36,56 +40,78 @@ internal static class IngressRules
     public static IEnumerable<IngressTarget> Here(IngressRoute route) => Translated(route).Where(target => target.IsHere);
 
     /// <summary>
-    /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1 and IPv6. That traffic reaches the port
+    /// DNAT is skipped for local containers, whose replies would take another path, and cannot be used for 127.0.0.1. That traffic reaches the port
     /// itself, where <see cref="ProxyListener"/> handles it.
     /// </summary>
     /// <param name="addresses">Those at which the ports open; none for all.</param>
     /// <param name="uplinks">Links that are named like Docker's bridges, such as br-ex.</param>
     public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params IEnumerable<string> uplinks) => $$"""
-        {{string.Concat(routes.SelectMany(Targets))}}
-        chain ports {
-        {{string.Concat(routes.Where(route => route.Exclusion is null).Select(Port))}}
-        }
-        chain transit {
-        {{string.Concat(routes.Where(route => route.Exclusion is not null).Select(Port))}}
-            goto ports
-        }
-        chain prerouting {
-            type nat hook prerouting priority -104; policy accept;
-            iifname {{TransitRules.Links}} fib daddr type local ip daddr {{TunnelAddresses.Sources}} goto transit
-            iifname "docker0" accept
-            iifname "docker_gwbridge" accept
-            iifname "mn_gwbridge" accept
-            iifname "br-*" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
-            {{Entry(addresses)}}
-        }
+        {{Forwarding([.. routes.Select(route => route with { Targets = Translated(route), ProxiedClients = [] })], TunnelAddresses.Sources, addresses, uplinks)}}
         chain output {
             type nat hook output priority -104; policy accept;
             ip daddr 127.0.0.0/8 accept
-            {{Entry(addresses)}}
-        }
-        # Docker's nftables backend accepts an unpublished port only by a mark. A hop whose transit link is missing must not take the default route.
-        chain forward {
-            type filter hook forward priority -1; policy accept;
-        {{string.Concat(Hops(routes).Select(hop => $"        ip daddr {hop.Address} oifname != {TransitRules.Links} drop\n"))}}
-        {{string.Concat(routes.SelectMany(Marks))}}
+            {{Entry(addresses, "ip")}}
         }
         # A host without a transit link replies through this one only if it sees this one's address.
         chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;
         {{string.Concat(routes.SelectMany(Elsewhere))}}
-        {{string.Concat(Hops(routes).SelectMany(Ambiguous))}}
+        {{string.Concat(Hops(routes.SelectMany(route => Translated(route))).SelectMany(Ambiguous))}}
         }
 
         """;
 
-    private static string Entry(ImmutableArray<IPAddress> addresses) => addresses.IsEmpty ? "fib daddr type local jump ports"
-        : string.Concat(addresses.Where(IsIpv4).Select(address => $"ip daddr {address} jump ports\n"));
+    /// <summary>The same for <see cref="IngressRoute.Ipv6Targets"/>. This host's own connections, and link-local ones, are proxied too.</summary>
+    public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params IEnumerable<string> uplinks) => Forwarding(
+        [.. routes.Select(route => route with { Targets = route.Ipv6Targets, ProxiedClients = [s_linkLocal, .. route.ProxiedClients] })],
+        TransitPlan.Ipv6Addresses,
+        addresses,
+        uplinks);
+
+    /// <summary>The chains that both address families have.</summary>
+    /// <param name="routes">With only the targets of that family.</param>
+    /// <param name="transit">The family's addresses on the transit links.</param>
+    private static string Forwarding(IngressRoute[] routes, IPNetwork transit, ImmutableArray<IPAddress> addresses, IEnumerable<string> uplinks) => $$"""
+        {{string.Concat(routes.SelectMany(Targets))}}
+        chain ports {
+        {{string.Concat(routes.Where(route => route.Exclusion is null).Select(route => Proxied(route) + Port(route)))}}
+        }
+        chain transit {
+        {{string.Concat(routes.Select(Port))}}
+        }
+        chain prerouting {
+            type nat hook prerouting priority -104; policy accept;
+            iifname {{TransitRules.Links}} fib daddr type local {{WordOf(transit.BaseAddress)}} daddr {{transit}} goto transit
+            iifname "docker0" accept
+            iifname "docker_gwbridge" accept
+            iifname "mn_gwbridge" accept
+            iifname "br-*" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
+            {{Entry(addresses, WordOf(transit.BaseAddress))}}
+        }
+        # Docker's nftables backend accepts an unpublished port only by a mark. A hop whose transit link is missing must not take the default route.
+        chain forward {
+            type filter hook forward priority -1; policy accept;
+        {{string.Concat(Hops(routes.SelectMany(route => route.Targets)).Select(Guard))}}
+        {{string.Concat(routes.SelectMany(Marks))}}
+        }
+
+        """;
+
+    private static string Entry(ImmutableArray<IPAddress> addresses, string word) => addresses.IsEmpty ? "fib daddr type local jump ports"
+        : string.Concat(addresses.Where(address => WordOf(address) == word).Select(address => $"{word} daddr {address} jump ports\n"));
+
+    /// <summary>What nftables calls the address's family in a rule.</summary>
+    private static string WordOf(IPAddress address) => IsIpv4(address) ? "ip" : "ip6";
+
+    private static string Guard(IngressTarget hop) => $"        {WordOf(hop.Address)} daddr {hop.Address} oifname != {TransitRules.Links} drop\n";
+
+    /// <summary>A rule for each prefix length, because the elements of a set must not overlap.</summary>
+    private static string Proxied(IngressRoute route) => string.Concat(route.ProxiedClients.GroupBy(clients => clients.PrefixLength).Select(clients =>
+        string.Create(CultureInfo.InvariantCulture, $"        {route.Protocol} dport {route.Port} ip6 saddr {{ {string.Join(", ", clients.Distinct())} }} accept\n")));
 
     private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
 
-    private static IEnumerable<IngressTarget> Hops(IEnumerable<IngressRoute> routes) =>
-        routes.SelectMany(Translated).Where(target => target.Transit is not null).DistinctBy(target => target.Address);
+    private static IEnumerable<IngressTarget> Hops(IEnumerable<IngressTarget> targets) => targets.Where(target => target.Transit is not null).DistinctBy(target => target.Address);
 
     /// <summary>A host drops packets that come from an address of its own: its underlay address, or one that every host has, such as docker0's.</summary>
     private static IEnumerable<string> Ambiguous(IngressTarget hop) =>
@@ -94,17 +120,17 @@ internal static class IngressRules
         $"        ip daddr {hop.Address} {(IsIpv4(hop.Transit.From) ? $"ip saddr != {hop.Transit.From} " : "")}fib saddr type local masquerade\n",
     ];
 
-    private static IngressTarget[] Translated(IngressRoute route) =>
+    private static ImmutableArray<IngressTarget> Translated(IngressRoute route) =>
         [.. route.Targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
 
-    private static IEnumerable<string> Targets(IngressRoute route) => Translated(route).Select((target, index) => string.Create(
+    private static IEnumerable<string> Targets(IngressRoute route) => route.Targets.Select((target, index) => string.Create(
         CultureInfo.InvariantCulture,
-        $"    chain {ChainOf(route, index)} {{\n        meta l4proto {route.Protocol} dnat to {target.Address}:{target.Port}\n    }}\n"));
+        $"    chain {ChainOf(route, index)} {{\n        meta l4proto {route.Protocol} dnat to {new IPEndPoint(target.Address, target.Port)}\n    }}\n"));
 
     /// <summary>Picks a random target for each connection, weighting each host by its number of containers.</summary>
     private static string Port(IngressRoute route)
     {
-        IngressTarget[] targets = Translated(route);
+        ImmutableArray<IngressTarget> targets = route.Targets;
         List<string> shares = [];
         int first = 0;
         for (int index = 0; index < targets.Length; index++)
@@ -120,9 +146,10 @@ internal static class IngressRules
             $"        {route.Protocol} dport {route.Port} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
     }
 
-    private static IEnumerable<string> Marks(IngressRoute route) => Here(route).Select(target => string.Create(
+    private static IEnumerable<string> Marks(IngressRoute route) => route.Targets.Where(target => target.IsHere).Select(target => string.Create(
         CultureInfo.InvariantCulture,
-        $"        ct state new ct status dnat ip daddr {target.Address} {route.Protocol} dport {target.Port} meta mark set meta mark | {BridgeRules.Mark}\n"));
+        $"        ct state new ct status dnat {WordOf(target.Address)} daddr {target.Address} {route.Protocol} dport {target.Port} "
+        + $"meta mark set meta mark | {BridgeRules.Mark}\n"));
 
     private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
         string.Create(CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {route.Protocol} dport {target.Port} ct status dnat masquerade\n"));

@@ -6,8 +6,9 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Node.Ingress;
 
 /// <summary>
-/// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, over IPv6,
-/// from local containers, and to hosts of 0.2.0 that are tunnelled or have an IPv6 underlay. These connections close when the daemon stops.
+/// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, from local
+/// containers, over IPv6 without <see cref="IngressRoute.Ipv6Targets"/>, and to hosts of 0.2.0 that are tunnelled or have an IPv6 underlay.
+/// These connections close when the daemon stops.
 /// </summary>
 internal sealed class ProxyListener : IDisposable
 {

@@ -1,6 +1,8 @@
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transit;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Transit;
+using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Lifecycle;
 
 namespace MeshNet.Node.Transit;
@@ -11,12 +13,14 @@ internal static class TransitFeature
 
     private static FeatureActor Open(HostResources host)
     {
-        TransitKernel kernel = new(new TransitLinks(host.Overlays), (ushort)host.Settings.VxlanPort);
+        TransitKernel kernel = new(new TransitLinks(host.Overlays), host.Gateway.Namespace, (ushort)host.Settings.VxlanPort);
         return FeatureActor.Of("transit", (_, parts) => new TransitActor(kernel, parts.Mesh));
     }
 
-    private sealed class TransitKernel(TransitLinks links, ushort vxlanPort) : ITransitKernel
+    private sealed class TransitKernel(TransitLinks links, NetworkNamespace host, ushort vxlanPort) : ITransitKernel
     {
+        public bool ForwardsIpv6() => GatewaySwitches.HasIpv6(host) && GatewaySwitches.IsForwardingIpv6(host);
+
         public KernelResult Reconcile(TransitPlan plan) => links.Ensure(plan, vxlanPort);
 
         public KernelResult Remove() => links.Remove();

@@ -169,7 +169,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     /// <summary>Publishes the ingress ports that this host has opened.</summary>
     public void Describe(long request, DescribeIngress asked)
     {
-        context.Journal.Put(RecordKey.Ingress, new IngressRecord(asked.Open).Encode());
+        context.Journal.Put(RecordKey.Ingress, asked.Ports.Encode());
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 

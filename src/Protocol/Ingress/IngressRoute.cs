@@ -7,6 +7,12 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     /// <summary>Why this host does not open the port, and only takes the connections that other hosts forward; null if it opens it.</summary>
     public string? Exclusion { get; init; }
 
+    /// <summary>Those of the targets that the kernel forwards IPv6 clients to, by their IPv6 addresses. Without any, the daemon proxies IPv6.</summary>
+    public ImmutableArray<IngressTarget> Ipv6Targets { get; init; } = [];
+
+    /// <summary>IPv6 clients that are proxied nevertheless, because the replies to them would not return through this host.</summary>
+    public ImmutableArray<IPNetwork> ProxiedClients { get; init; } = [];
+
     /// <summary>
     /// Prefers local containers, which saves a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
     /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link. A host of 0.2.0 has none, so it is
@@ -69,7 +75,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     }
 
     public bool Equals(IngressRoute? other) =>
-        other is not null && (Protocol, Port, Exclusion) == (other.Protocol, other.Port, other.Exclusion) && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan());
+        other is not null && (Protocol, Port, Exclusion) == (other.Protocol, other.Port, other.Exclusion) && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan())
+        && Ipv6Targets.SequenceEqual(other.Ipv6Targets) && ProxiedClients.SequenceEqual(other.ProxiedClients);
 
     public override int GetHashCode() => Port;
 
@@ -81,8 +88,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
 
     private static bool IsOpen(IngressService service, NodeId host, MeshView view, HostPaths paths) =>
         view.Nodes.ContainsKey(host) && paths.IsPlain(view.Self, host)
-        && view.Ingress.TryGetValue(host, out ImmutableArray<PortRange> open)
-        && open.Any(port => port.Contains(service.Protocol, service.Port));
+        && view.Ingress.TryGetValue(host, out IngressRecord? ports)
+        && ports.Open.Any(port => port.Contains(service.Protocol, service.Port));
 }
 
 /// <summary>A local container, another host that has backends, or a container on a tunnelled host.</summary>

@@ -69,8 +69,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         ImmutableSortedDictionary<NodeId, HostSubnetsRecord>.Empty;
 
     /// <summary>The ports that a host has opened for services, by host.</summary>
-    public ImmutableSortedDictionary<NodeId, ImmutableArray<PortRange>> Ingress { get; private set; } =
-        ImmutableSortedDictionary<NodeId, ImmutableArray<PortRange>>.Empty;
+    public ImmutableSortedDictionary<NodeId, IngressRecord> Ingress { get; private set; } = ImmutableSortedDictionary<NodeId, IngressRecord>.Empty;
 
     /// <summary>The bridges that a host exports, by host.</summary>
     public ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>> Bridges { get; private set; } =
@@ -193,7 +192,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 Revision++;
                 break;
             case RecordKind.Ingress:
-                Ingress = change.New is null ? Ingress.Remove(change.Owner) : Ingress.SetItem(change.Owner, IngressRecord.Decode(change.New).Open);
+                Ingress = change.New is null ? Ingress.Remove(change.Owner) : Ingress.SetItem(change.Owner, IngressRecord.Decode(change.New));
                 Revision++;
                 break;
             case RecordKind.Bridges:

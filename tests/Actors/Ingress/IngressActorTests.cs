@@ -18,6 +18,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     private long _refused;
     private readonly TaskCompletionSource<int> _process = new();
     private IngressLocation _place = new(0x0A090001);
+    private Ipv6Forwarding _ipv6 = new(null, HasTransit: true, [IPAddress.Parse("2001:db8::1")]);
     private MeshView _view = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
 
     [Fact]
@@ -30,7 +31,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Assert.Empty(_applied);
         Do(() => _process.SetResult(Process));
         Assert.Equal("10.9.0.1:8080", Targets());
-        Assert.Equal([new PortRange("tcp", 80, 80)], ExpectMsg<DescribeIngress>().Open.AsEnumerable());
+        Assert.Equal([new PortRange("tcp", 80, 80)], ExpectMsg<DescribeIngress>().Ports.Open.AsEnumerable());
     }
 
     [Fact]
@@ -62,7 +63,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
             _view = _view with
             {
                 Nodes = _view.Nodes.Add(host.Id, new("", host.Address.Address, 1500, "")),
-                Ingress = _view.Ingress.Add(host.Id, [new PortRange("tcp", 80, 80)]),
+                Ingress = _view.Ingress.Add(host.Id, new([new PortRange("tcp", 80, 80)])),
             };
         }
 
@@ -95,11 +96,11 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         ExpectMsg<DescribeIngress>();
         _fault = new(KernelObject.Port, "80/tcp", "is in use");
         Advance(TimeSpan.FromSeconds(6));
-        Assert.Empty(ExpectMsg<DescribeIngress>().Open);
+        Assert.Empty(ExpectMsg<DescribeIngress>().Ports.Open);
         Assert.Equal("port 80/tcp is not forwarded to the service web on this host: it is in use", Assert.Single(Problems));
         _fault = null;
         Advance(TimeSpan.FromSeconds(6));
-        Assert.Single(ExpectMsg<DescribeIngress>().Open);
+        Assert.Single(ExpectMsg<DescribeIngress>().Ports.Open);
         Assert.Empty(Problems);
     }
 
@@ -129,6 +130,20 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Assert.Empty(Problems);
     }
 
+    [Fact]
+    public void Ipv6_is_forwarded_and_announced_only_while_the_host_can_forward_it()
+    {
+        _place = _place with { Listeners = [new(IPAddress.Parse("10.9.0.1"), IPAddress.Parse("fd00::1"), "tcp", 8080)] };
+        Serve();
+        Assert.Equal(new([new("tcp", 80, 80)]) { Ipv6Ports = [new("tcp", 80, 80)], Ipv6Addresses = _ipv6.Addresses }, ExpectMsg<DescribeIngress>().Ports);
+
+        _ipv6 = _ipv6 with { Obstacle = "IPv6 forwarding is off" };
+        Advance(TimeSpan.FromSeconds(30));
+
+        Assert.Empty(ExpectMsg<DescribeIngress>().Ports.Ipv6Ports);
+        Assert.Contains("hides the addresses of IPv6 clients, because IPv6 forwarding is off", Assert.Single(Problems), StringComparison.Ordinal);
+    }
+
     public (long Count, int Limit) TakeRefusals() => (Interlocked.Exchange(ref _refused, 0), 128);
 
     public IngressLocation Locate(int processId)
@@ -136,6 +151,8 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Assert.Equal(Process, processId);
         return _place;
     }
+
+    public Ipv6Forwarding ReadIpv6() => _ipv6;
 
     public KernelResult Apply(ImmutableArray<IngressRoute> routes)
     {

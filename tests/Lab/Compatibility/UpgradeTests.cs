@@ -7,6 +7,15 @@ namespace MeshNet.Lab.Tests.Compatibility;
 [Trait("Category", "Lab")]
 public sealed class UpgradeTests : IAsyncLifetime
 {
+    private const string Outside = "203.0.113.10";
+
+    private const string ShowClient = """
+        mkdir -p /www/cgi-bin
+        printf '#!/bin/sh\necho; echo $REMOTE_ADDR | tr -d "[]" | sed s/::ffff://\n' >/www/cgi-bin/client
+        chmod +x /www/cgi-bin/client
+        exec httpd -f -p 80 -h /www
+        """;
+
     private readonly DockerLab _lab = DockerLab.Another(hosts: 3);
     private int _rounds;
 
@@ -27,15 +36,26 @@ public sealed class UpgradeTests : IAsyncLifetime
             await host.RunIdle($"old{host.Number}", "--network", "demo");
         }
 
+        foreach (LabHost host in Hosts)
+        {
+            _ = (await host.Docker(
+                "run", "-d", "--name", $"web{host.Number}", "--network", "demo", "--label", $"meshnet.ingress=800{host.Number}:80", "lab", "sh", "-ec", ShowClient)).Output;
+        }
+
+        await Hops(Hosts[0], Hosts[1], keepClient: false);
         await using PingStream first = await Ping(Hosts[0], Hosts[1]), second = await Ping(Hosts[1], Hosts[2]);
         await Switch(Hosts[0], toRelease: false);
         string[] versions = [.. JsonNode.Parse((await Hosts[0].MeshNet("node", "ls", "--json")).Output)!.AsArray().Select(row => $"{row!["Version"]}".Split('+')[0]).Distinct()];
         Assert.Equal([Release.Last.Version, (await Hosts[0].MeshNet("--version")).Output.Split('+')[0]], versions.Order(StringComparer.Ordinal));
         await WorkTogether(Hosts[0], Hosts[1]);
+        await Hops(Hosts[0], Hosts[1], keepClient: false);
         await Switch(Hosts[1], toRelease: false);
+        await Hops(Hosts[0], Hosts[1], keepClient: true);
+        await Hops(Hosts[1], Hosts[2], keepClient: false);
         await Switch(Hosts[2], toRelease: false);
         await Switch(Hosts[1], toRelease: true);
         await WorkTogether(Hosts[1], Hosts[2]);
+        await Hops(Hosts[1], Hosts[2], keepClient: false);
         await Switch(Hosts[1], toRelease: false);
 
         await first.LostNothing($"an upgrade from {Release.Last.Version}");
@@ -51,6 +71,18 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     private static Task<string> Reaches(LabHost host, string container, string name) => Eventually.Prints(
         $"{container} reaches {name}", () => host.In(container, "ping", "-c", "1", "-W", "1", name), _ => true, TimeSpan.FromSeconds(30));
+
+    /// <summary>Each host forwards a client to the other's container, which sees the forwarding host if either runs the release.</summary>
+    private async Task Hops(LabHost one, LabHost other, bool keepClient)
+    {
+        foreach ((LabHost entry, LabHost server) in new[] { (one, other), (other, one) })
+        {
+            string client = keepClient ? Outside : entry.Address;
+            await Eventually.Prints(
+                $"through {entry.Name}, web{server.Number} sees {client}",
+                () => _lab.Outside("curl", "-sS", "-m", "2", $"http://{entry.Address}:800{server.Number}/cgi-bin/client"), seen => seen == client, TimeSpan.FromSeconds(30));
+        }
+    }
 
     private async Task FoundMeshOfRelease()
     {

@@ -221,6 +221,9 @@ public static class HostComparison
         // Whether a host has transit links depends on its peers' versions, and on bridges that other hosts export.
         string[] transit = [.. ours.Where(name => name == "mnt1" || (name == "mnt0" && (state.Mesh.HasIngress || state.Mesh.Self.Version is "0.1.0" or "0.2.0")))];
         tables = transit.Length == 0 ? tables : [.. tables, "ip meshnet_transit"];
+
+        // These depend on the host's IPv6 forwarding, and on what its containers listen for.
+        tables = [.. tables, .. state.Tables.Where(table => (table == "ip6 meshnet_transit" && transit.Length > 0) || (table == "ip6 meshnet_ingress" && state.Mesh.HasIngress))];
         string[] exposed = [.. state.Mesh.Exposed.Select(HostEnd)];
         tables = exposed.Length == 0 ? tables : [.. tables, "inet meshnet_expose", .. state.Tables.Where(table => table == "ip meshnet_expose_vips")];
         string[] paths = [.. used.Where(network => state.DirectNetworks.Contains(network.Name)).Select(network => network.Id[^12..])];

@@ -55,7 +55,10 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             RecordKind.Key,
             new KeyRecord(new PublicKey(new byte[PublicKey.Length]), new KeyId(3, 4), new KeyId(2, 5)).Encode(),
             bytes => KeyRecord.Decode(bytes).Encode()),
-        new(RecordKind.Ingress, new IngressRecord([new("tcp", 80, 80)]).Encode(), bytes => IngressRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Ingress,
+            new IngressRecord([new("tcp", 80, 80)]) { Ipv6Ports = [new("udp", 53, 53)], Ipv6Addresses = [IPAddress.Parse("2001:db8::1")] }.Encode(),
+            bytes => IngressRecord.Decode(bytes).Encode()),
         new(RecordKind.Bridges, new BridgesRecord([new("docker0", new Block(0xAC1E0100, 24))]).Encode(), bytes => BridgesRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Tunnel,

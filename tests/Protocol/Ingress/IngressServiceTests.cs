@@ -72,7 +72,7 @@ public sealed class IngressServiceTests
     public void A_host_that_has_not_opened_the_port_gets_nothing()
     {
         MeshView view = View(Member(2, "web2", 2, "web") with { Owner = Other });
-        Assert.Empty(Assert.Single(Routes(view with { Ingress = view.Ingress.SetItem(Other, [new("udp", 80, 80)]) })).Targets);
+        Assert.Empty(Assert.Single(Routes(view with { Ingress = view.Ingress.SetItem(Other, new([new("udp", 80, 80)])) })).Targets);
     }
 
     [Fact]
@@ -112,6 +112,33 @@ public sealed class IngressServiceTests
 
         Assert.Equal(new HostPaths(view).AddressesOf(Other).Source, Assert.Single(Assert.Single(Routes(view)).Targets).Address);
         Assert.Null(IngressRoute.NetworkToExpose(AllOf(view)[0], view));
+    }
+
+    [Fact]
+    public void Ipv6_goes_only_to_hosts_that_announce_it_and_not_from_their_own_addresses()
+    {
+        MeshView view = View(Member(2, "web2", 2, "web") with { Owner = Other }, Member(3, "web3", 3, "web") with { Owner = Third });
+        view = view with { Nodes = view.Nodes.SetItem(view.Self, view.Nodes[Third] with { Vtep = IPAddress.Parse("192.0.2.99") }) };
+        Assert.Empty(Ipv6Ingress.Extend(Routes(view)[0], view, []).Ipv6Targets);
+
+        view = view with { Ingress = view.Ingress.SetItem(Other, new([]) { Ipv6Ports = [new("tcp", 80, 80)], Ipv6Addresses = [IPAddress.Parse("2001:db8::2")] }) };
+        IngressRoute route = Ipv6Ingress.Extend(Routes(view)[0], view, []);
+
+        Assert.Equal(2, route.Targets.Length);
+        Assert.Equal(TransitPlan.Ipv6Of(new HostPaths(view).AddressesOf(Other).Source), Assert.Single(route.Ipv6Targets).Address);
+        Assert.Equal(IPNetwork.Parse("2001:db8::2/128"), Assert.Single(route.ProxiedClients));
+    }
+
+    [Theory]
+    [InlineData("tcp", 8080, 1)]
+    [InlineData("udp", 8080, 0)]
+    [InlineData("tcp", 80, 0)]
+    public void Ipv6_goes_only_to_a_container_that_listens_for_it_at_the_port(string protocol, ushort port, int targets)
+    {
+        MeshView view = View(Member(1, "web1", 1, "web"));
+        Ipv6Listener listener = new(IPAddress.Parse("10.9.0.1"), IPAddress.Parse("fd00::1"), protocol, port);
+
+        Assert.Equal(targets, Ipv6Ingress.Extend(Routes(view)[0], view, [listener]).Ipv6Targets.Length);
     }
 
     [Theory]
@@ -155,7 +182,7 @@ public sealed class IngressServiceTests
     {
         Nodes = new[] { Other, Third }.ToImmutableSortedDictionary(
             node => node, node => new NodeRecord($"node{node.Value}", IPAddress.Parse($"192.0.2.{node.Value}"), 1500, "1")),
-        Ingress = new[] { Other, Third }.ToImmutableSortedDictionary(node => node, _ => ImmutableArray.Create(new PortRange("tcp", 80, 80))),
+        Ingress = new[] { Other, Third }.ToImmutableSortedDictionary(node => node, _ => new IngressRecord([new("tcp", 80, 80)])),
     };
 
     private static EndpointView Member(uint id, string name, ulong since, params string[] aliases)

@@ -8,6 +8,8 @@ internal sealed class QuietIngress : IIngressKernel
 {
     public IngressLocation Locate(int processId) => new(null, "is simulated");
 
+    public Ipv6Forwarding ReadIpv6() => new("it is simulated", HasTransit: false, []);
+
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => new();
 
     public KernelResult Reconcile(ImmutableArray<IngressRoute> routes) => new();

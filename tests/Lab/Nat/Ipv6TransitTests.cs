@@ -1,0 +1,166 @@
+using System.Net.Sockets;
+
+namespace MeshNet.Lab.Tests.Nat;
+
+/// <summary>IPv6 ingress and routes, across a plain pair and to a host behind NAT without an IPv6 default route. ip6tables drops forwarded packets by default.</summary>
+public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sites), IClassFixture<Ipv6TransitTests.Sites>
+{
+    private const int Edge = 1;
+    private const int Neighbour = 2;
+    private const int Home = 3;
+    private const string Outside = "2001:db8:113::10";
+
+    /// <summary>Listens where its argument says.</summary>
+    private const string ShowClient = """
+        mkdir -p /www/cgi-bin
+        printf '#!/bin/sh\necho; echo $REMOTE_ADDR | tr -d "[]" | sed s/::ffff://\n' >/www/cgi-bin/client
+        chmod +x /www/cgi-bin/client
+        head -c 200000 /dev/urandom >/www/big
+        exec httpd -f -p "$0" -h /www
+        """;
+
+    private static readonly string[] Labelled = ["--network", "none", "--label", $"meshnet.network={NatLab.Network}"];
+
+    private readonly Func<Task> _prepare = sites.Prepare;
+
+    public sealed class Sites() : SharedNatLab(3, "--underlay", "both", "--site", "home=3")
+    {
+        private Task? _prepared;
+
+        public Task Prepare() => _prepared ??= Task.WhenAll(Nat.Lab.Hosts.Select(async host =>
+        {
+            _ = (await host.Exec("sh", "-ec", $"""
+                sysctl -qw net.ipv6.conf.all.forwarding=1
+                ip6tables -P FORWARD DROP
+                [ {host.Number} != {Home} ] || ip -6 route del default
+                echo 'meshnet.egress.meshnet-gwbridge-ipv6-subnet = "fd00:8::/64"' >>/etc/meshnet/meshnet.conf
+                """)).Output;
+            await Nat.Run("stop", host.Number, LabHost.MeshNetDaemon);
+            await Nat.Run("start", host.Number, LabHost.MeshNetDaemon);
+        }));
+    }
+
+    [LongFact]
+    public async Task A_container_sees_the_client_on_every_hop_and_past_a_strict_reverse_path_filter()
+    {
+        await Serve(Neighbour, "near", 8000);
+        await Serve(Home, "far", 8001);
+
+        // firewalld's rule.
+        Afterwards(() => Nat[Neighbour].Exec("nft", "delete table ip6 strict"));
+        _ = (await Nat[Neighbour].Exec("nft", """
+            table ip6 strict { chain prerouting { type filter hook prerouting priority 10; icmpv6 type 133-136 accept; fib saddr . mark . iif oif missing drop; }; }
+            """)).Output;
+        foreach ((int entry, int port) in new[] { (Neighbour, 8000), (Edge, 8000), (Edge, 8001) })
+        {
+            await Sees(entry, port, client => client == Outside);
+            Assert.Equal("200000", (await Nat.Lab.Outside("sh", "-c", $"curl -sS -m 20 http://[{AddressOf(entry)}]:{port}/big | wc -c")).Output);
+        }
+
+        await Nat.Sees(Edge, Neighbour, "in clear", path => !path.Tunnelled);
+        await Nat.Sees(Edge, Home, "through the tunnel", path => path.Tunnelled);
+
+        // The container's own host, and the entry host itself, are proxied.
+        foreach (int host in new[] { Neighbour, Edge })
+        {
+            Assert.StartsWith("24", (await Nat[host].Exec("curl", "-sS", "-m", "5", $"http://[{AddressOf(Edge)}]:8000/cgi-bin/client")).Output, StringComparison.Ordinal);
+        }
+
+        await KillDaemon(Edge);
+        await KillDaemon(Home);
+        Assert.Equal(Outside, (await Ask(Edge, 8001)).Output);
+    }
+
+    [LongFact]
+    public async Task One_udp_socket_that_asks_through_two_hosts_is_seen_and_answered_through_each()
+    {
+        await _prepare();
+        Afterwards(() => Nat[Home].Docker("rm", "-f", "game"));
+        await Nat[Home].RunIdle("game", [.. Labelled, "--label", "meshnet.ingress=8002:9000/udp"]);
+        using Socket server = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf("game"), AddressFamily.InterNetworkV6);
+        using Socket client = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace, AddressFamily.InterNetworkV6);
+        server.DualMode = true;
+        server.Bind(new IPEndPoint(IPAddress.IPv6Any, 9000));
+
+        // The flow starts out proxied. The first large datagram each way teaches its sender the path's MTU.
+        foreach ((int host, int bytes) in new[] { (Edge, 100), (Neighbour, 101), (Edge, 4000) })
+        {
+            IPEndPoint entry = new(IPAddress.Parse(AddressOf(host)), 8002);
+            await Eventually.Becomes($"{bytes} bytes return through {entry}", () => Echo(entry, new byte[bytes]), seen => seen == $"{Outside} {entry} {bytes}", NatLab.Timeout);
+        }
+
+        async Task<string> Echo(IPEndPoint entry, byte[] buffer)
+        {
+            using CancellationTokenSource limit = new(TimeSpan.FromSeconds(2));
+            try
+            {
+                await client.SendToAsync(buffer, entry, limit.Token);
+                SocketReceiveFromResult asked = await server.ReceiveFromAsync(buffer, entry, limit.Token);
+                await server.SendToAsync(buffer.AsMemory(0, asked.ReceivedBytes), asked.RemoteEndPoint, limit.Token);
+                SocketReceiveFromResult answered = await client.ReceiveFromAsync(buffer, entry, limit.Token);
+                return $"{((IPEndPoint)asked.RemoteEndPoint).Address} {answered.RemoteEndPoint} {answered.ReceivedBytes}";
+            }
+            catch (OperationCanceledException)
+            {
+                return "lost";
+            }
+        }
+    }
+
+    [LongFact]
+    public async Task What_the_kernel_cannot_forward_is_proxied()
+    {
+        await Serve(Neighbour, "old", 8003, "0.0.0.0:80");
+        await Serve(Neighbour, "new", 8004);
+        await Sees(Edge, 8004, client => client == Outside);
+        Assert.StartsWith("24", (await Ask(Edge, 8003)).Output, StringComparison.Ordinal);
+
+        (int Host, string Break, string Mend)[] obstacles =
+        [
+            (Neighbour, "nft 'table ip6 closed { chain forward { type filter hook forward priority 0; policy drop; }; }'", "nft delete table ip6 closed"),
+            (Edge, "sysctl -qw net.ipv6.conf.all.forwarding=0", "sysctl -qw net.ipv6.conf.all.forwarding=1"),
+        ];
+        foreach ((int host, string breaking, string mend) in obstacles)
+        {
+            Afterwards(() => Nat[host].Exec("sh", "-c", mend));
+            _ = (await Nat[host].Exec("sh", "-ec", breaking)).Output;
+            await Sees(Edge, 8004, client => client.StartsWith("24", StringComparison.Ordinal));
+            await Eventually.Prints(
+                "status says why", () => Nat[host].MeshNet("status"), text => text.Contains("hides the addresses of IPv6 clients", StringComparison.Ordinal), NatLab.Timeout);
+            _ = (await Nat[host].Exec("sh", "-ec", mend)).Output;
+            await Sees(Edge, 8004, client => client == Outside);
+        }
+    }
+
+    [LongFact]
+    public async Task A_routed_network_is_reached_across_the_tunnel()
+    {
+        await _prepare();
+        await Nat.CreateNetwork(Home, "routed", "--ipv6", "-o", "mode=routed", "--subnet", "10.81.0.0/24", "--subnet", "fd00:81::/64");
+        Afterwards(() => Nat[Home].Exec("sh", "-ec", "docker rm -f printer; docker network rm routed"));
+        _ = (await Nat[Home].Docker(
+            "run", "-d", "--name", "printer", "--network", "routed", "--ip", "10.81.0.9", "--label", "meshnet.ingress=8005:80", "lab", "sh", "-ec", ShowClient, "80")).Output;
+        const string Page = "http://[fd00:81::9]/cgi-bin/client";
+
+        await Eventually.Prints(
+            "a host reaches it", () => Nat[Edge].Exec("curl", "-sS", "-m", "2", Page), client => client.StartsWith("fd6d:6573:686e:", StringComparison.Ordinal), NatLab.Timeout);
+        _ = (await Nat.Lab.Router("ip", "-6", "route", "add", "fd00:81::/64", "via", AddressOf(Edge))).Output;
+        Assert.Equal(Outside, (await Nat.Lab.Outside("curl", "-sS", "-m", "5", Page)).Output);
+        Assert.Equal("200000", (await Nat.Lab.Outside("sh", "-c", "curl -sS -m 20 http://[fd00:81::9]/big | wc -c")).Output);
+        await Sees(Edge, 8005, client => client == Outside);
+    }
+
+    private static string AddressOf(int host) => $"fd00:205::{9 + host}";
+
+    private Task<CommandResult> Ask(int entry, int port) => Nat.Lab.Outside("curl", "-sS", "-m", "2", $"http://[{AddressOf(entry)}]:{port}/cgi-bin/client");
+
+    private Task<string> Sees(int entry, int port, Func<string, bool> isClient) =>
+        Eventually.Prints($"port {port} of host {entry} shows the expected client", () => Ask(entry, port), isClient, NatLab.Timeout);
+
+    private async Task Serve(int host, string name, int port, string listen = "80")
+    {
+        await _prepare();
+        Afterwards(() => Nat[host].Docker("rm", "-f", name));
+        _ = (await Nat[host].Docker(["run", "-d", "--name", name, .. Labelled, "--label", $"meshnet.ingress={port}:80", "lab", "sh", "-ec", ShowClient, listen])).Output;
+    }
+}
