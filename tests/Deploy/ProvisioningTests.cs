@@ -102,7 +102,7 @@ public sealed class ProvisioningTests(BuiltPackages packages) : IAsyncLifetime
         _ = (await _machines[2].Shell("systemctl stop meshnet.socket meshnet.service; meshnet reset --force")).Output;
         CommandResult outside = await Play(new() { ["meshnet_secret"] = new string('x', 64), ["meshnet_wait_seconds"] = 4, ["meshnet_firewall_sources"] = Array.Empty<string>() });
         Assert.False(outside.Ok);
-        Assert.True(Regex.IsMatch(outside.Stdout, @"fatal: \[10\.99\.0\.3\].*did not join the mesh within 4 s.*seed"), outside.Stdout);
+        Assert.True(Regex.IsMatch(outside.Stdout, @"fatal: \[10\.99\.0\.3\].*did not join the mesh within 4 s.*problem: .*secret"), outside.Stdout);
         Assert.Single(Regex.Matches(outside.Stdout, " failed=1 "));
     }
 
