@@ -28,6 +28,26 @@ public sealed class LockoutTests : IAsyncLifetime
     public Task Nothing_on_its_disk_gets_it_back_behind_nat() => StealAndReturn("--site", "home=3");
 
     [LongFact]
+    public async Task Without_a_majority_force_cuts_its_containers_off()
+    {
+        await Up();
+        await Says(First, "3 voters", "node", "ls");
+        await Shell(First, "docker network create -d meshnet --ipam-driver meshnet --subnet 10.71.0.0/24 yard; docker run -d --name db --network yard lab sleep 1000");
+        await Eventually.Prints("the network arrives", () => Stolen.Docker("network", "inspect", "yard"), _ => true, Timeout);
+        await Stolen.RunIdle("thief", "--network", "yard");
+        string ping = $"docker exec thief ping -c 1 -W 1 {await First.AddressOf("db", "yard")}";
+        await Eventually.Prints("the containers talk", () => Stolen.Exec("sh", "-c", ping), _ => true, Timeout);
+        await Task.WhenAll(new[] { Second, Stolen }.Select(async host => (await _lab.Script("stop", [$"{host.Number}", "meshnet", "KILL"])).Output));
+
+        Assert.Contains("is locked out", (await First.MeshNet("node", "rm", Stolen.Name, "--force")).Output, StringComparison.Ordinal);
+
+        await Eventually.Prints("the ping is lost", () => Stolen.Exec("sh", "-c", $"! {ping}"), _ => true, TimeSpan.FromSeconds(10));
+        _ = (await _lab.Script("start", [$"{Second.Number}", "meshnet"])).Output;
+        await Says(Second, $"{Stolen.Name} (", "node", "ls");
+        await Says(Second, "2 voters", "node", "ls");
+    }
+
+    [LongFact]
     public async Task A_shared_secret_survives_the_removal_is_reported_and_is_replaced_without_a_restart()
     {
         await Up();

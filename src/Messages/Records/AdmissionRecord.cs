@@ -25,6 +25,9 @@ public sealed record AdmissionRecord(ulong Rank)
     /// <summary>The ids of the tokens that were revoked on this host.</summary>
     public ImmutableArray<string> Revoked { get; init; } = [];
 
+    /// <summary>The hosts that were removed by force on this host while there was no majority for an epoch.</summary>
+    public ImmutableArray<NodeId> LockedOut { get; init; } = [];
+
     public byte[] Encode()
     {
         WireWriter writer = new();
@@ -42,6 +45,15 @@ public sealed record AdmissionRecord(ulong Rank)
         foreach (string id in Revoked)
         {
             writer.Text(id);
+        }
+
+        if (!LockedOut.IsEmpty)
+        {
+            writer.Varint((ulong)LockedOut.Length);
+            foreach (NodeId host in LockedOut)
+            {
+                writer.Node(host);
+            }
         }
 
         return writer.ToArray();
@@ -65,7 +77,13 @@ public sealed record AdmissionRecord(ulong Rank)
             revoked[i] = reader.Text();
         }
 
-        return record with { Revoked = [.. revoked] };
+        NodeId[] lockedOut = new NodeId[reader.AtEnd ? 0 : reader.Count(bytesEach: 16)];
+        for (int i = 0; i < lockedOut.Length; i++)
+        {
+            lockedOut[i] = reader.Node();
+        }
+
+        return record with { Revoked = [.. revoked], LockedOut = [.. lockedOut] };
     }
 }
 

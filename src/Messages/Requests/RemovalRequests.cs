@@ -12,7 +12,7 @@ public sealed record LeaveMesh : IMeshRequest
 /// <summary>Removes hosts that are gone for good (R19). Answer, once an epoch decided it: <see cref="NodesRemoved"/>.</summary>
 /// <param name="Nodes">Names, or id prefixes of at least four digits.</param>
 /// <param name="AssertOff">The operator asserts that these hosts are off and stay off: nothing waits for them.</param>
-/// <param name="Force">Remove them even if they are reachable. Any confirmation is up to the caller.</param>
+/// <param name="Force">Remove them even if they are reachable, and lock them out even without a majority. Any confirmation is up to the caller.</param>
 public sealed record RemoveNodes(ImmutableArray<string> Nodes, bool AssertOff, bool Force = false) : IMeshRequest;
 
 /// <summary>The hosts are removed; <paramref name="Text"/> says so, and what their addresses still wait for.</summary>

@@ -105,6 +105,9 @@ public sealed class EpochService
             case RecordKind.RemovalSeen when change.New is not null:
                 _acknowledgements.TakeGrants(change.Owner);
                 break;
+            case RecordKind.Admission when change.New is not null && !_context.Epochs.IsRemoved(change.Owner):
+                LockOut(AdmissionRecord.Decode(change.New).LockedOut);
+                return;
             case RecordKind.Node or RecordKind.Withdrawn or RecordKind.AssertedOff:
                 break;
             default:
@@ -146,6 +149,20 @@ public sealed class EpochService
                 _forgotten.Add(removed);
                 _context.Outbox.Forget(removed);
             }
+        }
+    }
+
+    /// <summary>Such a host's addresses stay its own, so this needs no agreement.</summary>
+    private void LockOut(ImmutableArray<NodeId> hosts)
+    {
+        foreach (NodeId host in hosts.Where(host => host != _context.Self && _context.Admissions.LockedOut.Add(host)))
+        {
+            if (_context.Replicas.Log(host)?.Value(RecordKey.Node) is { } record)
+            {
+                _context.Table.RememberName(host, NodeRecord.Decode(record).Name);
+            }
+
+            _logs.Seal(host);
         }
     }
 

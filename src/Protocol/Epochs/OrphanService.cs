@@ -75,7 +75,7 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
     /// <summary>Every remaining member, and every recipient of a grant from the removed node, known to us or not.</summary>
     private SortedSet<NodeId> MustAcknowledge(NodeId removed)
     {
-        SortedSet<NodeId> members = [.. context.Table.Nodes.Keys];
+        SortedSet<NodeId> members = [.. context.Table.Nodes.Keys, .. context.Admissions.LockedOut];
         if (context.Replicas.Log(removed) is { } log)
         {
             members.UnionWith(log.OfKind(RecordKind.Grant).Select(entry => entry.Key.NodeId).Where(taker => !context.Replicas.HasLeft(taker)));

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Keys;
+
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>Handles <c>meshnet node rm</c>: reports what the removal still waits for, or which voters are missing.</summary>
@@ -9,6 +11,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
     private readonly RemovalNames _names = new(context, logs);
     private readonly List<PendingRemoval> _undecided = [];
     private readonly List<(PendingRemoval Removal, TimeSpan AnswerBy)> _decided = [];
+    private PendingRemoval? _resumed;
 
     public void Request(long request, RemoveNodes asked)
     {
@@ -28,6 +31,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         PendingRemoval wanted = new(request, [.. targets.Where(target => !_names.HasLeft(target))], asked.AssertOff, context.Now + context.Settings.RequestTimeout)
         {
             Left = [.. targets.Where(_names.HasLeft)],
+            Force = asked.Force,
         };
         if (IsDecided(wanted))
         {
@@ -35,7 +39,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         }
         else if (!coordinator.CanDecide(asked.AssertOff ? [.. wanted.Targets.Select(target => target.Node)] : []))
         {
-            context.Outbox.Refuse(request, NoMajority(wanted), RefusalCode.Unavailable);
+            AnswerWithoutMajority(wanted, "", RefusalCode.Unavailable);
         }
         else
         {
@@ -47,6 +51,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
     /// <summary>Replies to the requests that have completed or timed out.</summary>
     public void Advance()
     {
+        ResumeForced();
         foreach (PendingRemoval wanted in _undecided.ToArray())
         {
             if (context.Epochs.IsRemoved(context.Self))
@@ -62,7 +67,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             else if (context.Now >= wanted.Deadline)
             {
                 Drop(wanted);
-                context.Outbox.Refuse(wanted.Request, $"no majority of the voters answered in time: {NoMajority(wanted)}", RefusalCode.Timeout);
+                AnswerWithoutMajority(wanted, "no majority of the voters answered in time: ", RefusalCode.Timeout);
             }
         }
 
@@ -93,6 +98,43 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         ]);
 
     private bool IsDecided(PendingRemoval wanted) => wanted.Targets.All(target => context.Epochs.IsRemoved(target.Node));
+
+    /// <summary>Locking out needs force, because two sides of a partition that lock each other out never meet again.</summary>
+    private void AnswerWithoutMajority(PendingRemoval wanted, string prefix, RefusalCode code)
+    {
+        Admissions admissions = context.Admissions;
+        bool canLockOut = admissions.IsOn && context.Epochs.Current is not null && context.Journal.Value(RecordKey.Node) is not null;
+        if (!canLockOut || !wanted.Force)
+        {
+            string advice = canLockOut ? ". To lock a host out at once, repeat this command with --force" : "";
+            context.Outbox.Refuse(wanted.Request, prefix + NoMajority(wanted) + advice, code);
+            return;
+        }
+
+        admissions.Put(admissions.Own with { LockedOut = [.. UndecidedLockouts().Union(wanted.Targets.Select(target => target.Node))] });
+        IEnumerable<string> sentences = wanted.Targets.Select(target => $"{target.Name} is locked out")
+            .Append($"this host completes the removal when {coordinator.NeededVoters} of the {coordinator.VoterCount} voters can be reached")
+            .Concat(wanted.Targets.SelectMany(Admitted));
+        context.Outbox.Reply(wanted.Request, new NodesRemoved(string.Join("; ", sentences)));
+    }
+
+    private IEnumerable<NodeId> UndecidedLockouts() => context.Admissions.Of(context.Self)?.LockedOut.Where(host => !context.Epochs.IsRemoved(host)) ?? [];
+
+    /// <summary>Proposes the removal of the hosts that this one has locked out, once there is a majority.</summary>
+    private void ResumeForced()
+    {
+        if (_resumed is not null && (IsDecided(_resumed) || context.Now >= _resumed.Deadline))
+        {
+            coordinator.Forget(_resumed);
+            _resumed = null;
+        }
+
+        if (_resumed is null && context.Admissions.LockedOut.Count > 0 && UndecidedLockouts().Any() && coordinator.CanDecide([]))
+        {
+            ImmutableArray<RemovalTarget> targets = [.. UndecidedLockouts().Select(host => new RemovalTarget(host, context.Table.NameOf(host)))];
+            coordinator.Want(_resumed = new(Request: 0, targets, AssertOff: false, context.Now + context.Settings.RequestTimeout));
+        }
+    }
 
     private void Drop(PendingRemoval wanted)
     {
@@ -155,4 +197,7 @@ public sealed record PendingRemoval(long Request, ImmutableArray<RemovalTarget> 
 {
     /// <summary>Hosts that were named too, but have left by themselves.</summary>
     public ImmutableArray<RemovalTarget> Left { get; init; } = [];
+
+    /// <inheritdoc cref="RemoveNodes.Force"/>
+    public bool Force { get; init; }
 }

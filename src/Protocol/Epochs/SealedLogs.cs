@@ -18,7 +18,7 @@ public sealed class SealedLogs(MeshContext context)
     /// <summary>Whether a record must be ignored. If this node is the removed one, it deletes its own records itself.</summary>
     public bool Hides(NodeId owner, RecordKind kind) =>
         owner != context.Self
-        && context.Epochs.IsRemoved(owner)
+        && context.Admissions.IsOut(owner)
         && (EndsAtRemoval(kind) || (IsSettled(owner) && EndsAtSettlement(kind)));
 
     /// <summary>Hides a removed node's records. The successor's takeover record may have arrived before the removal.</summary>

@@ -18,7 +18,13 @@ internal sealed class Admissions(MeshContext context)
     public IEnumerable<(NodeId Owner, TokenKey Key, bool IsShared)> Tokens => _records.SelectMany(
         pair => new[] { pair.Value.Own, pair.Value.Shared }.OfType<TokenKey>().Select(key => (pair.Key, key, ReferenceEquals(key, pair.Value.Shared))));
 
+    /// <summary>The other hosts that any record has named in <see cref="AdmissionRecord.LockedOut"/>.</summary>
+    public SortedSet<NodeId> LockedOut { get; } = [];
+
     public AdmissionRecord? Of(NodeId node) => _records.GetValueOrDefault(node);
+
+    /// <summary>An epoch has removed it, or an operator has locked it out ahead of that epoch.</summary>
+    public bool IsOut(NodeId node) => context.Epochs.IsRemoved(node) || LockedOut.Contains(node);
 
     /// <returns>Whether the record's tokens have changed.</returns>
     public bool Apply(RecordChange change)
@@ -44,7 +50,7 @@ internal sealed class Admissions(MeshContext context)
     {
         HashSet<string> revoked = Revoked();
         return Tokens
-            .Where(token => token.Key.Generation == generation && (!context.Epochs.IsRemoved(token.Owner) || context.Settings.Sabotage == Sabotage.KeepTokenOfRemoved))
+            .Where(token => token.Key.Generation == generation && (!IsOut(token.Owner) || context.Settings.Sabotage == Sabotage.KeepTokenOfRemoved))
             .DistinctBy(token => token.Key.Channel)
             .Where(token => !revoked.Contains(token.Key.Id));
     }

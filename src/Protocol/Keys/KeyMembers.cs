@@ -15,7 +15,7 @@ internal sealed class KeyMembers(MeshContext context)
 
     /// <summary>Members that have neither left nor been removed: a new key must not readmit a removed host.</summary>
     public IEnumerable<NodeId> All =>
-        context.Replicas.Logs.Where(log => log.Value(RecordKey.Node) is not null && !context.Epochs.IsRemoved(log.Owner)).Select(log => log.Owner);
+        context.Replicas.Logs.Where(log => log.Value(RecordKey.Node) is not null && !context.Admissions.IsOut(log.Owner)).Select(log => log.Owner);
 
     /// <summary>Those that can be reached, without this host.</summary>
     public IReadOnlyList<NodeId> Reachable => context.Requester.Peers;

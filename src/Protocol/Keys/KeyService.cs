@@ -145,7 +145,7 @@ public sealed class KeyService
     /// <returns>False if the message is not about a lockout.</returns>
     public bool Receive(NodeId from, IWireMessage message)
     {
-        if (message is LockoutNotice notice && notice.Removed == _context.Self && !_context.Epochs.IsRemoved(from))
+        if (message is LockoutNotice notice && notice.Removed == _context.Self && !_context.Admissions.IsOut(from))
         {
             _epochs.OnRemovalNotice(from);
             _withdrawal.Told(from);
@@ -295,7 +295,7 @@ public sealed class KeyService
     {
         PublicKey? maker = _members.Known.Of(news.By);
         WrappedKey? wrappedKey = news.For(_context.Self);
-        if (isRetired && (maker is null || wrappedKey is null || _context.Epochs.IsRemoved(news.By) || _news?.For(news.By) is null))
+        if (isRetired && (maker is null || wrappedKey is null || _context.Admissions.IsOut(news.By) || _news?.For(news.By) is null))
         {
             _error.Stranger(news.By);
         }
@@ -303,7 +303,7 @@ public sealed class KeyService
         {
             _error.LeftOut();
         }
-        else if (maker is null || _context.Epochs.IsRemoved(news.By))
+        else if (maker is null || _context.Admissions.IsOut(news.By))
         {
             _error.UnknownMaker(news.By);
         }

@@ -28,7 +28,7 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
     /// <summary>A member that took a key from a host before hearing of its removal accepts only a higher one.</summary>
     public void Outbid(KeyNews theirs, Keyring ring)
     {
-        if (context.Epochs.IsRemoved(theirs.By) && context.Now >= _nextOutbid && theirs.Key.Lockouts - ring.Newest.Id.Lockouts <= OutbidMax
+        if (Admissions.IsOut(theirs.By) && context.Now >= _nextOutbid && theirs.Key.Lockouts - ring.Newest.Id.Lockouts <= OutbidMax
             && members.All.Any(member => members.Record(member)?.Newest.Fingerprint != ring.Newest.Id.Fingerprint))
         {
             (Rival, _nextOutbid, _isStale) = (theirs.Key.Stamp, context.Now + OutbidInterval, true);
@@ -69,7 +69,7 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
     }
 
     public Problem? Problem(Keyring ring, KeyNews? news) =>
-        (!Admissions.IsOn || context.Now >= _dueSince + Overdue) && Exposed(ring, news).Select(removal => removal.Name).ToArray() is { Length: > 0 } hosts
+        (!Admissions.IsOn || context.Now >= _dueSince + Overdue) && Exposed(ring, news).Select(context.Table.NameOf).ToArray() is { Length: > 0 } hosts
             ? KeyProblems.RemovedHasKey.Raise("", Printable.List(hosts))
             : null;
 
@@ -80,7 +80,7 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
     public bool IsEntitled(NodeId member, Keyring ring, KeyNews? news, uint generation)
     {
         HashSet<NodeId> seen = [];
-        for (NodeId next = member; seen.Add(next) && !context.Epochs.IsRemoved(next);)
+        for (NodeId next = member; seen.Add(next) && !Admissions.IsOut(next);)
         {
             if (!Admissions.IsOn || HasKey(next, ring, news) || (next != member && context.Replicas.HasLeft(next)))
             {
@@ -121,9 +121,9 @@ internal sealed class Lockout(MeshContext context, KeyMembers members)
         && members.All.Any(member => news.For(member) is not null && Admissions.Of(member)?.Rank <= maker.Rank && member != news.By
             && members.Record(member)?.Newest.Fingerprint != ring.Newest.Id.Fingerprint);
 
-    private IEnumerable<Removal> Exposed(Keyring ring, KeyNews? news) => context.Epochs.Removals.Values.Where(removal =>
-        removal.Node != context.Self
-        && (news?.For(removal.Node) is not null || (members.Record(removal.Node) is { } record ? record.Newest.Fingerprint == ring.Newest.Id.Fingerprint : members.Stamp == 0)));
+    private IEnumerable<NodeId> Exposed(Keyring ring, KeyNews? news) => context.Epochs.Removals.Keys.Union(Admissions.LockedOut).Where(removed =>
+        removed != context.Self
+        && (news?.For(removed) is not null || (members.Record(removed) is { } record ? record.Newest.Fingerprint == ring.Newest.Id.Fingerprint : members.Stamp == 0)));
 
     /// <summary>A host behind NAT may have been sent only its own wrapped key, and then cannot tell who was left out.</summary>
     private bool HasKey(NodeId member, Keyring ring, KeyNews? news) =>

@@ -54,7 +54,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
         journal.Write("all faults undone");
     }
 
-    /// <summary>Any other host will do; where none has a majority nothing comes of it, and the host stays a member.</summary>
+    /// <summary>Any other host will do. One without a majority locks the host out, and completes the removal later.</summary>
     private async Task RemoveHost(int target)
     {
         foreach (LabHost by in lab.Hosts.Where(host => host.Number != target && !troubles.IsIn(host.Number)))

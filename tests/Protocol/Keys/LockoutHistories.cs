@@ -115,7 +115,9 @@ public sealed class LockoutHistories
             if (target != by && !_stolen.Contains(target))
             {
                 _stolen.Add(target);
-                _mesh.Remove(by, target, assertOff: false);
+
+                // The first host is never stolen, so no two hosts lock each other out.
+                _mesh.Remove(by, target, assertOff: false, force: by == 0);
             }
         }
     }

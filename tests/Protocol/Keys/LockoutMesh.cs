@@ -31,7 +31,7 @@ internal sealed class LockoutMesh(int hosts, Sabotage sabotage = Sabotage.None, 
         return index;
     }
 
-    public long Remove(int by, int host, bool assertOff = true) => Cluster.Send(by, new RemoveNodes([Cluster.Nodes[host].ToString()], assertOff));
+    public long Remove(int by, int host, bool assertOff = true, bool force = false) => Cluster.Send(by, new RemoveNodes([Cluster.Nodes[host].ToString()], assertOff, force));
 
     public void Boot(int host)
     {

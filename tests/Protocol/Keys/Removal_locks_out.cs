@@ -26,6 +26,30 @@ public sealed class Removal_locks_out
     }
 
     [Fact]
+    public void Without_a_majority_force_locks_out_at_once_and_the_removal_follows_later()
+    {
+        LockoutMesh mesh = new(5);
+        AdmissionToken stolen = mesh.Token(4);
+        Array.ForEach([2, 3, 4], mesh.Cluster.Stop);
+        Assert.Contains("--force", Assert.IsType<Refused>(mesh.Cluster.Answer(mesh.Remove(0, 4, assertOff: false))).Reason, StringComparison.Ordinal);
+
+        long forced = mesh.Remove(0, 4, assertOff: false, force: true);
+        mesh.Pass(10);
+        Assert.StartsWith("host5 is locked out", Assert.IsType<NodesRemoved>(mesh.Cluster.Answer(forced)).Text, StringComparison.Ordinal);
+        Assert.All([0, 1], host => Assert.Equal((false, false, false), (mesh.ListensTo(host, 4), mesh.Admits(host, stolen), Knows(host))));
+
+        mesh.Cluster.Stop(0);
+        mesh.Boot(0);
+        Assert.Equal((false, false), (Knows(0), mesh.HasHeard(0, 4)));
+        Array.ForEach([2, 3], mesh.Boot);
+        mesh.Pass(30);
+        Assert.True(mesh.HaveOneKey(0, 1, 2, 3));
+        Assert.Equal("host5", mesh.Cluster.Ask<EpochReport>(3, GetEpoch.Instance).Removals.Single().Name);
+
+        bool Knows(int host) => mesh.Cluster.Machine(host).View.Nodes.ContainsKey(mesh.Cluster.Nodes[4]);
+    }
+
+    [Fact]
     public void A_host_that_learns_of_its_removal_late_still_withdraws()
     {
         LockoutMesh mesh = new(3);

@@ -130,7 +130,8 @@ public static class NodeRemoveCommand
         };
         Option<bool> force = new("--force")
         {
-            Description = "Remove them even if they are reachable, which cuts their containers off from the mesh. Prefer 'meshnet leave' there",
+            Description = "Remove them even if they are reachable, which cuts their containers off from the mesh. Prefer 'meshnet leave' there. Without a majority, "
+                + "it locks them out at once",
         };
         Command command = new("rm", "Remove hosts that are gone for good; needs a majority of the voters, and is refused while they are reachable")
         {
