@@ -66,6 +66,8 @@ internal sealed class KeyMembers(MeshContext context)
     {
         { } record when record.Newest.Fingerprint == key.Fingerprint => record.Primary == record.Newest ? KeyProgress.Switched : KeyProgress.Installed,
         _ when news?.For(member) is not null => KeyProgress.Lacking,
+        // It is this host that is behind.
+        { } record when record.Newest > key => KeyProgress.Switched,
         // An earlier version publishes no key record; its messages arrive under a key that is in use.
         null => KeyProgress.Switched,
         _ => KeyProgress.LeftOut,

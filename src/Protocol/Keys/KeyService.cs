@@ -193,7 +193,9 @@ public sealed class KeyService
     /// <summary>A peer cannot decrypt this host's messages. The reject is unauthenticated, so it counts only while no member is reachable, and affects only the status.</summary>
     public void Refused()
     {
-        if (_members.Reachable.Count > 0 || !_members.All.Any(member => member != _context.Self))
+        // A host that this daemon has locked out is still probed, and rejects the new key.
+        bool hasLockedOut = _installedAt > _started && (_epochs.HasUnsettled || _context.Admissions.LockedOut.Any(host => !_context.Epochs.IsRemoved(host)));
+        if (hasLockedOut || _members.Reachable.Count > 0 || !_members.All.Any(member => member != _context.Self))
         {
             return;
         }

@@ -50,6 +50,22 @@ public sealed class Removal_locks_out
     }
 
     [Fact]
+    public void The_rejects_of_a_removed_host_do_not_tell_a_lone_survivor_that_it_is_locked_out()
+    {
+        LockoutMesh mesh = new(3);
+        mesh.Cluster.Stop(2);
+        mesh.Remove(0, 1, assertOff: false);
+        for (int round = 0; round < 3; round++)
+        {
+            mesh.Pass(11);
+            mesh.Cluster.Machine(0).Refused(mesh.Cluster.Now);
+        }
+
+        Assert.Null(mesh.Report(0).Error);
+        Assert.DoesNotContain(KeyProgress.LeftOut, mesh.Report(1).Hosts.Select(host => host.Progress));
+    }
+
+    [Fact]
     public void A_host_that_learns_of_its_removal_late_still_withdraws()
     {
         LockoutMesh mesh = new(3);
