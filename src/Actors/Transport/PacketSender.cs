@@ -51,7 +51,7 @@ internal sealed class PacketSender
             return;
         }
 
-        Send(to.Address, message, sealer);
+        Send(to.Address, Paths.DatagramAddressOf(Now, to), message, sealer);
         if (to.Id == Paths.Self.Id && Paths.AnyRelay() is { } relay)
         {
             // A clone check: the original may be on this LAN, or in any other site.
@@ -60,24 +60,7 @@ internal sealed class PacketSender
     }
 
     /// <summary>Sends to an address, without an envelope.</summary>
-    public void Send(IPEndPoint to, IWireMessage message, PacketSealer sealer)
-    {
-        byte[]? packet = Seal(message, sealer, message is GossipEnvelope ? int.MaxValue : _session.Settings.DatagramBytesMax, out PacketKind kind);
-        if (packet is null)
-        {
-            return;
-        }
-
-        _session.Counters.Sent(message.Type, kind, packet.Length);
-        if (kind == PacketKind.Datagram)
-        {
-            _network.SendDatagram(to, packet);
-        }
-        else
-        {
-            _network.SendStream(to, packet);
-        }
-    }
+    public void Send(IPEndPoint to, IWireMessage message, PacketSealer sealer) => Send(to, to, message, sealer);
 
     /// <summary>Sends in an envelope to a hop, or in segments if the message is large.</summary>
     public void Send(GossipPeer to, IPEndPoint hop, IWireMessage message, PacketSealer sealer)
@@ -114,6 +97,25 @@ internal sealed class PacketSender
         byte[] packet = Sealer.Seal(PacketKind.Datagram, plain, isSynthetic);
         _session.Counters.Sent(send.Message.Type, PacketKind.Datagram, packet.Length);
         _network.SendUnfragmented(send.To, packet);
+    }
+
+    private void Send(IPEndPoint streams, IPEndPoint datagrams, IWireMessage message, PacketSealer sealer)
+    {
+        byte[]? packet = Seal(message, sealer, message is GossipEnvelope ? int.MaxValue : _session.Settings.DatagramBytesMax, out PacketKind kind);
+        if (packet is null)
+        {
+            return;
+        }
+
+        _session.Counters.Sent(message.Type, kind, packet.Length);
+        if (kind == PacketKind.Datagram)
+        {
+            _network.SendDatagram(datagrams, packet);
+        }
+        else
+        {
+            _network.SendStream(streams, packet);
+        }
     }
 
     private void Post(GossipPeer to, IPEndPoint hop, EnvelopeContent content, PacketSealer sealer) =>

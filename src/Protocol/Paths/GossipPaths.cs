@@ -8,6 +8,10 @@ public sealed class GossipPaths
 {
     private static readonly TimeSpan HintInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Routers forget an unused UDP mapping after that long at the earliest.</summary>
+    private static readonly TimeSpan MappingLife = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<NodeId, (IPEndPoint Advertised, IPEndPoint Seen, TimeSpan At)> _remapped = [];
     private readonly LinkContext _context;
     private readonly InboundCheck _inbound;
     private readonly LinkProber _links;
@@ -84,6 +88,7 @@ public sealed class GossipPaths
         foreach (NodeId removed in view.Members.Count < _context.Members.Count ? _context.Members.Keys.Where(id => !view.Members.ContainsKey(id)) : [])
         {
             _links.Forget(removed);
+            _remapped.Remove(removed);
         }
 
         (_context.Members, _hasMembers) = (view.Members, true);
@@ -142,6 +147,15 @@ public sealed class GossipPaths
         return _router.HopTo(to);
     }
 
+    /// <summary>
+    /// Where datagrams to an open peer go. If its ports are forwarded, a neighbour behind its router may hold the mapping of the gossip port for this host. Then only the port
+    /// from which the peer's own datagrams come leads to it.
+    /// </summary>
+    public IPEndPoint DatagramAddressOf(TimeSpan now, GossipPeer to) =>
+        _remapped.TryGetValue(to.Id, out (IPEndPoint Advertised, IPEndPoint Seen, TimeSpan At) known) && known.Advertised.Equals(to.Address) && now - known.At < MappingLife
+            ? known.Seen
+            : to.Address;
+
     /// <summary>One of this host's relays; null if it has none.</summary>
     public IPEndPoint? AnyRelay() => _router.RelayTo(member: null);
 
@@ -167,6 +181,11 @@ public sealed class GossipPaths
             if (!probe.Introduces && !member.IsOutboundOnly)
             {
                 _links.DialledBy(member);
+                _remapped.Remove(from);
+                if (source.Port != member.Address.Port && !LocalUnderlay.IsPrivate(source.Address))
+                {
+                    _remapped[from] = (member.Address, source, now);
+                }
             }
 
             return !_context.IsOpen;

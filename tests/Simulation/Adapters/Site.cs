@@ -50,7 +50,7 @@ internal sealed class Site(int number, Router router)
         Mapping? used = _mappings.Find(mapping => mapping.Inside.Equals(inside) && mapping.Remote.Equals(remote));
         if (used is null)
         {
-            _mappings.Add(used = new(inside, router == Router.Firewall ? inside : new(Public, PortFor(inside)), remote));
+            _mappings.Add(used = new(inside, router == Router.Firewall ? inside : new(Public, PortFor(inside, remote)), remote));
         }
 
         used.UsedAt = now;
@@ -66,13 +66,25 @@ internal sealed class Site(int number, Router router)
             return used.Inside;
         }
 
-        return Forwards(outside.Port) ? new(Forwarded!.Address.Address, outside.Port) : null;
+        IPEndPoint? inside = Forwards(outside.Port) ? new(Forwarded!.Address.Address, outside.Port) : null;
+        if (inside is not null && !isStream && Forwarded!.IsForwarded)
+        {
+            _mappings.Add(new(inside, outside, remote) { UsedAt = now });
+        }
+
+        return inside;
     }
 
     private bool Forwards(int port) => Forwarded is not null && (port == Addresses.Port || (Forwarded.IsForwarded && port < FirstFreePort));
 
-    private int PortFor(IPEndPoint inside)
+    private int PortFor(IPEndPoint inside, IPEndPoint remote)
     {
+        if (Forwarded is { IsForwarded: true })
+        {
+            // As Linux does: whoever sends to a remote first keeps its port, even one that is forwarded to another host.
+            return _mappings.Exists(mapping => mapping.Outside.Port == inside.Port && mapping.Remote.Equals(remote)) ? ++_lastPort : inside.Port;
+        }
+
         bool isTaken = _mappings.Exists(mapping => mapping.Outside.Port == inside.Port) || (Forwards(inside.Port) && !inside.Address.Equals(Forwarded!.Address.Address));
         return router == Router.Symmetric ? ++_lastPort : _mappings.Find(mapping => mapping.Inside.Equals(inside))?.Outside.Port ?? (isTaken ? ++_lastPort : inside.Port);
     }

@@ -68,7 +68,7 @@ internal static class NatJoins
     /// <summary>The router has no NAT loopback, so the neighbour never reaches the address that the server advertises.</summary>
     public static void ForwardedServer(int nodes, ulong seed, TextWriter output)
     {
-        NatMesh mesh = new(nodes, seed, Forwarded(1), Cone(1), Open, Cone(2));
+        NatMesh mesh = new(nodes, seed, Forwarded(1), Cone(1), Open, Symmetric(2));
         mesh.RequireHealing(1, "the joins", output);
         foreach (Host host in mesh.Hosts.Take(2))
         {
@@ -77,6 +77,13 @@ internal static class NatJoins
             mesh.RequireHealing(1, $"the daemon of {host.Name} restarts", output);
             mesh.Stage.ComeToRest(60);
         }
+
+        (Host server, Host neighbour, Host open) = (mesh.Hosts[0], mesh.Hosts[1], mesh.Hosts[2]);
+        server.Network.Site!.ForgetMappings();
+        server.Network.Site.Leave(mesh.Stage.World.Now, neighbour.Address, open.Address, isStream: false);
+        mesh.RequireHealing(5, "the router restarts, and the neighbour takes the gossip port's mapping", output);
+        mesh.Stage.CreateNetwork(server, "later", "10.78.0.0/30");
+        mesh.Stage.Run(open, "later", "asker");
     }
 
     /// <summary>A silent contact may be of an earlier version, so the joiner sends its request, which says that it is open.</summary>
