@@ -55,6 +55,13 @@ public static class DockerProblems
             + "then the network.",
     };
 
+    public static readonly ProblemType<(string network, string error)> NetworkRedefined = new(
+        "network-redefined", Severity.Critical, "containers cannot start on network {network} on this host: {error}", Remedy.Inspect("meshnet network ls"))
+    {
+        MessageHasAdvice = true,
+        Help = "The network was created here with another definition than the one that other hosts still use. Removing it here brings the old definition back.",
+    };
+
     public static readonly ProblemType<(string network, string error, string id)> IpamRefused = new(
         "network-without-ipam", Severity.Critical, "network {network} on this host gets no addresses from meshnet: {error}", Remedy.Inspect("docker network inspect {id}"))
     {

@@ -37,7 +37,7 @@ internal sealed class InvitationRedeemer(int gossipPort)
     public async Task<(JoinToken Token, IPEndPoint Member)> RedeemAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, CancellationToken cancellation)
     {
         Asking asking = new(mesh, token.Channel, KeyPair.Of(token), _ => ControlException.Forbidden(
-            $"token {token.Id} was revoked, by itself, by a key rotation or by the removal of the host that printed it: run 'meshnet token' on a member for a new one"));
+            $"token {token.Id} was revoked by 'meshnet token revoke', a key rotation or the removal of the host that printed it: run 'meshnet token' on a member for a new one"));
         string causes = "";
         foreach (IGrouping<AddressFamily, IPEndPoint> family in contacts.GroupBy(contact => contact.AddressFamily))
         {
@@ -50,10 +50,7 @@ internal sealed class InvitationRedeemer(int gossipPort)
             causes += cause;
         }
 
-        throw ControlException.Conflict(
-            $"no answer from {string.Join<IPEndPoint>(", ", contacts)}{causes}: check that it is a member with version 0.3.0 or later, and that UDP port {contacts[0].Port} is "
-            + "open. If so, the token is outdated or of another mesh: run 'meshnet token' there for the current one",
-            RefusalCode.HostUnreachable);
+        throw ControlException.Conflict($"no answer from {string.Join<IPEndPoint>(", ", contacts)}{causes}", RefusalCode.HostUnreachable);
     }
 
     /// <param name="all">Of one address family. The first is asked alone for a second.</param>

@@ -131,7 +131,7 @@ internal sealed class MeshClients(MeshPresence presence, int port, TimeSpan time
             ?? throw ControlException.BadRequest($"'{given}' is not an endpoint: give a name or an address, and a port if it is not {port}, as in vpn.example.com:51820")
         : new HostPaths(view).IsOpen(view.Self) && view.Nodes.TryGetValue(view.Self, out NodeRecord? self) ? $"{new IPEndPoint(self.Vtep, port)}"
         : throw ControlException.Conflict(
-            $"clients cannot connect to this host, which is behind NAT or a firewall: add the client on a host that 'meshnet node ls' shows as open, "
+            $"clients cannot connect to this host, which is behind NAT or a firewall: add the client on a host with a public address, "
             + $"or forward UDP port {port} to this host and give the public address with --endpoint",
             RefusalCode.WrongHost);
 

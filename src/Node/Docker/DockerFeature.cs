@@ -13,7 +13,8 @@ internal static class DockerFeature
         new ProblemFeature("Docker",
         [
             DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
-            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference,
+            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined,
+            DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference,
             DockerProblems.Reconnected, DockerProblems.Revived, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
             DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),

@@ -28,7 +28,7 @@ public static class HostChecks
     /// <param name="isNeeded">The mesh has an encrypted network or a tunnelled path.</param>
     /// <param name="nodes">The hosts, with this host's paths to them.</param>
     /// <param name="networks">The names of the encrypted networks.</param>
-    public static Diagnosis Encryption(string? error, bool isNeeded, IEnumerable<NodeRow> nodes, IEnumerable<string> networks)
+    public static Diagnosis Encryption(string? error, bool isNeeded, IReadOnlyCollection<NodeRow> nodes, IEnumerable<string> networks)
     {
         string[] parts =
         [
@@ -37,6 +37,8 @@ public static class HostChecks
                group node.Name by node.Encryption into same
                orderby same.Key == PathSummary.Clear
                select $"traffic to {Printable.List([.. same])} is {(same.Key == PathSummary.Clear ? "in clear" : "inside WireGuard")}",
+            .. nodes.Where(node => node.IsMember() && node.Path == PathSummary.None).Select(node => node.Name).ToArray() is [_, ..] cut
+                ? [$"nothing is sent to {Printable.List([.. cut])}, because there is no path"] : Array.Empty<string>(),
             .. networks.ToArray() is [_, ..] names ? [$"these networks are encrypted on every path: {Printable.List([.. names])}"] : Array.Empty<string>(),
         ];
         return Diagnosis.Of(

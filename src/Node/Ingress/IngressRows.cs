@@ -3,6 +3,7 @@ using MeshNet.Actors.Ingress;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Trace;
 using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Ingress;
 
@@ -16,7 +17,12 @@ public static class IngressRows
         port.Route.Exclusion is { } exclusion ? $"is closed: {exclusion}"
             : port.Error.Length > 0 ? port.Error
             : port.Route.Targets.IsEmpty ? "has no reachable container"
-            : problems.FirstOrDefault(problem => problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place))?.ToString() ?? ""));
+            : problems.FirstOrDefault(problem => problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place) || CutsOff(problem, port, view))?.ToString() ?? ""));
+
+    /// <summary>There is no path to a host to which the port's connections may go.</summary>
+    private static bool CutsOff(Problem problem, IngressPortStatus port, MeshView view) =>
+        problem.Type == PathProblems.NoPath && !port.Route.Targets[0].IsHere
+        && port.Service.Members.Any(member => view.Nodes.GetValueOrDefault(member.Host)?.Name == problem.Subject);
 
     private static string Describe(IngressMember member, MeshView view)
     {

@@ -126,7 +126,10 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             }
             catch (ControlException silent) when (silent.Code == RefusalCode.HostUnreachable)
             {
-                throw ControlException.Conflict($"{silent.Message}. {await ExplainSilenceAsync(contacts[0], own, interrupted).ConfigureAwait(false)}", RefusalCode.JoinFailed);
+                SocketError tcp = await context.Adapters.Diagnostics.ConnectAsync(contacts[0], interrupted).ConfigureAwait(false);
+                string doubt = tcp != SocketError.Success ? ""
+                    : ". If UDP is open, that host runs a version before 0.3.0, or the token is outdated or of another mesh: run 'meshnet token' there for the current one";
+                throw ControlException.Conflict($"{silent.Message}. {JoinFailure.Explain(contacts[0], own, tcp)}{doubt}", RefusalCode.JoinFailed);
             }
         }
     }

@@ -64,7 +64,18 @@ internal sealed class PathEncryptor(MeshPresence presence)
             group host.Value.Name by paths.IsPlain(view.Self, host.Key) into same
             orderby same.Key
             select $"{(same.Key ? "clear" : "WireGuard")} to {Printable.List([.. same])}";
-        return view.Nodes.Count < 2 ? [] : [$"paths: {string.Join("; ", kinds)}", .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
+
+        // A path on the LAN is found only some seconds after the join.
+        LocalUnderlay local = presence.Mesh().Underlay.Local;
+        string[] near =
+        [
+            .. from host in view.Nodes
+               where host.Key != view.Self && !paths.IsPlain(view.Self, host.Key) && !local.ClearText.EncryptsAll
+               where paths.RecordOf(host.Key).Addresses.Append(host.Value.Vtep).Any(address => LocalUnderlay.IsPrivate(address) && local.IsOnLink(address))
+               select host.Value.Name,
+        ];
+        string change = near.Length == 0 ? "" : $"; clear from when {Printable.List([.. near])} answers on this LAN: see 'meshnet node ls'";
+        return view.Nodes.Count < 2 ? [] : [$"paths: {string.Join("; ", kinds)}{change}", .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
     }
 
     private static async Task<string[]> UntilNoneAsync(Func<Task<IEnumerable<string>>> find, TimeSpan limit, CancellationToken cancellation)

@@ -100,7 +100,9 @@ public static class TraceSearch
             ? ControlException.BadRequest($"'{from.Text}' and '{to.Text}' are the same container: name two")
             : ControlException.Conflict(
                 $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
-                + ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}"),
+                + (from.Matches[0].Endpoint.IsClient
+                    ? ShellCommand.Of($"Connect one to the other's: docker network connect {from.Matches[0].Network.Record.Name} {to.Matches[0].Name}")
+                    : ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}")),
                 RefusalCode.BadArgument);
     }
 

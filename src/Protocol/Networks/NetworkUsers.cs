@@ -29,7 +29,7 @@ internal static class NetworkUsers
         string changed = $"network {name} cannot be changed ({string.Join("; ", differences.Take(NamedMax))})";
         return Refusal(context, network) is { } users
             ? $"{changed} while its old definition is in use on {hosts}. Remove its containers there, as with 'docker compose down', then repeat this command. "
-                + $"To keep the old definition, undo the change. The old {users}"
+                + $"If that definition is the right one, correct this host's. The old {users}"
             : $"{changed} until its old definition is removed: run 'meshnet network rm {ShellCommand.Word(name)}', then repeat this command";
     }
 

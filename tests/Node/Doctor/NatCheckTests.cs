@@ -52,6 +52,11 @@ public sealed class NatCheckTests
     }
 
     [Fact]
+    public void The_encryption_check_names_a_host_without_a_path() => Assert.Equal(
+        "nothing is sent to office, because there is no path",
+        HostChecks.Encryption(null, isNeeded: true, [Nodes.Single(node => node.Name == "office") with { Path = PathSummary.None, Encryption = "" }], []).Seen);
+
+    [Fact]
     public void A_pair_without_a_path_is_an_error_with_its_reason() => Assert.Equal(
         new Finding("containers' packets have no path to office", "install it") { Code = "no-path" },
         Finding.Of(Assert.Single(PathCheck.Evaluate(Peer("none", "install it"), Ports, InputFilter.Open))));

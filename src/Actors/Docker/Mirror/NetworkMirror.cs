@@ -115,7 +115,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         End(step.Key);
         if (_state.Engine.ContainsKey(step.Engine.Id))
         {
-            _redefinitions[step.Engine.Id] = new(Rival(_state.View!, step.Engine)?.Id, step.Failure(reason, foreign: null));
+            _redefinitions[step.Engine.Id] = new(Rival(_state.View!, step.Engine)?.Id, DockerProblems.NetworkRedefined.Raise(step.Name, (network: step.Name, error: reason)));
         }
     }
 

@@ -89,8 +89,8 @@ internal static class NetworkApplyCommand
         wrong.ForEach(network => output.WriteLine($"{network.Name}: {network.Reason}"));
         if (wrong.Count > 0)
         {
-            throw new CliException(
-                $"not as in the file: {string.Join(", ", wrong.Select(network => network.Name))}. The lines above say why. To change a network that exists, remove it first");
+            string advice = wrong.TrueForAll(network => network.Reason.StartsWith("failed:", StringComparison.Ordinal)) ? "" : ". To change a network that exists, remove it first";
+            throw new CliException($"not as in the file: {string.Join(", ", wrong.Select(network => network.Name))}. The lines above say why{advice}");
         }
     }
 
