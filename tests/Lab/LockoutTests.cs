@@ -141,8 +141,10 @@ public sealed class LockoutTests : IAsyncLifetime
         Assert.Equal(_lab.Token, (await First.MeshNet("token")).Output.Split(' ')[1]);
         JsonNode row = JsonNode.Parse((await Stolen.MeshNet("node", "ls", "--json")).Output)!.AsArray().Single(host => (bool)host!["Self"]!)!;
         Assert.Equal(("token", First.Name), ($"{row["AdmittedWith"]!["Kind"]}", $"{row["AdmittedWith"]!["Issuer"]}"));
-        string events = (await Stolen.Exec("timeout", "3", "meshnet", "events", "--since", "1h")).Stdout;
-        Assert.Contains($"joined the mesh with token {row["AdmittedWith"]!["Id"]} of {First.Name}", events, StringComparison.Ordinal);
+        string joined = $"joined the mesh with token {row["AdmittedWith"]!["Id"]} of {First.Name}";
+        await Eventually.Prints(
+            "the join's event names the token", () => Stolen.Exec("sh", "-c", "timeout 3 meshnet events --since 1h || true"),
+            events => events.Contains(joined, StringComparison.Ordinal), Timeout);
     }
 
     private Task Up(params string[] options) => (_lab = DockerLab.Another(hosts: 3, options)).InitializeAsync();
