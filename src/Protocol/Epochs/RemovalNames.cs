@@ -41,7 +41,7 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
     private IEnumerable<RemovalTarget> Named() =>
         context.Table.Nodes.Select(node => new RemovalTarget(node.Key, node.Value.Name))
             .Concat(logs.Unsettled.Select(removal => new RemovalTarget(removal.Node, removal.Name)))
-            .Concat(context.Admissions.LockedOut.Where(node => !context.Epochs.IsRemoved(node)).Select(node => new RemovalTarget(node, context.Table.NameOf(node))));
+            .Concat(context.Admissions.AwaitingRemoval.Select(node => new RemovalTarget(node, context.Table.NameOf(node))));
 
     /// <summary>The one removed last under this name, so that a repeated command succeeds again.</summary>
     private RemovalTarget? Former(string name) =>

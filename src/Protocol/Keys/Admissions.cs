@@ -21,6 +21,9 @@ internal sealed class Admissions(MeshContext context)
     /// <summary>The other hosts that any record has named in <see cref="AdmissionRecord.LockedOut"/>.</summary>
     public SortedSet<NodeId> LockedOut { get; } = [];
 
+    /// <summary>The hosts that are locked out, and whose removal has found no majority yet.</summary>
+    public IEnumerable<NodeId> AwaitingRemoval => LockedOut.Where(host => !context.Epochs.IsRemoved(host));
+
     public AdmissionRecord? Of(NodeId node) => _records.GetValueOrDefault(node);
 
     /// <summary>An epoch has removed it, or an operator has locked it out ahead of that epoch.</summary>

@@ -194,7 +194,7 @@ public sealed class KeyService
     public void Refused()
     {
         // A host that this daemon has locked out is still probed, and rejects the new key.
-        bool hasLockedOut = _installedAt > _started && (_epochs.HasUnsettled || _context.Admissions.LockedOut.Any(host => !_context.Epochs.IsRemoved(host)));
+        bool hasLockedOut = _installedAt > _started && (_epochs.HasUnsettled || _context.Admissions.AwaitingRemoval.Any());
         if (hasLockedOut || _members.Reachable.Count > 0 || !_members.All.Any(member => member != _context.Self))
         {
             return;

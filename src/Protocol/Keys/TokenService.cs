@@ -50,7 +50,8 @@ internal sealed class TokenService(MeshContext context, KeyService keys, KeyPair
         let accepted = Admissions.Records.Values.Max(record => record.AcceptedEpoch)
         let hosts = context.Epochs.Removals.Values
             .Where(removal => removal.Epoch > accepted && removal.By != removal.Name && Admissions.Of(removal.Node)?.InFile == token.Key.Id)
-            .Select(removal => removal.Name).ToArray()
+            .Select(removal => removal.Name)
+            .Concat(Admissions.AwaitingRemoval.Where(host => Admissions.Of(host)?.InFile == token.Key.Id).Select(context.Table.NameOf)).ToArray()
         where hosts.Length > 0
         select KeyProblems.RemovedHasSecret.Raise(token.Key.Id, Printable.List(hosts));
 
@@ -131,7 +132,7 @@ internal sealed class TokenService(MeshContext context, KeyService keys, KeyPair
         string id = file.Token.Id;
         if (file.Replaces)
         {
-            if (Admissions.Records.Any(pair => pair.Value.InFile == id && context.Epochs.IsRemoved(pair.Key))
+            if (Admissions.Records.Any(pair => pair.Value.InFile == id && Admissions.IsOut(pair.Key))
                 || (Admissions.Tokens.Any(token => token.Key.Id == id) && Find(id) is null))
             {
                 return new Refused(

@@ -193,6 +193,22 @@ public sealed class Removal_locks_out
     }
 
     [Fact]
+    public void A_shared_secret_is_a_problem_already_while_the_removal_has_no_majority()
+    {
+        LockoutMesh mesh = new(3);
+        Assert.All([0, 1, 2], host => mesh.Cluster.Ask<Acknowledged>(host, new UseSecretFile(Shared, IsShared: true)));
+        Array.ForEach([0, 2], mesh.Cluster.Stop);
+        mesh.Remove(1, 0, assertOff: false, force: true);
+        mesh.Pass(20);
+
+        Assert.False(mesh.HasHeard(1, 0));
+        Assert.Equal(KeyProblems.RemovedHasSecret, mesh.Report(1).Exposures.Single().Type);
+        mesh.Cluster.Ask<Refused>(1, new UseSecretFile(Shared, IsShared: true, Replaces: true));
+        mesh.Cluster.Ask<Acknowledged>(1, new UseSecretFile(AdmissionToken.OfShared(Shared.Channel), IsShared: true, Replaces: true));
+        Assert.Empty(mesh.Report(1).Exposures);
+    }
+
+    [Fact]
     public void A_mesh_whose_token_is_its_key_has_a_problem_until_it_rotates_and_can_be_upgraded()
     {
         LockoutMesh mesh = new(4, locksOut: false);
