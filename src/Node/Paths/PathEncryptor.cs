@@ -74,7 +74,7 @@ internal sealed class PathEncryptor(MeshPresence presence)
                where paths.RecordOf(host.Key).Addresses.Append(host.Value.Vtep).Any(address => LocalUnderlay.IsPrivate(address) && local.IsOnLink(address))
                select host.Value.Name,
         ];
-        string change = near.Length == 0 ? "" : $"; clear from when {Printable.List([.. near])} answers on this LAN: see 'meshnet node ls'";
+        string change = near.Length == 0 ? "" : $". If {Printable.List([.. near])} is on this LAN, that path soon becomes clear: see 'meshnet node ls'";
         return view.Nodes.Count < 2 ? [] : [$"paths: {string.Join("; ", kinds)}{change}", .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
     }
 
