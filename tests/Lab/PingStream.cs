@@ -15,6 +15,14 @@ public sealed partial class PingStream : IAsyncDisposable
     /// <summary>What a machine without time for the sender missed is not made up for all at once: queues on the way have bounds.</summary>
     private const int BurstMax = 10;
 
+    /// <summary>
+    /// With so many packets in flight the sender slows down to one in <see cref="SlowMilliseconds"/>. On a busy machine wireguard-go can go without a
+    /// processor for a third of a second, and its socket holds some 250 packets. A packet that is lost still counts.
+    /// </summary>
+    private const int InFlightMax = 64;
+
+    private const int SlowMilliseconds = 20;
+
     /// <summary>How soon the receiving thread notices the end.</summary>
     private const int ReceiveTimeoutMilliseconds = 100;
 
@@ -47,6 +55,8 @@ public sealed partial class PingStream : IAsyncDisposable
         _receiving = Task.Factory.StartNew(Receive, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         _sending = Task.Factory.StartNew(Send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
+
+    private bool IsBackedUp => _sent - Volatile.Read(ref _answered) >= InFlightMax;
 
     /// <param name="networkNamespace">The file of the namespace of the container that sends.</param>
     /// <param name="address">Of the container that answers.</param>
@@ -119,12 +129,14 @@ public sealed partial class PingStream : IAsyncDisposable
     private void Send()
     {
         ulong skipped = 0;
+        ulong lastAt = 0;
         while (!_isEnding)
         {
             ulong due = (ulong)_clock.ElapsedMilliseconds;
-            for (int burst = 0; burst < BurstMax && _sent + skipped < due; burst++)
+            for (int burst = 0; burst < BurstMax && _sent + skipped < due && (!IsBackedUp || due >= lastAt + SlowMilliseconds); burst++)
             {
                 SendOne(++_sent);
+                lastAt = due;
             }
 
             skipped = due - _sent;
