@@ -69,6 +69,9 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         Receive<ImmutableArray<LabelStatus>>(containers => _status = _status with { Containers = containers });
         Receive<GetDockerStatus>(_ => Sender.Tell(_status with { Networks = _mirrors?.Lines ?? [] }));
         Receive<Acknowledged>(_ => { });
+
+        // A host that is still joining has nothing to reconcile with yet.
+        Receive<Refused>(refused => refused.Code == RefusalCode.StillJoining, _ => { });
         Receive<Refused>(refused => OnNotice(new(DockerProblems.CheckFailed.Raise("", (what: "Docker's state could not be reconciled with the mesh", error: refused.Reason)))));
     }
 

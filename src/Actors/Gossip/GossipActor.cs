@@ -424,6 +424,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         Addresses = _machine.AddressUse,
         IsJoining = _machine.IsJoining,
+        IsLeftOut = _machine.IsLeftOut,
         Unreadable = _machine.Unreadable,
     };
 

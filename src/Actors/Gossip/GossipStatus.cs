@@ -25,6 +25,9 @@ public sealed record GossipStatus(
     /// <summary>This host has not received the mesh's state yet, and the others do not depend on it.</summary>
     public bool IsJoining { get; init; }
 
+    /// <summary>The others have changed to a key that was not made for this host.</summary>
+    public bool IsLeftOut { get; init; }
+
     /// <summary>Records that cannot be read and are ignored.</summary>
     public ImmutableArray<Problem> Unreadable { get; init; } = [];
 }

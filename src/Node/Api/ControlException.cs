@@ -39,4 +39,7 @@ public sealed class ControlException(int status, string message, Exception? caus
 
     /// <summary>An actor or another host timed out.</summary>
     public static ControlException Late(string message, Exception? cause = null) => new(504, message, cause);
+
+    /// <summary>The same kind of failure with another message.</summary>
+    public ControlException With(string text) => new(Status, text, this) { Code = Code };
 }

@@ -93,7 +93,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         return former;
     }
 
-    /// <summary>A removal may rotate the key between the exchange and the join. The join is then repeated with the new key.</summary>
+    /// <summary>A removal may rotate the key between the exchange and the end of the join. The join is then repeated with the new key.</summary>
     private async Task<string> JoinAdmittedAsync(ClusterId mesh, AdmissionToken token, IPEndPoint[] contacts, string advertise, CancellationToken interrupted)
     {
         long began = Stopwatch.GetTimestamp();
@@ -107,7 +107,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
                 await NoteAdmissionAsync(token.Id, []).ConfigureAwait(false);
                 return former;
             }
-            catch (ControlException failed) when (failed.Code == RefusalCode.JoinFailed && Stopwatch.GetElapsedTime(began) < s_furtherContacts)
+            catch (ControlException failed) when (failed.Code is RefusalCode.JoinFailed or RefusalCode.Timeout && Stopwatch.GetElapsedTime(began) < s_furtherContacts)
             {
                 JoinToken tried = key;
                 (key, member) = await RedeemAsync().ConfigureAwait(false);
@@ -278,7 +278,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             if (rest.Length > 0)
             {
                 string undone = error is OperationCanceledException ? "the join was interrupted, so it was undone" : error.Message;
-                throw new ControlException((error as ControlException)?.Status ?? 503, undone + rest, error);
+                throw (error as ControlException)?.With(undone + rest) ?? ControlException.Unavailable(undone + rest, error);
             }
 
             throw;
@@ -288,8 +288,16 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     private async Task WaitUntilSyncedAsync(CancellationToken interrupted)
     {
         using CancellationTokenSource limit = new(Times.Sync);
-        while (await presence.GossipAsync(interrupted).ConfigureAwait(false) is not { Synced: true, IsJoining: false })
+        while (await presence.GossipAsync(interrupted).ConfigureAwait(false) is var gossip and not { Synced: true, IsJoining: false })
         {
+            // A new key is made only for hosts whose join is complete, so the rest of the state would arrive unreadable.
+            if (gossip.IsLeftOut)
+            {
+                throw ControlException.Conflict(
+                    "the mesh's key was rotated during this join, so the join was undone: run 'meshnet token' on a host of the mesh, and paste what it prints",
+                    RefusalCode.JoinFailed);
+            }
+
             if (limit.IsCancellationRequested)
             {
                 throw ControlException.Late(

@@ -100,6 +100,9 @@ public sealed class MeshStateMachine
     /// <summary>This node has not synced yet, and peers do not depend on it.</summary>
     public bool IsJoining => _join.IsPending;
 
+    /// <inheritdoc cref="KeyService.IsLeftOut"/>
+    public bool IsLeftOut => _keys.IsLeftOut;
+
     /// <inheritdoc cref="Lag"/>
     public TimeSpan Behind => _context.Lag.Value;
 

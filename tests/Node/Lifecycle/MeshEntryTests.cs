@@ -119,6 +119,19 @@ public sealed class MeshEntryTests : DaemonTest
         await _world.AssertNothingIsLeftAsync(daemon);
     }
 
+    [Fact]
+    public async Task A_join_that_a_new_key_leaves_out_fails_at_once_in_a_way_that_is_retried()
+    {
+        _world.Times = new() { TakeBack = Short };
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, null, false, 0, 0, 0, null) { IsJoining = true, IsLeftOut = true };
+        _world.Node.Answers[typeof(LeaveCluster)] = () => null;
+        NodeDaemon daemon = _world.Start();
+
+        Assert.Equal(RefusalCode.JoinFailed, (await Fails(daemon.JoinAsync(Join, default), "the mesh's key was rotated during this join")).Code);
+
+        await _world.AssertNothingIsLeftAsync(daemon);
+    }
+
     /// <summary>Nothing is to be sent to a host whose join may still be undone.</summary>
     [Theory]
     [InlineData(false)]
