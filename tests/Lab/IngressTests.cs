@@ -156,6 +156,23 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
             text.Contains("container alone: the label meshnet.ingress does nothing", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_forwarded_connection_costs_the_entry_host_one_conntrack_entry()
+    {
+        const int connections = 500;
+        await CreateNetworkEverywhere("demo");
+        await Start(Node1, "web1", Plugged);
+        await AllAnswer(Node3, "web1");
+        int before = await Entries();
+
+        Assert.Equal(connections, (await Ask(Node3, connections)).Count(name => name == "web1"));
+
+        // The margin is for the outer packets' 64 source ports in each direction, and for gossip.
+        Assert.InRange(await Entries() - before, 0, connections + 200);
+
+        async Task<int> Entries() => int.Parse((await Node3.Exec("cat", "/proc/sys/net/netfilter/nf_conntrack_count")).Output, CultureInfo.InvariantCulture);
+    }
+
     private static async Task Start(LabHost host, string name, string[] path) => _ = (await host.Docker(
         ["run", "-d", "--name", name, "--hostname", name, .. path, "--label", "meshnet.service=web", "--label", "meshnet.ingress=80:8080/tcp", "lab", "sh", "-c", Serve])).Output;
 

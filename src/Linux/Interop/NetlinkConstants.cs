@@ -151,6 +151,7 @@ internal static class LinkConstants
     public const ushort IFLA_VXLAN_ID = 1;
     public const ushort IFLA_VXLAN_LOCAL = 4;
     public const ushort IFLA_VXLAN_LEARNING = 7;
+    public const ushort IFLA_VXLAN_PORT_RANGE = 10;
     public const ushort IFLA_VXLAN_PROXY = 11;
     public const ushort IFLA_VXLAN_L2MISS = 13;
     public const ushort IFLA_VXLAN_L3MISS = 14;

@@ -11,6 +11,8 @@ internal static class VxlanCodec
         writer.Attribute(IFLA_VXLAN_ID, settings.Vni);
         writer.Attribute(isIPv6 ? IFLA_VXLAN_LOCAL6 : IFLA_VXLAN_LOCAL, settings.Local);
         writer.AttributeBigEndian(IFLA_VXLAN_PORT, settings.UdpPort);
+        (ushort first, ushort end) = settings.SourcePorts;
+        writer.Attribute(IFLA_VXLAN_PORT_RANGE, [(byte)(first >> 8), (byte)first, (byte)(end >> 8), (byte)end]);
         writer.Attribute(IFLA_VXLAN_LEARNING, settings.Learning);
         writer.Attribute(IFLA_VXLAN_PROXY, settings.Proxy);
         writer.Attribute(IFLA_VXLAN_L2MISS, settings.L2Miss);
@@ -38,6 +40,10 @@ internal static class VxlanCodec
                 case IFLA_VXLAN_ID: settings = settings with { Vni = attribute.AsUInt32() }; break;
                 case IFLA_VXLAN_LOCAL or IFLA_VXLAN_LOCAL6: settings = settings with { Local = attribute.AsIPAddress() }; break;
                 case IFLA_VXLAN_PORT: settings = settings with { UdpPort = attribute.AsUInt16BigEndian() }; break;
+                case IFLA_VXLAN_PORT_RANGE:
+                    uint range = attribute.AsUInt32BigEndian();
+                    settings = settings with { SourcePorts = ((ushort)(range >> 16), (ushort)range) };
+                    break;
                 case IFLA_VXLAN_LEARNING: settings = settings with { Learning = attribute.AsBoolean() }; break;
                 case IFLA_VXLAN_PROXY: settings = settings with { Proxy = attribute.AsBoolean() }; break;
                 case IFLA_VXLAN_L2MISS: settings = settings with { L2Miss = attribute.AsBoolean() }; break;

@@ -14,6 +14,9 @@ public sealed record VxlanSettings
     /// <summary>UDP destination port.</summary>
     public required ushort UdpPort { get; init; }
 
+    /// <summary>The UDP source ports among which a flow's hash chooses, without the end. Zeros stand for all ephemeral ports.</summary>
+    public (ushort First, ushort End) SourcePorts { get; init; }
+
     /// <summary>The VTEP's own underlay address; its family is the underlay's.</summary>
     public required IPAddress Local { get; init; }
 

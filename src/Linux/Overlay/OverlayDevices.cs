@@ -192,6 +192,7 @@ internal static class VxlanComparison
 
         return Difference("its VNI", actual.Vni, wanted.Vni)
             ?? Difference("its UDP port", actual.UdpPort, wanted.UdpPort)
+            ?? Difference("its range of source ports", actual.SourcePorts, wanted.SourcePorts)
             ?? Difference("its local address", actual.Local, wanted.Local)
             ?? Difference("learning", actual.Learning, wanted.Learning)
             ?? Difference("its ARP proxy", actual.Proxy, wanted.Proxy)

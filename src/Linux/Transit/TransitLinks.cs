@@ -19,6 +19,12 @@ public sealed class TransitLinks(OverlayHost host)
     /// <summary>What the kernel gives an IPv6 route that has none.</summary>
     private const uint Ipv6Metric = 1024;
 
+    /// <summary>
+    /// Conntrack follows the outer packets too. With all ports, each client's connection would cost both hosts three entries instead of one. These are enough to spread
+    /// the flows over a network card's queues.
+    /// </summary>
+    private static readonly (ushort First, ushort End) s_sourcePorts = (49152, 49152 + 64);
+
     /// <summary>The two links, by whether they are in the tunnel.</summary>
     private static readonly bool[] s_kinds = [false, true];
 
@@ -41,7 +47,7 @@ public sealed class TransitLinks(OverlayHost host)
                     : VxlanSettings.Create(Vni, plan.OtherSource ?? OwnOrAny(plan.Vtep), vxlanPort);
                 int mtu = peers.Min(peer => peer.Mtu);
                 bool hasIpv6 = plan.HasIpv6 && mtu >= Ipv6MtuMin;
-                int link = EnsureLink(peers.Key, settings with { Proxy = false }, plan.Address, mtu, hasIpv6, result);
+                int link = EnsureLink(peers.Key, settings with { Proxy = false, SourcePorts = s_sourcePorts }, plan.Address, mtu, hasIpv6, result);
                 (IPAddress Address, TransitPeer Peer)[] hops =
                     [.. peers.Select(peer => (peer.Address, peer)), .. peers.Where(_ => hasIpv6).Select(peer => (TransitPlan.Ipv6Of(peer.Address), peer))];
                 EnsureAddress(link, plan.Address, result);
