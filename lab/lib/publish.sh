@@ -25,13 +25,14 @@ trap stop_compiler EXIT
 rm -rf "$program" "$program.stamp"
 
 publish_native() {
-  local log=$artifacts/publish.log news missing
+  local log=$artifacts/publish.log news missing hint=''
   missing=$(missing_toolchain "$architecture" | paste -sd ' ')
   [ -z "$missing" ] || die "a native program needs a linker: apt-get install $missing"
   # The native restore uses no lock file: see Directory.Build.props.
   "$(dotnet_root)/dotnet" restore "$repository/src/Node" --locked-mode --artifacts-path "$artifacts/build/locked" -v q -nodeReuse:false >&2 </dev/null ||
     die "the NuGet packages of src/Node/packages.lock.json could not be restored; after changing a reference, run 'dotnet restore MeshNet.sln'"
-  say "compiling meshnet to a native program, which takes some minutes; for development, MESHNET_NATIVE=no spares them" >&2
+  [ "$architecture" != "$(own_architecture)" ] || hint='; for development, MESHNET_NATIVE=no spares them'
+  say "compiling meshnet to a native program, which takes some minutes$hint" >&2
   publish "$program" "${target[@]}" -p:PublishAot=true -p:DebugType=none -p:StripSymbols=true >"$log" 2>&1 ||
     { cat "$log" >&2; return 1; }
   # What these libraries find by name the compiler cannot follow; the lab's tests have seen that it is all there.
