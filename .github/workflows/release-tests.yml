@@ -33,6 +33,4 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ matrix.stage }}
-          path: |
-            artifacts/release
-            artifacts/tests*
+          path: artifacts/release

@@ -77,6 +77,8 @@ internal sealed class MockCheckout : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
+    public string Read(string path) => File.ReadAllText(Path.Combine(_root, path));
+
     public void Write(string path, string text)
     {
         string file = Path.Combine(_root, path);

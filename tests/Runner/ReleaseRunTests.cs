@@ -11,7 +11,11 @@ public sealed class ReleaseRunTests : IDisposable
         prepare_stage() { [[ $SPECIMENS != *"lacks-$1"* ]] || die "the machine lacks something"; }
         test_stage() {
           echo "$1" >>"$SPECIMEN_RUNS"
-          if [[ $SPECIMENS = *"interrupts-$1"* ]]; then kill -TERM $$; fi
+          if [[ $SPECIMENS = *"interrupts-$1"* ]]; then
+            trap 'echo "$stage cleaned up" >>"$SPECIMEN_RUNS"' EXIT
+            sh -c 'kill -TERM $0 && exec sleep 600' $$
+          fi
+          if [[ $SPECIMENS = *"tests-$1"* ]]; then "$repository/tests/run" --only Deploy; fi
           if [[ $SPECIMENS = *"edits-$1"* ]]; then echo >>"$repository/lab/demo"; fi
           [[ $SPECIMENS != *"fails-$1"* ]]
           echo "7 passed, 0 failed"
@@ -42,7 +46,7 @@ public sealed class ReleaseRunTests : IDisposable
     }
 
     [Fact]
-    public async Task An_interrupted_run_resumes_with_the_stage_that_it_was_in()
+    public async Task An_interrupted_run_ends_its_stage_and_resumes_with_it()
     {
         await _checkout.Commit();
 
@@ -50,7 +54,7 @@ public sealed class ReleaseRunTests : IDisposable
         _ = (await Release("")).Output;
 
         Assert.Matches("two +interrupted +never.*\nthree +not run", interrupted.Stdout);
-        Assert.Equal(["one", "two", "two", "three"], _checkout.Runs);
+        Assert.Equal(["one", "two", "two cleaned up", "two", "three"], _checkout.Runs);
     }
 
     [Fact]
@@ -73,6 +77,16 @@ public sealed class ReleaseRunTests : IDisposable
 
         Assert.Matches("one +FAILED +never +the checkout changed", (await Release("edits-one", "one")).Stdout);
         (await Release("")).Complains("this checkout has changes");
+    }
+
+    [Fact]
+    public async Task The_logs_of_a_stage_outlast_the_next_stage()
+    {
+        await _checkout.Commit();
+
+        _ = (await Release("tests-one tests-two")).Output;
+
+        Assert.Contains("Passed MeshNet.Deploy.Tests.One", _checkout.Read("artifacts/release/one/Deploy.log"), StringComparison.Ordinal);
     }
 
     [Fact]

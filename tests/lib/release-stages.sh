@@ -48,6 +48,7 @@ test_stage() {
 # The last line, which the table shows, repeats the run.
 simulate_fresh() {
   local first=$SRANDOM result=0
+  say "building the simulator, which then starts at seed $first"
   "$repository/tests/simulate" --seeds 1000 --base-seed "$first" "$@" || result=$?
   say "seeds $first to $((first + 999)), $*"
   return "$result"
