@@ -94,6 +94,21 @@ public sealed class NameTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
+    public async Task A_random_name_that_Docker_has_chosen_on_another_host_too_does_not_keep_a_container_from_starting()
+    {
+        await CreateNetworkEverywhere("demo");
+        string first = (await Node1.Docker("run", "-d", "--network", "demo", "lab", "sleep", "1000")).Output;
+        string name = (await Node1.Docker("inspect", "-f", "{{.Name}}", first)).Output.TrimStart('/');
+        await Eventually.Prints("the second host knows the name", () => Node2.MeshNet("endpoint", "ls"), list => list.Contains(name, StringComparison.Ordinal));
+
+        await Node2.RunIdle(name, "--network", "demo");
+
+        string address = await Node1.AddressOf(name, "demo");
+        await Eventually.Prints("each is reached by its host's name", () => Node2.In(name, "dig", "+short", $"{name}.docker-node1"), found => found == address);
+        Assert.DoesNotContain("conflict", await Node2.Status(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_name_of_a_removed_container_is_free_again()
     {
         await CreateNetworkEverywhere("demo");

@@ -206,7 +206,7 @@ internal sealed class JoinRequestActor(
         string id = attachment.ContainerId.Length != 0 ? attachment.ContainerId : container?.Id ?? "";
         return new(attachment.ContainerName, id, [.. network!.Attachments.Select(listed => EndpointId.Parse(listed.EndpointId))])
         {
-            IsNameGenerated = container is not null && ComposeNames.IsGenerated(container.Name, container.Labels),
+            IsNameGenerated = EndpointNames.IsGenerated(attachment.ContainerName, container?.Labels ?? ImmutableSortedDictionary<string, string>.Empty),
             Unpublished = network.Internal && await CannotPublishAsync(id) ? network.Name : null,
         };
     }

@@ -69,7 +69,7 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
 
     public static readonly DriverOption Names = new(
         "names", "meshnet.names", OneOf("unique", "shared"), "unique or shared",
-        "`shared` lets containers on different hosts have the same name. With `unique`, the default, only names that Compose generates may repeat.");
+        "`shared` lets containers on different hosts have the same name. With `unique`, the default, only names that Docker or Compose generates may repeat.");
 
     public static readonly ImmutableArray<DriverOption> All = [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names];
 

@@ -31,7 +31,7 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
 /// <param name="ContainerId">64 hexadecimal digits, or empty when not known yet.</param>
 public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string ContainerId) : IMeshRequest
 {
-    /// <summary>Compose generated the name, so the same project has it on other hosts too.</summary>
+    /// <summary>Docker or Compose generated the name, so a container on another host may have it too.</summary>
     public bool IsNameGenerated { get; init; }
 }
 

@@ -6,7 +6,10 @@ namespace MeshNet.Protocol.Endpoints;
 /// </summary>
 public static class EndpointNames
 {
-    /// <param name="isNameGenerated">Compose generated the container's name.</param>
+    /// <summary>Docker or Compose chose the container's name, so its user could not avoid that of a container on another host.</summary>
+    public static bool IsGenerated(string name, IReadOnlyDictionary<string, string> labels) => DockerNames.IsRandom(name) || ComposeNames.IsGenerated(name, labels);
+
+    /// <param name="isNameGenerated">See <see cref="IsGenerated"/>.</param>
     public static EndpointKind KindOf(NetworkView? network, bool isNameGenerated) =>
         isNameGenerated || network?.Record.DriverOptions.SharesNames == true ? EndpointKind.Replica : EndpointKind.Container;
 

@@ -57,7 +57,7 @@ public static class EndpointDescription
         DescribeEndpoint Describe(EndpointId endpoint, ImmutableArray<string> aliases) =>
             new(endpoint, name, container.Id, TextLimits.Fitting(Names(container.Name, container.Id, aliases)), container.Health)
             {
-                IsNameGenerated = ComposeNames.IsGenerated(name, container.Labels),
+                IsNameGenerated = EndpointNames.IsGenerated(name, container.Labels),
                 Ports = ports,
                 Allow = allow,
                 Ingress = ingress,

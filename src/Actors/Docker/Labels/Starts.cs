@@ -13,7 +13,7 @@ internal sealed class Starts(IContainerProcesses processes)
     /// <summary>What the container asks for; null when it asks for nothing.</summary>
     public LabelTarget? Learn(EngineContainer container) =>
         _known[container.Id] = LabelRequest.Read(container.NetworkMode, container.Labels) is { } request
-            ? new(container.Id, container.Name, container.NetworkMode, request) { IsNameGenerated = ComposeNames.IsGenerated(container.Name, container.Labels) }
+            ? new(container.Id, container.Name, container.NetworkMode, request) { IsNameGenerated = EndpointNames.IsGenerated(container.Name, container.Labels) }
             : null;
 
     /// <returns>False on a cache miss.</returns>
