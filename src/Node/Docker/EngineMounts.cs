@@ -12,7 +12,7 @@ internal sealed class EngineMounts(string proc = "/proc")
     /// <summary>The kernel's own limit for one path.</summary>
     private const int SymlinksMax = 40;
 
-    /// <summary>A search reads the name of every process, so it is not repeated at every poll while dockerd is down.</summary>
+    /// <summary>A starting container is polled every few milliseconds, which is too often to read procfs.</summary>
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
@@ -32,14 +32,22 @@ internal sealed class EngineMounts(string proc = "/proc")
     {
         lock (_gate)
         {
-            if ((_engines.Length == 0 || !_engines.All(IsEngine)) && (_searchedAt is not { } last || Stopwatch.GetElapsedTime(last) >= SearchInterval))
+            if (_searchedAt is not { } last || Stopwatch.GetElapsedTime(last) >= SearchInterval)
             {
-                _engines = [.. Directory.EnumerateDirectories(proc).Where(IsEngine)];
-                _separate = _engines.Length == 0 ? _separate : [.. _engines.Where(engine => !Shares(engine, "mnt"))];
+                Search();
                 _searchedAt = Stopwatch.GetTimestamp();
             }
 
             return [.. _separate.Intersect(_engines).Select(engine => $"{engine}/root")];
+        }
+    }
+
+    private void Search()
+    {
+        if (_engines.Length == 0 || !_engines.All(IsEngine))
+        {
+            _engines = [.. Directory.EnumerateDirectories(proc).Where(IsEngine)];
+            _separate = _engines.Length == 0 ? _separate : [.. _engines.Where(engine => !Shares(engine, "mnt"))];
         }
     }
 
