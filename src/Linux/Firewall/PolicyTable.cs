@@ -16,6 +16,9 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     /// </summary>
     private Dictionary<string, ImmutableSortedSet<string>>? _inherited;
 
+    /// <summary>The last reconcile found no table and needed none, so a container that ends has no rules.</summary>
+    private bool _isAbsent;
+
     /// <summary>Enforces the policies of the plan's endpoints, and opens the ports of those without one.</summary>
     /// <returns>A description of the change; null if none was needed.</returns>
     /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
@@ -28,9 +31,8 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
             ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
             : null;
         UnplannedPorts unknown = new(plan, links);
-        return present is null && wanted[PolicyRules.Closed].IsEmpty
-            ? null
-            : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element));
+        _isAbsent = present is null && wanted[PolicyRules.Closed].IsEmpty;
+        return _isAbsent ? null : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element));
     }
 
     /// <summary>The plan, with endpoints that <see cref="Ensure"/> has not opened yet marked as closed, so that the fast path cannot bypass their rules.</summary>
@@ -45,12 +47,19 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     {
         if (endpoint.AllowEntries is not null)
         {
+            _isAbsent = false;
             (plan.IsPolicyDryRun ? _counting : _enforcing).Ensure(PolicyRules.Elements([endpoint]), (_, _) => true);
         }
     }
 
     /// <summary>Called after the link is gone.</summary>
-    public void Remove(string linkName) => _enforcing.RemoveWhere((_, element) => UnplannedPorts.PortOf(element) == linkName);
+    public void Remove(string linkName)
+    {
+        if (!_isAbsent)
+        {
+            _enforcing.RemoveWhere((_, element) => UnplannedPorts.PortOf(element) == linkName);
+        }
+    }
 
     /// <summary>The packets denied within the last hour, or that would have been in a dry run.</summary>
     public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];

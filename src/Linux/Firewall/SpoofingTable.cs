@@ -9,19 +9,33 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
 {
     private readonly NftablesTable _table = new(SpoofingRules.Table, [SpoofingRules.Spoofed], SpoofingRules.Body, hidden);
 
+    /// <summary>By link: the elements that were added for it, while the table has had no other change. Listing the table costs several times as much as deleting them.</summary>
+    private readonly Dictionary<string, Dictionary<string, ImmutableSortedSet<string>>> _added = [];
+
     /// <summary>Frames dropped so far, as of the last reconcile.</summary>
     public long Spoofed { get; private set; }
 
     /// <summary>Restricts each of the plan's endpoints to its own addresses, or removes the table if the plan allows spoofing.</summary>
     /// <returns>A description of the change; null if none was needed.</returns>
     /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
-    public string? Ensure(OverlayPlan plan) => Explained(() => Write(plan));
+    public string? Ensure(OverlayPlan plan)
+    {
+        string? change = Explained(() => Write(plan));
+        if (change is not null)
+        {
+            _added.Clear();
+        }
+
+        return change;
+    }
 
     /// <summary>Called before the endpoint's link is created, so that no packet is lost and none passes unchecked.</summary>
     /// <exception cref="NftablesException">nftables rejected the change.</exception>
     public void Add(OverlayPlan plan, OverlayLink endpoint) => Explained<string?>(() =>
     {
-        _table.Add(SpoofingRules.Elements(plan, [endpoint]));
+        Dictionary<string, ImmutableSortedSet<string>> elements = SpoofingRules.Elements(plan, [endpoint]);
+        _table.Add(elements);
+        _added[endpoint.Name] = elements;
         return null;
     });
 
@@ -46,7 +60,13 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     }
 
     /// <summary>Called after the link is gone. Entries that expire are left, since deleting one that just did would fail.</summary>
-    public void Remove(string linkName) => _table.RemoveWhere((set, element) => set != SpoofingRules.Spoofers && UnplannedPorts.PortOf(element) == linkName);
+    public void Remove(string linkName)
+    {
+        if (!_added.Remove(linkName, out Dictionary<string, ImmutableSortedSet<string>>? elements) || !_table.TryRemove(elements))
+        {
+            _table.RemoveWhere((set, element) => set != SpoofingRules.Spoofers && UnplannedPorts.PortOf(element) == linkName);
+        }
+    }
 
     /// <summary>Adds context to an nftables error, which is shown in the status and when a container fails to start.</summary>
     private static T Explained<T>(Func<T> edit)

@@ -97,6 +97,22 @@ public sealed class NftablesTable(
     /// <exception cref="NftablesException">There is no such table, or nftables rejected the change.</exception>
     public void Add(IReadOnlyDictionary<string, ImmutableSortedSet<string>> elements) => Run("add", elements);
 
+    /// <summary>Removes elements without listing the table.</summary>
+    /// <returns>False if the table or one of them is missing, and then none is removed.</returns>
+    /// <exception cref="NftablesException">nftables rejected the change for another reason.</exception>
+    public bool TryRemove(IReadOnlyDictionary<string, ImmutableSortedSet<string>> elements)
+    {
+        try
+        {
+            Run("delete", elements);
+            return true;
+        }
+        catch (NftablesException refusal) when (IsMissing(refusal))
+        {
+            return false;
+        }
+    }
+
     /// <summary>Removes elements, chosen by set and element, if there is such a table.</summary>
     /// <exception cref="NftablesException">nftables rejected the change.</exception>
     public void RemoveWhere(Func<string, string, bool> isGone)
@@ -124,6 +140,9 @@ public sealed class NftablesTable(
     /// <summary>Removes a table if there is one.</summary>
     public static void Delete(string name, NetworkNamespace networkNamespace) =>
         NftablesRunner.Run($"add table {name}\ndelete table {name}\n", networkNamespace);
+
+    private static bool IsMissing(NftablesException refusal) =>
+        refusal.Message.Contains("No such file or directory", StringComparison.Ordinal) || refusal.Message.Contains("does not exist", StringComparison.Ordinal);
 
     private void Run(string verb, IReadOnlyDictionary<string, ImmutableSortedSet<string>> elements)
     {
@@ -165,7 +184,7 @@ public sealed class NftablesTable(
         {
             return TableContents.Parse(NftablesRunner.ListJson($"list table {name}", where));
         }
-        catch (NftablesException refusal) when (refusal.Message.Contains("No such file or directory", StringComparison.Ordinal))
+        catch (NftablesException refusal) when (IsMissing(refusal))
         {
             return null;
         }

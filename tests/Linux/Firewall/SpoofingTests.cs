@@ -72,6 +72,28 @@ public sealed class SpoofingTests
         Assert.DoesNotContain("mn", lab.ExecuteHidden(0, "nft", "list", "set", "bridge", "meshnet_stations", "macs").Replace("meshnet", "", StringComparison.Ordinal));
     }
 
+    [PrivilegedFact]
+    public void The_elements_of_a_container_that_ends_right_after_its_start_are_removed_also_if_one_was_deleted_by_hand()
+    {
+        using TwoHosts lab = new();
+        Apply(lab, allowsSpoofing: false);
+        OverlayLink link = TwoHosts.Local(0);
+        foreach (bool isDamaged in new[] { false, true })
+        {
+            lab.Networks[0].CreateHostLink(link);
+            Assert.Contains(link.Name, Table(), StringComparison.Ordinal);
+            if (isDamaged)
+            {
+                lab.ExecuteHidden(0, "nft", "flush", "set", "bridge", "meshnet_stations", "macs");
+            }
+
+            lab.Networks[0].DeleteLink(link.Name);
+            Assert.DoesNotContain(link.Name, Table(), StringComparison.Ordinal);
+        }
+
+        string Table() => lab.ExecuteHidden(0, "nft", "list", "table", "bridge", "meshnet_stations");
+    }
+
     private static OverlayPlan Plan(TwoHosts lab, int side = 0) =>
         lab.Plan(side) with { Locals = [TwoHosts.Local(side)], FloodVteps = [lab.Vtep(1 - side)] };
 
