@@ -5,6 +5,7 @@ measure_containers() {
   local rows targets='none|bridge|noop|meshnet'
   mapfile -t rows < <(due "${container_rows[@]}" | grep -v gateway)
   measure_runs "${rows[@]}"
+  measure_bursts "${rows[@]}"
   measure_in_turns "${rows[@]}"
   mapfile -t rows < <(printf '%s\n' "${container_rows[@]}" | grep gateway)
   if [ ${#rows[@]} != 0 ]; then with_own_gateway measure_own_gateway "${rows[@]}"; fi
@@ -22,6 +23,14 @@ measure_runs() {
   for turn in {1..11}; do
     for row in $(shuf -e "${rows[@]}"); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
     if [ "$turn" = 5 ]; then mapfile -t rows < <(targets='none|noop|meshnet|noopgateway|gateway' judged "$@"); fi
+  done
+}
+
+# measure_bursts ROWS...: one burst varies by a fifth, so MeshNet takes several turns with the driver that does nothing, beside the sample that every row gets.
+measure_bursts() {
+  local row count
+  for count in 8 8 8 8 32 32; do
+    for row in $(targets='none|noop|meshnet' judged "$@" | shuf); do choose_hosts "$row" && timed "$row" "run$count" run_at_once "$row" "$count"; done
   done
 }
 
