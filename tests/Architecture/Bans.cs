@@ -41,7 +41,7 @@ public sealed class Bans
     /// </summary>
     private static readonly string[] ReadersOfTheTimeOfDay =
     [
-        "CatalogFeed.cs", "EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "PortTest.cs", "PortTestActor.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs",
+        "CatalogFeed.cs", "EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "ProbeDispatcher.cs", "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs",
         "PeerWriter.cs",
         "ClientChecks.cs", "ClientGateway.cs", "ClientsActor.cs", "MeshClients.cs",
     ];

@@ -19,7 +19,7 @@ public interface IPathProbes : IProbeSockets, IBlockingAdapter
     IDisposable Watch(Action<uint> answered);
 }
 
-/// <summary>The part of <see cref="IPathProbes"/> that the port test uses too. On <see cref="ProbePath.Vxlan"/> it does not block.</summary>
+/// <summary>What the tests of doctor and trace use of <see cref="IPathProbes"/>. It does not block on <see cref="ProbePath.Vxlan"/>, nor for pings.</summary>
 /// <exception cref="IOException">From every method, if no socket can be opened.</exception>
 public interface IProbeSockets
 {
@@ -28,6 +28,10 @@ public interface IProbeSockets
 
     /// <summary>Lets the kernel keep the packets of one probe of a plain path, from any sender, until the listener is disposed.</summary>
     IProbeListener Listen(ProbeTarget from, ulong probeId);
+
+    /// <summary>Pings one target with all probes at once, on <see cref="ProbePath.Underlay"/> or <see cref="ProbePath.WireGuard"/>.</summary>
+    /// <returns>The size of each probe that was answered in time.</returns>
+    Task<ImmutableArray<int>> PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout);
 }
 
 public interface IProbeListener : IDisposable

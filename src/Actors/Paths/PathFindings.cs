@@ -3,7 +3,7 @@ using MeshNet.Protocol.Paths;
 namespace MeshNet.Actors.Paths;
 
 /// <summary>Turns the state of <see cref="PathProber"/> into problems, and logs the changes of paths.</summary>
-internal sealed class PathFindings(PathProber prober, ILoggingAdapter log)
+internal sealed class PathFindings(ILoggingAdapter log)
 {
     private ImmutableSortedDictionary<NodeId, PeerStatus> _logged = ImmutableSortedDictionary<NodeId, PeerStatus>.Empty;
     private ImmutableArray<Problem> _warned = [];
@@ -11,21 +11,21 @@ internal sealed class PathFindings(PathProber prober, ILoggingAdapter log)
     /// <summary>As of the last update.</summary>
     public ImmutableArray<Problem> Problems { get; private set; } = [];
 
-    /// <param name="view">The one that the prober follows.</param>
+    /// <param name="view">That of the state.</param>
     /// <param name="underlay">Null while only tunnels are probed.</param>
     /// <param name="mtuError">Why path MTU discovery fails; null if it does not.</param>
-    public void Update(MeshView view, ChangeUnderlay? underlay, int wireGuardPort, string? mtuError)
+    public void Update(PathState state, MeshView view, ChangeUnderlay? underlay, int wireGuardPort, string? mtuError)
     {
         ImmutableArray<Problem> warnings =
         [
             // One problem for each kind of path: one firewall rule blocks the paths to all hosts.
-            .. prober.Blocked.Where(blocked => view.Nodes.ContainsKey(blocked.Peer)).GroupBy(blocked => blocked.Path).OrderBy(same => same.Key).Select(same => same.Key switch
+            .. state.Blocked.Where(blocked => view.Nodes.ContainsKey(blocked.Peer)).GroupBy(blocked => blocked.Path).OrderBy(same => same.Key).Select(same => same.Key switch
             {
                 ProbePath.Vxlan => DataPathProblems.VxlanBlocked.Raise("", (port: $"{underlay?.VxlanPort}", where: Where(view, same))),
                 ProbePath.WireGuard => DataPathProblems.WireGuardBlocked.Raise("", (port: $"{wireGuardPort}", where: Where(view, same))),
                 _ => DataPathProblems.DirectBlocked.Raise("", Where(view, same)),
             }),
-            .. mtuError is not null && prober.NeedsTunnel && underlay?.LinkMtu is not null ? [PathProblems.PathMtuUnknown.Raise("", mtuError)] : (Problem[])[],
+            .. mtuError is not null && state.Tunnels is not null && underlay?.LinkMtu is not null ? [PathProblems.PathMtuUnknown.Raise("", mtuError)] : (Problem[])[],
         ];
         foreach (Problem problem in warnings.Except(_warned))
         {
@@ -33,10 +33,9 @@ internal sealed class PathFindings(PathProber prober, ILoggingAdapter log)
         }
 
         Problems = _warned = warnings;
-        if (prober.NeedsTunnel)
+        if (state.Tunnels is { } status)
         {
-            PathsStatus status = prober.Status;
-            Problems = [.. warnings, .. PathProblems.Of(view, status, prober.Links?.Silent ?? [])];
+            Problems = [.. warnings, .. PathProblems.Of(view, status, state.Silent)];
             Log(status, view);
         }
     }

@@ -6,8 +6,8 @@ using MeshNet.Protocol.Paths;
 namespace MeshNet.Actors.Paths;
 
 /// <summary>
-/// Runs <see cref="PathProber"/>, reconciles the WireGuard device with the paths that it chooses, and publishes this host's public key and paths. The device exists while
-/// the mesh has encrypted networks or hosts behind NAT. The private key never leaves it, and it outlives the daemon: a restart keeps the key, and a reboot makes a new one.
+/// Reconciles the WireGuard device with the paths that <see cref="PathProber"/> chooses, sends its probes, and publishes this host's public key and paths. The device exists
+/// while the mesh has encrypted networks or hosts behind NAT. The private key never leaves it, and it outlives the daemon: a restart keeps the key, and a reboot makes a new one.
 /// </summary>
 public sealed class PathsActor : Reconciler<TunnelPlan>
 {
@@ -16,11 +16,16 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
 
     private readonly PathsSetup _setup;
     private readonly ITunnelKernel _kernel;
-    private readonly ProbeSender _sender;
-    private readonly PathProber _prober;
+    private readonly RoutineProbes _probes;
     private readonly PathFindings _findings;
     private readonly PlainTargets _targets = new();
-    private MeshView? _followed;
+    private PathState? _state;
+
+    /// <summary>The prober's choices, and the view for which it has made them; null before its first answer.</summary>
+    private (MeshView View, TunnelChoices Choices)? _chosen;
+
+    /// <summary>A reading is on its way. Only one is, so that a burst of views costs the transport little.</summary>
+    private bool _isAsking;
     private MembershipView? _members;
     private ChangeUnderlay? _underlay;
     private bool _hasOverlays;
@@ -35,49 +40,44 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         : base(new("tunnel", TimeSpan.FromSeconds(10)), setup.Mesh)
     {
         (_setup, _kernel) = (setup, setup.Kernel);
-        (IActorRef self, ITimeProvider clock) = (Self, Context.System.Scheduler);
-        _sender = new(setup, Log, id => self.Tell(new ProbeAnswered(id, clock.MonotonicClock), ActorRefs.NoSender));
-        _prober = new(setup.FirstProbeId, _sender.HasArrived);
-        _findings = new(_prober, Log);
+        (_probes, _findings) = (new(setup, Log, Context.System.Scheduler), new(Log));
+        Context.ActorOf(BackOffSupervisor.Create(() => new PathTestsActor(setup.Transport, setup.Probes)), "tests");
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => (_announced, _announcedPaths, _repeatedFor) = (null, null, null));
-        Receive<LinkView>(OnLinks);
         Receive<ChangeUnderlay>(OnUnderlay);
         Receive<MembershipView>(members => _members = members);
         Receive<RescopeDue>(_ => setup.Driver.Tell(new CountOverlays()));
         Receive<OverlayCount>(OnOverlays);
         Receive<DriverStatus>(Rescope);
-        Receive<ProbesDue>(_ => OnProbesDue());
-        Receive<ProbeAnswered>(answer => _prober.Answered(answer.At, answer.Id));
-        Receive<Received>(received => _sender.Execute(_prober.Receive(Now, received.From, (PathAsk)received.Message), _members));
-        Receive<GetPaths>(_ => Sender.Tell(_prober.Status));
+        Receive<ProbeOutput>(OnOutput);
+        Receive<ProberStopped>(_ => OnProberStopped());
         Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
     }
 
-    public static FeatureActor Feature(ITunnelKernel tunnel, IPathProbes probes) => FeatureActor.Of("paths", (setup, parts) =>
-        new PathsActor(new(tunnel, probes, parts.Mesh, parts.Transport, parts.Membership, parts.Of<DriverActor>(), setup.Random("paths").NextUInt64())));
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+    public static FeatureActor Feature(ITunnelKernel tunnel, IPathProbes probes) =>
+        FeatureActor.Of("paths", (_, parts) => new PathsActor(new(tunnel, probes, parts.Mesh, parts.Transport, parts.Membership, parts.Of<DriverActor>())));
 
     protected override string Title => "the WireGuard tunnel";
 
     /// <summary>Until the replica is synced, encrypted networks may be unknown here.</summary>
-    protected override bool IsReady => View is { } view && (view.IsSynced || Desire() is not null);
+    protected override bool IsReady => Planned is { } view && (view.IsSynced || Desire() is not null);
 
-    protected override TunnelPlan? Desire() => TunnelPlan.Of(View!, _prober.Choices);
+    /// <summary>The latest view that the choices hold for. With a newer one, a restart could take a peer's relay away (I3).</summary>
+    private MeshView? Planned => _chosen?.View is { } chosen && View is { } view && HostPaths.AreSame(chosen, view) ? view : _chosen?.View;
+
+    protected override TunnelPlan? Desire() => TunnelPlan.Of(Planned!, _chosen!.Value.Choices);
 
     protected override IEnumerable<Problem> Problems() => _findings.Problems;
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe<LinkView>(Self);
-        _setup.Transport.Tell(new RepeatLinkView());
+        _setup.Transport.Tell(new ExecuteProbes(Self));
         base.PreStart();
     }
 
     protected override void PostStop()
     {
-        _sender.Dispose();
+        _probes.Dispose();
         base.PostStop();
     }
 
@@ -87,72 +87,96 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
 
     protected override KernelResult Remove() => _kernel.Remove();
 
-    /// <summary>Other hosts learn whether this one has WireGuard even while no network needs it.</summary>
     protected override void OnDue(Pass pass)
+    {
+        bool isAnswerDue = AskForChoices(pass);
+        if (!isAnswerDue || pass != Pass.Change)
+        {
+            Converge(pass);
+        }
+    }
+
+    /// <summary>A view that the prober could not follow, because the device was unreadable, is offered again at each resync.</summary>
+    /// <returns>Whether an answer is on its way.</returns>
+    private bool AskForChoices(Pass pass)
+    {
+        if (!_isAsking && View is { } view && ((pass == Pass.Change ? _chosen?.View : _state?.View) is not { } known || !HostPaths.AreSame(known, view)))
+        {
+            Ask(view, TickStep.None);
+        }
+
+        return _isAsking;
+    }
+
+    private void Ask(MeshView view, TickStep step)
+    {
+        _isAsking = true;
+        _setup.Transport.Tell(_probes.Read(view, step));
+    }
+
+    /// <summary>Other hosts learn whether this one has WireGuard even while no network needs it.</summary>
+    private void Converge(Pass pass)
     {
         if (_error is null || pass == Pass.Periodic)
         {
             (_error, _announced, _announcedPaths) = (_kernel.FindError() ?? "", null, null);
         }
 
-        if (View is { } view && _sender.Try(() => _prober.Follow(Now, view, _setup.Probes.ReadPeers)) is null)
-        {
-            _followed = view;
-        }
-
         Reconcile(pass);
         Announce();
         AnnouncePaths();
         RepeatRequirement();
-        ScheduleProbes();
     }
 
-    private void ScheduleProbes()
+    private void OnOutput(ProbeOutput output)
     {
-        if (_prober.IsNeeded || !_findings.Problems.IsEmpty)
+        ILookup<bool, PathEffect> isMapping = output.Effects.ToLookup(effect => effect is PathEffect.OpenMapping);
+        _probes.Execute(isMapping[true], _members);
+        _state = output.State ?? _state;
+        if (output.Answers is { } answered)
         {
-            StartOnce(nameof(ProbesDue), new ProbesDue(), PathProber.Interval);
+            (_chosen, _isAsking) = ((answered, _state!.Choices), false);
+            Converge(Pass.Change);
         }
+
+        _probes.Execute(isMapping[false], _members);
+        if (output.State is { } state)
+        {
+            Follow(state);
+        }
+
+        if (output.Step == TickStep.Confirm)
+        {
+            _setup.Transport.Tell(new TickExecuted());
+        }
+        else if (output.Step != TickStep.None && (View ?? _state?.View) is { } view)
+        {
+            Ask(view, output.Step);
+        }
+
+        AskForChoices(Pass.Change);
     }
 
-    private void OnProbesDue()
+    private void Follow(PathState state)
     {
-        ImmutableArray<DevicePeer>? device = null;
-        _sender.Try(() => device = _prober.NeedsTunnel ? _setup.Probes.ReadPeers() : null);
-        ILookup<bool, PathEffect> isMapping = _prober.Tick(Now, device, ReadTraffic).ToLookup(effect => effect is PathEffect.OpenMapping);
-        _sender.Execute(isMapping[true], _members);
-        if (_prober.NeedsTunnel)
-        {
-            OnDue(Pass.Change);
-        }
-
-        _sender.Execute(isMapping[false], _members);
-        if (_prober.PlainMtus is { } mtus && mtus != _underlay!.Known)
-        {
-            (_underlay = _underlay with { Known = mtus }).Measured(mtus, _members!);
-        }
-
-        if (_followed is { } view)
-        {
-            _findings.Update(view, _underlay, _kernel.Port, _sender.MtuError);
-        }
-
-        // The interval counts from now, so that the answers have their time also after a slow reconcile.
-        Timers.Cancel(nameof(ProbesDue));
-        ScheduleProbes();
-    }
-
-    private IReadOnlySet<IPAddress>? ReadTraffic()
-    {
-        IReadOnlySet<IPAddress>? traffic = null;
-        _sender.Try(() => traffic = _setup.Probes.ReadTraffic());
-        return traffic;
-    }
-
-    private void OnLinks(LinkView links)
-    {
-        _prober.Follow(links);
         AnnouncePaths();
+        if ((state.PlainMtus, _underlay, _members) is ({ } mtus, { } underlay, { } members) && mtus != underlay.Known)
+        {
+            (_underlay = underlay with { Known = mtus }).Measured(mtus, members);
+        }
+
+        if (state.View is { } view)
+        {
+            _findings.Update(state, view, _underlay, _kernel.Port, _probes.MtuError);
+        }
+    }
+
+    /// <summary>The device keeps the former choices until the new prober has read them from it.</summary>
+    private void OnProberStopped()
+    {
+        _probes.Dispose();
+        (_state, _isAsking) = (null, false);
+        AskForChoices(Pass.Resync);
     }
 
     private void OnUnderlay(ChangeUnderlay underlay)
@@ -184,9 +208,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     {
         if ((View, _members, _underlay) is ({ } view, { } members, { } underlay))
         {
-            _sender.Execute(_prober.Follow(new ProbeScope(members, _targets.Of(view, members, underlay.Own, driver), _hasOverlays, underlay.LinkMtu, underlay.Known)), members);
-            AnnouncePaths();
-            ScheduleProbes();
+            _setup.Transport.Tell(new ProbeScope(_targets.Of(view, members, underlay.Own, driver), _hasOverlays, underlay.LinkMtu, underlay.Known));
         }
     }
 
@@ -205,7 +227,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
 
     private void Announce()
     {
-        if (View is not { } view || !view.Nodes.ContainsKey(view.Self) || (Applied is null && !view.IsSynced && view.Tunnels.ContainsKey(view.Self)))
+        if (Planned is not { } view || !view.Nodes.ContainsKey(view.Self) || (Applied is null && !view.IsSynced && view.Tunnels.ContainsKey(view.Self)))
         {
             return;
         }
@@ -222,7 +244,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
 
     private void AnnouncePaths()
     {
-        if (View is not { } view || _prober.Record is not { } paths || paths.Equals(view.Paths.GetValueOrDefault(view.Self, PathsRecord.Default)))
+        if (View is not { } view || _state?.Record is not { } paths || paths.Equals(view.Paths.GetValueOrDefault(view.Self, PathsRecord.Default)))
         {
             _announcedPaths = null;
         }
@@ -242,12 +264,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         }
     }
 
-    private sealed record ProbesDue;
-
     private sealed record RescopeDue;
-
-    /// <param name="At">When the answer arrived, by the scheduler's monotonic clock.</param>
-    private sealed record ProbeAnswered(uint Id, TimeSpan At);
 }
 
 /// <summary>To the paths actor: generate a new key pair. Reply: the new <see cref="WireGuardKey"/>, or <see cref="Refused"/>.</summary>
@@ -262,6 +279,5 @@ public sealed record ChangeUnderlay(IPAddress Own, int VxlanPort, int? LinkMtu, 
 
 /// <summary>The actors and adapters that the paths actor works with.</summary>
 /// <param name="Mesh">Answers <see cref="GetMeshView"/>, <see cref="DescribeTunnel"/> and <see cref="DescribePaths"/>.</param>
-/// <param name="Transport">Publishes the <see cref="LinkView"/>.</param>
-/// <param name="FirstProbeId">Random, so that no two hosts' probes have the same id.</param>
-public sealed record PathsSetup(ITunnelKernel Kernel, IPathProbes Probes, IActorRef Mesh, IActorRef Transport, IActorRef Membership, IActorRef Driver, ulong FirstProbeId);
+/// <param name="Transport">Runs the prober.</param>
+public sealed record PathsSetup(ITunnelKernel Kernel, IPathProbes Probes, IActorRef Mesh, IActorRef Transport, IActorRef Membership, IActorRef Driver);

@@ -1,37 +1,28 @@
-using MeshNet.Actors.Membership;
 using MeshNet.Actors.Transport;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Paths;
 
-/// <summary>Executes the effects of <see cref="PathProber"/>. A step that fails ends its probe without a result: the kernel's state has its own problems.</summary>
-/// <param name="answered">Called from any thread with the id of each answered probe.</param>
-internal sealed class ProbeSender(PathsSetup setup, ILoggingAdapter log, Action<uint> answered) : IDisposable
+/// <summary>Executes the effects of <see cref="PathProber"/> that need a socket. A step that fails ends its probe without a result, and is logged.</summary>
+/// <param name="level">Of a failure's log entry, unless it repeats the last one.</param>
+internal sealed class ProbeSender(IProbeSockets sockets, IActorRef transport, ILoggingAdapter log, LogLevel level) : IDisposable
 {
-    private readonly SortedDictionary<(NodeId Peer, ProbePath Path), IProbeListener> _listeners = [];
-    private IDisposable? _watch;
+    private readonly List<(ListenerId Id, IProbeListener Socket)> _listeners = [];
     private string _lastError = "";
 
-    /// <summary>Why the last MTU probe inside the tunnel could not be sent; null if it was.</summary>
-    public string? MtuError { get; private set; }
-
-    public bool HasArrived(NodeId peer, ProbePath path) => _listeners.GetValueOrDefault((peer, path))?.HasArrived == true;
-
-    /// <param name="members">The targets of the probes over gossip.</param>
-    public void Execute(IEnumerable<PathEffect> effects, MembershipView? members)
+    /// <returns>The error, which is also logged; null if there was none.</returns>
+    public string? Execute(PathEffect effect)
     {
-        foreach (PathEffect effect in effects)
+        string? error = Try(() => Use(effect));
+        if (error is null && effect.Then is var (peer, message))
         {
-            string? error = Try(() => Execute(effect, members));
-            MtuError = effect is PathProbe { Purpose: ProbePurpose.Mtu, Target.Path: ProbePath.Tunnel } ? error : MtuError;
-            if (error is null && effect.Then is var (peer, message))
-            {
-                setup.Transport.Tell(new SendTo(peer, message));
-            }
+            transport.Tell(new SendTo(peer, message));
         }
+
+        return error;
     }
 
-    /// <returns>The error, which is also logged; null if there was none.</returns>
+    /// <inheritdoc cref="Execute"/>
     public string? Try(Action step)
     {
         try
@@ -41,37 +32,42 @@ internal sealed class ProbeSender(PathsSetup setup, ILoggingAdapter log, Action<
         }
         catch (IOException failure)
         {
-            log.Log(failure.Message == _lastError ? LogLevel.DebugLevel : LogLevel.InfoLevel, cause: null, "a path cannot be probed: {0}", failure.Message);
+            log.Log(failure.Message == _lastError ? LogLevel.DebugLevel : level, cause: null, "a path cannot be probed: {0}", failure.Message);
             return _lastError = failure.Message;
         }
     }
 
-    public void Dispose()
-    {
-        _watch?.Dispose();
-        _listeners.Values.ToList().ForEach(listener => listener.Dispose());
-    }
+    /// <summary>Closes all listeners. It can be used again afterwards.</summary>
+    public void Dispose() => Close(_ => true);
 
-    private void Execute(PathEffect effect, MembershipView? members)
+    private void Use(PathEffect effect)
     {
         switch (effect)
         {
-            case PathEffect.OpenMapping open:
-                setup.Probes.OpenMapping(open.Endpoint, open.Hops);
-                break;
             case PathEffect.Listen listen:
-                _listeners.Add((listen.From.Peer, listen.From.Path), setup.Probes.Listen(listen.From, listen.ProbeId));
+                _listeners.Add((listen.Listener, sockets.Listen(listen.From, listen.ProbeId)));
                 break;
-            case PathEffect.StopListening stop when _listeners.Remove((stop.Peer, stop.Path), out IProbeListener? listener):
-                listener.Dispose();
+            case PathEffect.ReadListener read:
+                Captured captured = new(read, HasArrived: null, []);
+                if (_listeners.Find(listener => listener.Id == read.Listener).Socket is { } socket)
+                {
+                    Try(() => captured = new(read, socket.HasArrived, read.WantsSources ? socket.TakeSources() : []));
+                }
+
+                transport.Tell(captured);
                 break;
-            case PathProbe { Target.Path: not ProbePath.Gossip } probe:
-                _watch ??= setup.Probes.Watch(answered);
-                setup.Probes.Send(probe);
+            case PathEffect.StopListening stop:
+                Close(listener => listener.Id == stop.Listener);
                 break;
-            case PathProbe probe when members?.Members.GetValueOrDefault(probe.Target.Peer) is { } member:
-                setup.Membership.Tell(new ProbePathMtu(member, probe.Bytes, () => answered((uint)probe.Id)));
+            case PathProbe probe:
+                sockets.Send(probe);
                 break;
         }
+    }
+
+    private void Close(Predicate<(ListenerId Id, IProbeListener Socket)> isEnded)
+    {
+        _listeners.FindAll(isEnded).ForEach(listener => listener.Socket.Dispose());
+        _listeners.RemoveAll(isEnded);
     }
 }

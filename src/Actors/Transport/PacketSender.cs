@@ -22,17 +22,19 @@ internal sealed class PacketSender
 
         // Neither number may repeat one of an earlier start of the daemon, or of this actor.
         ulong first = settings.StartNonce + (ulong)Now.Ticks;
-        Paths = new(
+        Prober = new(
             new(settings.Self, settings.Address),
             session.Underlay,
-            (uint)first,
+            first,
             settings.MembersMax,
             (to, message) => Send(to, message, Sealer),
             (peer, hop, message) => Send(peer, hop, message, Sealer));
         Streams = new(first, settings.MembersMax, IPacketNetwork.StreamBytesMax, (peer, content) => Post(peer, Paths.HopTo(Now, peer) ?? peer.Address, content, Sealer));
     }
 
-    public GossipPaths Paths { get; }
+    public PathProber Prober { get; }
+
+    public GossipPaths Paths => Prober.Gossip;
 
     public SegmentStreams Streams { get; }
 

@@ -4,10 +4,10 @@ using MeshNet.Protocol.Paths;
 namespace MeshNet.Actors.Transport;
 
 /// <summary>
-/// Carries messages between hosts, encrypted: small ones by UDP, the rest by TCP, and both in envelopes where a host is behind NAT. It runs <see cref="GossipPaths"/>, and
-/// tells membership and the tunnel what that finds. State that must survive an actor restart is in <see cref="TransportSession"/>.
+/// Carries messages between hosts, encrypted: small ones by UDP, the rest by TCP, and both in envelopes where a host is behind NAT. It runs <see cref="PathProber"/>, and
+/// tells membership and the paths actor what that finds. State that must survive an actor restart is in <see cref="TransportSession"/>.
 /// </summary>
-public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
+public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersProbes
 {
     /// <summary>How often the streams that have ended are looked for.</summary>
     private static readonly TimeSpan ExpiryInterval = TimeSpan.FromSeconds(5);
@@ -16,12 +16,12 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
     private readonly IPacketNetwork _network;
     private readonly PacketSender _sender;
     private readonly PacketReceiver _receiver;
+    private readonly ProbeDispatcher _probes;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     /// <summary>The join request that waits until it is known whether this host is open.</summary>
     private SendToAddress? _heldJoin;
     private Reach? _told;
-    private LinkView? _published;
     private TimeSpan? _armedFor;
 
     public TransportActor(TransportSession session, IPacketNetwork network)
@@ -29,6 +29,7 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
         (_session, _network) = (session, network);
         _sender = new(session, network, Context.System.Scheduler, _log);
         _receiver = new(session, network, _sender, Context.System.Scheduler, _log);
+        _probes = new(_sender.Prober, session, Context.System.Scheduler);
 
         Receive<InboundPacket>(_receiver.Open);
         Receive<SendTo>(Send);
@@ -47,7 +48,17 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
         Receive<MembershipView>(Follow);
         Receive<MeshView>(Follow);
         Receive<LocalUnderlay>(Follow);
-        Receive<RepeatLinkView>(_ => (_published, _receiver.HasPathNews) = (null, true));
+        Receive<ProbeAnswered>(answer => _sender.Prober.Take(Now, answer));
+        ReceiveForProber<ProbeInput>(input => _sender.Prober.Take(Now, input));
+        ReceiveForProber<Received>(_probes.Receive);
+        ReceiveForProber<PathTest>(test => _probes.Begin(test, Sender));
+        ReceiveForProber<ExecuteProbes>(_probes.Attach);
+        ReceiveForProber<ExecuteTests>(executor =>
+        {
+            _session.Register(new(WireType.PathAsk, WireType.PathAnswer, Self));
+            _probes.Attach(executor);
+        });
+        Receive<GetPaths>(_ => Sender.Tell(_sender.Prober.Status));
         Receive<GetTransportStatus>(_ => Sender.Tell(Status()));
     }
 
@@ -73,6 +84,12 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
         }
     }
 
+    protected override void PreRestart(Exception reason, object message)
+    {
+        _probes.Stop();
+        base.PreRestart(reason, message);
+    }
+
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -82,7 +99,8 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
         {
             _receiver.HasPathNews = false;
             Announce();
-            Arm(Paths.NextWakeUp);
+            _probes.Dispatch();
+            Arm(_sender.Prober.NextWakeUp);
         }
 
         if (!_sender.Streams.IsEmpty)
@@ -92,6 +110,12 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
 
         return isHandled;
     }
+
+    private void ReceiveForProber<T>(Action<T> handler) => Receive<T>(message =>
+    {
+        handler(message);
+        _receiver.HasPathNews = true;
+    });
 
     private void Follow(MembershipView view)
     {
@@ -103,7 +127,7 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
     private void Follow(MeshView view)
     {
         _session.Nonces.Follow(_session.Mesh = view);
-        _receiver.HasPathNews |= Paths.Follow(Now, view);
+        _receiver.HasPathNews |= _sender.Prober.Follow(Now, view);
     }
 
     private void Follow(LocalUnderlay underlay) => _receiver.HasPathNews |= Paths.Follow(Now, _session.Underlay = underlay);
@@ -169,7 +193,7 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
     private void OnWakeUp()
     {
         (_armedFor, _receiver.HasPathNews) = (null, true);
-        Paths.Advance(Now);
+        _sender.Prober.Advance(Now);
         _sender.Streams.Advance(Now);
     }
 
@@ -195,11 +219,6 @@ public sealed class TransportActor : MatchingActor, IWithTimers, IAnswersProbes
                 Log(claimed, reach, members);
                 membership.Receiver.Tell(new ChangeReach(reach));
             }
-        }
-
-        if (Paths.View is { } view && !view.Equals(_published))
-        {
-            Context.System.EventStream.Publish(_published = view);
         }
     }
 

@@ -30,6 +30,12 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
     /// <summary>The key of the last <see cref="NewerKeyHeard"/>.</summary>
     internal KeyId NewerKey { get; set; }
 
+    /// <summary>Null before the first <see cref="ExecuteProbes"/>.</summary>
+    internal IActorRef? ProbeExecutor { get; set; }
+
+    /// <summary>Null before the first <see cref="ExecuteTests"/>.</summary>
+    internal IActorRef? TestExecutor { get; set; }
+
     internal NonceChoice Nonces { get; } = new();
 
     internal PeerAddresses Addresses { get; } = new(settings.Port);

@@ -127,15 +127,6 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     /// <inheritdoc cref="NatMapping.Open"/>
     public bool OpenMapping(ushort port, IPEndPoint to, int hops) => NatMapping.Open(host.Namespace, port, to, hops);
 
-    /// <summary>Whether another host answers a ping through the tunnel; null if it is not a peer.</summary>
-    /// <param name="vtep">The other host's address.</param>
-    /// <param name="timeout">The first packet waits for the handshake, which is retried after five seconds.</param>
-    /// <exception cref="IOException">The device's peers cannot be read.</exception>
-    public async Task<bool?> ReachesAsync(IPAddress vtep, TimeSpan timeout, CancellationToken cancellation) =>
-        Read() is { } device && device.Peers.Any(peer => peer.Allowed.Contains(Whole(vtep)))
-            ? await new Echo(_inside!.Namespace) { Timeout = timeout }.SendAsync(vtep, [0], cancellation).ConfigureAwait(false) is [not null]
-            : null;
-
     /// <summary>Removes the device and its namespace, and with them the VXLAN devices that used it as their underlay.</summary>
     /// <returns>False when there was nothing.</returns>
     /// <exception cref="IOException">It was refused.</exception>

@@ -6,6 +6,9 @@ public sealed record LocalUnderlay
     private static readonly ImmutableArray<IPNetwork> s_private =
         [.. new[] { "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "127.0.0.0/8", "fc00::/7" }.Select(IPNetwork.Parse)];
 
+    /// <summary>The one that VXLAN sends from, which differs from the advertised one behind 1:1 NAT; null for the advertised one.</summary>
+    public IPAddress? Own { get; init; }
+
     /// <summary>Every address of this host.</summary>
     public ImmutableArray<SubnetAddress> Addresses { get; init; } = [];
 
@@ -29,16 +32,13 @@ public sealed record LocalUnderlay
     public bool IsOnLink(IPAddress address) => Addresses.Any(own => own.Subnet.Contains(address));
 
     public bool Equals(LocalUnderlay? other) =>
-        other is not null && (Relays, Punches, ClearText) == (other.Relays, other.Punches, other.ClearText)
+        other is not null && (Relays, Punches, ClearText) == (other.Relays, other.Punches, other.ClearText) && Equals(Own, other.Own)
             && Addresses.SequenceEqual(other.Addresses) && Published.SequenceEqual(other.Published);
 
     public override int GetHashCode() => HashCode.Combine(Addresses.Length, Relays, Punches);
 }
 
-/// <summary>To the transport: publish the <see cref="LinkView"/> on the event stream, as after each change.</summary>
-public sealed record RepeatLinkView;
-
-/// <summary>What the transport has found out about this host's paths.</summary>
+/// <summary>What the link probes have found out about this host's paths.</summary>
 /// <param name="PublicAddress">Where a member sees this host's packets come from; null unless that is an address which it does not have.</param>
 /// <param name="Links">As in <see cref="PathsRecord.Links"/>.</param>
 /// <param name="Silent">The members that are not alive; empty while all members are open.</param>

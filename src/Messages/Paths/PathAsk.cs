@@ -119,4 +119,7 @@ public enum ProbePath : byte
 
     /// <summary>A ping inside the inner tunnel, as the containers' packets take it to a relayed peer. Each direction takes its sender's relay.</summary>
     Inner = 6,
+
+    /// <summary>A ping to the peer's underlay address, for doctor and trace.</summary>
+    Underlay = 7,
 }

@@ -1,9 +1,9 @@
-using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
 using MeshNet.Node.Metrics;
 using MeshNet.Node.Paths;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Api;
 
@@ -65,6 +65,9 @@ public interface IMeshControl
 
     /// <summary>Probes the paths between this host and all others, which takes two seconds.</summary>
     Task<PortReports> PathsAsync(CancellationToken cancellation);
+
+    /// <summary>Pings the hosts that this one has a plain path to, which takes some seconds if one does not answer.</summary>
+    Task<PingRow[]> PingsAsync(CancellationToken cancellation);
 
     /// <summary>Runs the doctor's checks on this host, which takes some seconds.</summary>
     Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation);

@@ -1,7 +1,7 @@
-using MeshNet.Actors.Paths;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Paths;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Api;
 

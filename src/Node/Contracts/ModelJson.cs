@@ -16,6 +16,7 @@ namespace MeshNet.Node.Contracts;
 [JsonSerializable(typeof(BlockRow[]))]
 [JsonSerializable(typeof(NetworkInspection[]))]
 [JsonSerializable(typeof(PathRow[]))]
+[JsonSerializable(typeof(PingRow[]))]
 [JsonSerializable(typeof(EventRow[]))]
 [JsonSerializable(typeof(VitalsRow))]
 [JsonSerializable(typeof(SettingRow[]))]

@@ -117,6 +117,12 @@ public sealed record RemovalRow(
         + (WaitsFor.IsEmpty ? " soon" : $" after {string.Join(", ", WaitsFor)}");
 }
 
+/// <summary>What pings on the plain path to another host have shown. Its kernel answers them, also while its daemon is down.</summary>
+/// <param name="PacketBytesWanted">The path's MTU as the daemon has it.</param>
+/// <param name="PacketBytesMax">The largest packet that came back unfragmented, up to that size; null if none did.</param>
+/// <param name="AnswersInTunnel">A ping inside WireGuard was answered. False also if the pair has no tunnel.</param>
+public sealed record PingRow(string Id, int PacketBytesWanted, int? PacketBytesMax, bool AnswersInTunnel);
+
 /// <summary>
 /// Which paths between this host and another are open; null where the other did not report. For a pair that is not plain, the VXLAN fields say whether it has a path.
 /// </summary>

@@ -31,7 +31,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
-            .Select(node => PeerTest.RunAsync(host, mesh, node, Math.Min(Mtu(host, mesh), node.PathMtu > 0 ? node.PathMtu : int.MaxValue), cancellation)))
+            .Select(node => PeerTest.RunAsync(host, mesh, node, cancellation)))
             .ConfigureAwait(false);
         (Diagnosis firewall, InputFilter input) = await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false);
         all.Add(firewall);
@@ -97,9 +97,6 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
             return Diagnosis.Of("clients", "", ReconcilerProblems.KernelError.Raise("", (part: "WireGuard clients", error: refusal.Message)));
         }
     }
-
-    private int Mtu(OverlayHost host, MeshFacts mesh) =>
-        settings.UnderlayMtu ?? new HostNetwork(host.Netlink).Find(IPEndPoint.Parse(mesh.Address).Address)?.Mtu ?? 1500;
 
     private static StaleFacts Stale(OverlayHost host, MeshFacts mesh)
     {

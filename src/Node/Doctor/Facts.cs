@@ -18,6 +18,8 @@ internal sealed record MeshFacts(
     ImmutableArray<EndpointRow> Endpoints,
     ImmutableArray<PathRow> Paths)
 {
+    public ImmutableArray<PingRow> Pings { get; init; } = [];
+
     public bool IsInMesh => Name.Length > 0;
 
     /// <summary>This host is behind NAT or a firewall.</summary>
@@ -49,7 +51,8 @@ internal sealed record MeshFacts(
         Task<NetworkRow[]> networks = RowsAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray);
         Task<EndpointRow[]> endpoints = RowsAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray);
         Task<PathRow[]> paths = RowsAsync("/meshnet/paths", ModelJson.Default.PathRowArray);
-        await Task.WhenAll(nodes, networks, endpoints, paths).ConfigureAwait(false);
+        Task<PingRow[]> pings = RowsAsync("/meshnet/pings", ModelJson.Default.PingRowArray);
+        await Task.WhenAll(nodes, networks, endpoints, paths, pings).ConfigureAwait(false);
         return new(
             missing.Count == 0,
             status.State,
@@ -59,7 +62,10 @@ internal sealed record MeshFacts(
             [.. await nodes.ConfigureAwait(false)],
             [.. await networks.ConfigureAwait(false)],
             [.. await endpoints.ConfigureAwait(false)],
-            [.. await paths.ConfigureAwait(false)]);
+            [.. await paths.ConfigureAwait(false)])
+        {
+            Pings = [.. await pings.ConfigureAwait(false)],
+        };
 
         async Task<T[]> RowsAsync<T>(string path, JsonTypeInfo<T[]> type)
         {
@@ -102,7 +108,7 @@ public sealed record SubnetFacts(ImmutableArray<(string Name, Block Subnet)> Ove
 /// <param name="Status">The membership status: alive, suspect or dead.</param>
 /// <param name="StreamRefusal">Why the TCP connection to its gossip port failed; null on success.</param>
 /// <param name="PacketBytesWanted">The path's MTU as the daemon has it.</param>
-/// <param name="PacketBytesMax">The largest packet that came back unfragmented, in bytes; 0 when none did.</param>
+/// <param name="PacketBytesMax">The largest packet that came back unfragmented, in bytes; 0 when none did, null if the daemon sent none.</param>
 /// <param name="Paths">The two daemons' port probes; null if this host's daemon ran none.</param>
 public sealed record PeerProbe(
     string Name,
@@ -110,7 +116,7 @@ public sealed record PeerProbe(
     string Status,
     string? StreamRefusal,
     int PacketBytesWanted,
-    int PacketBytesMax,
+    int? PacketBytesMax,
     PathRow? Paths)
 {
     /// <summary>Whether it is reachable through WireGuard; null if there is no tunnel to it.</summary>

@@ -52,7 +52,9 @@ public static class HostChecks
         peers.IsEmpty ? "no other host is known" : $"this host reaches {string.Join(", ", peers.Select(Describe))}",
         peers.SelectMany(peer => PathCheck.Evaluate(peer, ports, input ?? InputFilter.Open)));
 
-    private static string Describe(PeerProbe peer) => peer.Indirect is { } path ? $"{peer.Name} ({path})" : $"{peer.Name} with packets up to {peer.PacketBytesMax} bytes";
+    private static string Describe(PeerProbe peer) => peer.Indirect is { } path ? $"{peer.Name} ({path})"
+        : peer.PacketBytesMax is { } bytes ? $"{peer.Name} with packets up to {bytes} bytes"
+        : $"{peer.Name} (not pinged)";
 
     public static Diagnosis Subnets(SubnetFacts facts) => Diagnosis.Of(
         "subnets",

@@ -44,10 +44,9 @@ public static class PathCheck
             Problem silent = DoctorProblems.PingsBlocked.Raise(host, (host, at: $"{peer.Address.Address}"));
             yield return peer.StreamRefusal is null ? silent.AsNotice() : silent;
         }
-        else if (peer.PacketBytesMax < peer.PacketBytesWanted)
+        else if (peer.PacketBytesMax is { } bytes && bytes < peer.PacketBytesWanted)
         {
-            yield return DoctorProblems.NarrowPath.Raise(
-                host, (wanted: peer.PacketBytesWanted, host, bytes: peer.PacketBytesMax, advice: PathProblems.NarrowPathRemedy($"{peer.PacketBytesMax}")));
+            yield return DoctorProblems.NarrowPath.Raise(host, (wanted: peer.PacketBytesWanted, host, bytes, advice: PathProblems.NarrowPathRemedy($"{bytes}")));
         }
     }
 

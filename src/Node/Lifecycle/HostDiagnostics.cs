@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Paths;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Api;
@@ -7,7 +6,6 @@ using MeshNet.Node.Cli;
 using MeshNet.Node.Clients;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Daemon;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Driver;
@@ -25,18 +23,12 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
     /// <summary>A short timeout, as a running container is found at once.</summary>
     private static readonly CgroupProcessesOptions Running = new() { Limit = TimeSpan.FromMilliseconds(300) };
 
-    public IProbeSockets OpenProbes(DisposeStack opened)
-    {
-        OverlayHost host = opened.Add(OverlayHosts.Open(settings()));
-        return new PathProbes(host, host.Tunnel, settings().VxlanPort, (ushort)settings().Tunnel.Port);
-    }
-
-    public async Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation)
+    public async Task<TraceHalf> TraceAsync(TracePath path, PathTests tests, CancellationToken cancellation)
     {
         try
         {
             using OverlayHost host = OverlayHosts.Open(settings());
-            TraceReader reader = new(host, (ushort)settings().VxlanPort);
+            TraceReader reader = new(host, (ushort)settings().VxlanPort, tests);
             if (path.ClientKey is { } key)
             {
                 TraceClient client = ClientChecks.Read(host.Clients, key, settings().Tunnel.ClientPort);

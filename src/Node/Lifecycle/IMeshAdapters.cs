@@ -1,10 +1,10 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
-using MeshNet.Actors.Paths;
 using MeshNet.Linux.Firewall;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Paths;
 using MeshNet.Node.Trace;
 using MeshNet.Node.Underlay;
 
@@ -41,12 +41,9 @@ public interface IMeshAdapters
 /// <summary>What doctor, trace and the other commands test on this host on demand.</summary>
 public interface IHostDiagnostics
 {
-    /// <summary>Probes the VXLAN port of other hosts.</summary>
-    IProbeSockets OpenProbes(DisposeStack opened);
-
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
-    Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation);
+    Task<TraceHalf> TraceAsync(TracePath path, PathTests tests, CancellationToken cancellation);
 
     /// <summary>The traffic that this host's containers denied on a network within the last hour.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>

@@ -11,7 +11,6 @@ using MeshNet.Node.Bootstrap;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Clients;
 using MeshNet.Node.Contracts;
-using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
 using MeshNet.Node.Expose;
@@ -24,6 +23,7 @@ using MeshNet.Node.Policy;
 using MeshNet.Node.Trace;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Events;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Lifecycle;
 
@@ -222,11 +222,14 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public Task<PortReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
+    public async Task<PingRow[]> PingsAsync(CancellationToken cancellation) => await Tests().PingAllAsync(
+        await ViewAsync(cancellation).ConfigureAwait(false), await MembersAsync(cancellation).ConfigureAwait(false), _presence.Mesh().Underlay, cancellation).ConfigureAwait(false);
+
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
-        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, cancellation).ConfigureAwait(false);
+        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, Tests(), cancellation).ConfigureAwait(false);
         if (half.Underlay is not { } underlay)
         {
             return half;
@@ -276,16 +279,16 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             ProblemBoard.Of(_context.System).Reported)];
     }
 
+    private PathTests Tests() => new(_presence.Mesh().Parts.Transport, _context.Times.Answer);
+
     private async Task<PortReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)
     {
-        RunningMesh mesh = _presence.Mesh();
         MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         ImmutableSortedDictionary<NodeId, IPAddress?> peers = members.Members.Values
             .Where(member => member.Id != members.Self && member.Status != MemberStatus.Left && isWanted(member))
             .ToImmutableSortedDictionary(member => member.Id, member => PathAnswers.PlainAddress(view, members, member));
-        TestPorts probe = new(new CryptoRandom().NextUInt64(), peers);
-        PortReports reports = await mesh.PortTests.AskAsync<PortReports>("the path probe", probe, _context.Times.Answer, cancellation).ConfigureAwait(false);
+        PortReports reports = await Tests().PortsAsync(peers, cancellation).ConfigureAwait(false);
         PathAnswers known = peers.ContainsValue(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
         return new([.. reports.Reports.Select(report => peers[report.Peer] is null ? ByTunnel(report) : report)]);
 

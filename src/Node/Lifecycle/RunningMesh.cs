@@ -7,7 +7,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.MeshNode;
-using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
@@ -91,12 +90,11 @@ public sealed class RunningMesh : IAsyncDisposable
     private readonly DisposeStack _opened;
     private readonly UnderlayWatch _watch;
 
-    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, IActorRef portTests, AdminSystem? admin, DisposeStack opened)
+    private RunningMesh(StartedIdentity identity, UnderlayWatch watch, MeshNodeParts parts, AdminSystem? admin, DisposeStack opened)
     {
         Identity = identity;
         _watch = watch;
         Parts = parts;
-        PortTests = portTests;
         Admin = admin;
         _opened = opened;
     }
@@ -106,9 +104,6 @@ public sealed class RunningMesh : IAsyncDisposable
     public UnderlayLink Underlay => _watch.Current;
 
     public MeshNodeParts Parts { get; }
-
-    /// <summary>Tests the ports of the other hosts on demand.</summary>
-    public IActorRef PortTests { get; }
 
     /// <summary>The admin system; null if the settings disable it.</summary>
     public AdminSystem? Admin { get; }
@@ -186,16 +181,13 @@ public sealed class RunningMesh : IAsyncDisposable
         IActorRef lookups = Start(context, PropsFactory.Create(() => new NameLookupActor(context, parts.Membership, external)), $"name-lookups-{life}", opened);
         LastSeen lastSeen = new();
         Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, lastSeen.See)), $"last-seen-{life}", opened);
-        IProbeSockets probes = context.Adapters.Diagnostics.OpenProbes(opened);
-        IActorRef portTests = Start(
-            context, PortTestActor.Props(parts.Transport, probes, () => watch.Current.Own, parts.Of<PathsActor>(), parts.Mesh), $"port-tests-{life}", opened);
         AdminSystem? admin = context.Admin?.Invoke(identity.Node.Id, parts);
         if (admin is not null)
         {
             opened.Add(admin);
         }
 
-        return new RunningMesh(identity, watch, parts, portTests, admin, opened) { LastSeen = lastSeen, NameLookups = lookups, ExternalGiven = external?.Given };
+        return new RunningMesh(identity, watch, parts, admin, opened) { LastSeen = lastSeen, NameLookups = lookups, ExternalGiven = external?.Given };
     }
 
     private static async Task<MeshNodeParts> PartsAsync(IActorRef guardian, TimeSpan timeout, CancellationToken cancellation)

@@ -1,5 +1,4 @@
 using MeshNet.Actors.MeshNode;
-using MeshNet.Actors.Paths;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Contracts;
 
@@ -13,7 +12,7 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
     public static async Task<PathAnswers> GatherAsync(MeshNodeParts parts, TimeSpan timeout, CancellationToken cancellation)
     {
         Inquiry inquiry = new(timeout, cancellation);
-        Task<PathsStatus?> status = inquiry.AskAsync<PathsStatus>("the paths actor", parts.Of<PathsActor>(), new GetPaths());
+        Task<PathsStatus?> status = inquiry.AskAsync<PathsStatus>("the transport", parts.Transport, new GetPaths());
         Task<RoundTrips?> gossip = inquiry.AskAsync<RoundTrips>("the failure detector", parts.Membership, new GetRoundTrips());
         await Task.WhenAll(status, gossip).ConfigureAwait(false);
         return new(await status.ConfigureAwait(false), await gossip.ConfigureAwait(false));
@@ -30,7 +29,7 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
             : needsLink ? null : peer.Address.Address;
     }
 
-    /// <summary>The path to another member. Without the paths actor's answer, it has only what the replica says.</summary>
+    /// <summary>The path to another member. Without the transport's answer, it has only what the replica says.</summary>
     public PathSummary To(MeshView view, MembershipView members, Member peer)
     {
         if (Status?.Peers.GetValueOrDefault(peer.Id) is not { } path)

@@ -8,7 +8,7 @@ using MeshNet.Protocol.Paths;
 namespace MeshNet.Node.Paths;
 
 /// <summary>Probes with sockets of this host, or of its WireGuard namespace.</summary>
-/// <param name="host">For this object alone; disposed by the caller.</param>
+/// <param name="host">For this object alone; disposed by the caller. Only the probes of the direct path use its netlink socket, so the tests may run on another thread.</param>
 /// <param name="tunnel">The one that <see cref="TunnelKernel"/> reconciles.</param>
 public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort, ushort wireGuardPort) : IPathProbes
 {
@@ -61,6 +61,15 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
         }
 
         Send(socket, ProbePackets.Payload(probeId), new IPEndPoint(to.To, vxlanPort).Serialize());
+    }
+
+    public async Task<ImmutableArray<int>> PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout)
+    {
+        ProbeTarget to = probes[0].Target;
+        using NetworkNamespace? inside = OpenTunnel(to);
+        Echo echo = new(inside ?? host.Namespace, to.Source) { Timeout = timeout };
+        TimeSpan?[] replies = await echo.SendAsync(to.To, [.. probes.Select(probe => probe.Bytes)], CancellationToken.None).ConfigureAwait(false);
+        return [.. probes.Where((_, index) => replies[index] is not null).Select(probe => probe.Bytes)];
     }
 
     /// <summary>VXLAN sends from the underlay address too, and the peer accepts no other.</summary>

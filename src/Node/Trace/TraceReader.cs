@@ -13,13 +13,15 @@ using MeshNet.Node.Dns;
 using MeshNet.Node.Driver;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.Paths;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Trace;
 
 /// <summary>Reads a path's kernel state and probes the path. Changes nothing.</summary>
 /// <param name="host">This host.</param>
 /// <param name="vxlanPort">The UDP port of VXLAN.</param>
-public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
+/// <param name="tests">Pings the other host.</param>
+public sealed class TraceReader(OverlayHost host, ushort vxlanPort, PathTests tests)
 {
     private const int SmallPacketBytes = 84;
 
@@ -147,7 +149,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
 
         bool isInWireGuard = path.Plan.IsEncrypted || path.TunnelMtu is not null;
         WireGuardPeer? tunnel = isInWireGuard ? host.Tunnel.Read()?.Peers.FirstOrDefault(peer => peer.Allowed.Contains(TunnelEnd.Whole(vtep))) : null;
-        Task<bool?> answers = tunnel is null ? Task.FromResult<bool?>(null) : host.Tunnel.ReachesAsync(vtep, TunnelTimeout, cancellation);
+        Task<bool?> answers = AnswersInTunnelAsync();
         int port = tunnel?.Endpoint?.Port ?? vxlanPort;
         IPAddress own = path.OwnVtep ?? path.Plan.Vtep;
         string other = vtep.ToString() == path.PeerTraceEndpoint.Vtep ? "" : vtep.ToString();
@@ -169,7 +171,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
         using PingWatch watch = new(host.Namespace, own, vtep);
         int? passing = routeView.Path is null
             ? null
-            : await EchoMtu.MeasureAsync(new(host.Namespace), vtep, wanted, cancellation).ConfigureAwait(false);
+            : await tests.PingAsync(PingPath.Underlay(path.PeerNode, vtep, source: null, wanted), cancellation).ConfigureAwait(false);
         return new(
             own.ToString(), port, routeView.Interface, routeView.Path?.Source.ToString() ?? "", routeView.Path?.Gateway?.ToString()
                 ?? "", guard.Accepts(vtep), wanted, passing, null)
@@ -183,6 +185,9 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort)
             Tunnel = path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null,
             PeerVtep = other,
         };
+
+        async Task<bool?> AnswersInTunnelAsync() =>
+            tunnel is null ? null : await tests.AnswersInTunnelAsync(path.PeerNode, vtep, TunnelTimeout, cancellation).ConfigureAwait(false);
     }
 
     private string DownInterface(IPAddress own)

@@ -41,7 +41,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
     /// <summary>All addresses of this host, for the choice of paths.</summary>
-    public LocalUnderlay Local { get; init; } = new();
+    public LocalUnderlay Local { get => field with { Own = Own }; init; } = new();
 
     /// <inheritdoc cref="LastUnderlay.FollowsRoute"/>
     public bool FollowsRoute { get; init; }

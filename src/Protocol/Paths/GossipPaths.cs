@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// The paths of gossip as a state machine: whether this host is behind NAT, which relays and links it has, and the next hop to each peer (ADR 93). After each input the
-/// owner calls <see cref="Advance"/> at <see cref="NextWakeUp"/>. In a mesh of open hosts with one address each, it sends nothing after the join.
+/// The part of <see cref="PathProber"/> that finds the paths of gossip: whether this host is behind NAT, which relays and links it has, and the next hop to each peer
+/// (ADR 93). In a mesh of open hosts with one address each, it sends nothing after the join.
 /// </summary>
 public sealed class GossipPaths
 {
@@ -22,12 +22,10 @@ public sealed class GossipPaths
     private bool _isAllOpen = true;
     private TimeSpan _nextHint;
 
-    /// <param name="send">Sends a message to an address, without an envelope.</param>
     /// <param name="relay">Sends a message to a peer in an envelope, by this hop.</param>
-    public GossipPaths(
-        GossipPeer self, LocalUnderlay underlay, uint firstSequence, int peersMax, Action<IPEndPoint, IWireMessage> send, Action<GossipPeer, IPEndPoint, IWireMessage> relay)
+    internal GossipPaths(LinkContext context, int peersMax, Action<GossipPeer, IPEndPoint, IWireMessage> relay)
     {
-        _context = new(self, underlay, firstSequence, send);
+        _context = context;
         _inbound = new(_context);
         _links = new(_context, _inbound, (member, probe) =>
         {
@@ -45,7 +43,7 @@ public sealed class GossipPaths
     public Reach Reach => _context.IsOpen ? Reach.Open : new(_context.Inbound, _links.Relays);
 
     /// <summary>Null until the links of the former start are known.</summary>
-    public LinkView? View => !_hasRecords || !_hasMembers ? null : new(
+    internal LinkView? View => !_hasRecords || !_hasMembers ? null : new(
         _context.Inbound,
         _inbound.PublicAddress,
         _context.Underlay,
@@ -53,7 +51,7 @@ public sealed class GossipPaths
         _isAllOpen ? [] : [.. _context.Members.Values.Where(member => member.Status != MemberStatus.Alive).Select(member => member.Id)]);
 
     /// <summary>Null while there is nothing to do.</summary>
-    public TimeSpan? NextWakeUp => (_inbound.NextDue, _links.NextDue) is var (one, other) && (other is null || one < other) ? one : other;
+    internal TimeSpan? NextWakeUp => (_inbound.NextDue, _links.NextDue) is var (one, other) && (other is null || one < other) ? one : other;
 
     /// <summary>The first join request may go out, since it is known whether this host is open.</summary>
     public bool IsJoinDecided => _inbound.IsDecided;
@@ -61,9 +59,10 @@ public sealed class GossipPaths
     /// <summary>False while the contact of a join may be of an earlier version, which answers no probe.</summary>
     public bool HasContactAnswered => _inbound.HasContactAnswered;
 
-    public void Advance(TimeSpan now)
+    internal bool IsMember(NodeId peer) => _context.Members.ContainsKey(peer);
+
+    internal void Advance()
     {
-        _context.Now = now;
         _inbound.Advance();
         FollowInbound();
         _links.Advance();
@@ -98,7 +97,7 @@ public sealed class GossipPaths
     }
 
     /// <returns>False if the view changes nothing here.</returns>
-    public bool Follow(TimeSpan now, MeshView view)
+    internal bool Follow(TimeSpan now, MeshView view)
     {
         if (_hasRecords && ReferenceEquals(view.Paths, _context.Records))
         {
@@ -166,7 +165,7 @@ public sealed class GossipPaths
     }
 
     /// <summary>Checks the source of a SWIM probe that came without an envelope.</summary>
-    /// <returns>True if <see cref="View"/> may have changed.</returns>
+    /// <returns>True if the links may have changed.</returns>
     public bool HeardProbe(TimeSpan now, NodeId from, IPEndPoint source, Probe probe)
     {
         _context.Now = now;

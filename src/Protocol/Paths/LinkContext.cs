@@ -1,9 +1,9 @@
 namespace MeshNet.Protocol.Paths;
 
-/// <summary>What the parts of one <see cref="GossipPaths"/> share: what this host knows of itself and of the members, and the probes in flight.</summary>
-internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint firstSequence, Action<IPEndPoint, IWireMessage> send)
+/// <summary>What the parts of one <see cref="GossipPaths"/> share: what this host knows of itself and of the members.</summary>
+internal sealed class LinkContext(ProbeContext probes, GossipPeer self, LocalUnderlay underlay, Action<IPEndPoint, IWireMessage> send)
 {
-    private readonly PendingProbes<SentProbe> _pending = new(firstSequence, capacity: 512);
+    public ProbeContext Probes => probes;
 
     public GossipPeer Self { get; set; } = self;
 
@@ -17,8 +17,8 @@ internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint 
 
     public ImmutableSortedDictionary<NodeId, PathsRecord> Records { get; set; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
 
-    /// <summary>Monotonic, of the current input.</summary>
-    public TimeSpan Now { get; set; }
+    /// <inheritdoc cref="ProbeContext.Now"/>
+    public TimeSpan Now { get => probes.Now; set => probes.Now = value; }
 
     /// <summary>The other members that answer link probes.</summary>
     public IEnumerable<Member> Peers => Members.Values.Where(member => member is { Reach: not null, Status: not MemberStatus.Left } && member.Id != Self.Id);
@@ -32,14 +32,12 @@ internal sealed class LinkContext(GossipPeer self, LocalUnderlay underlay, uint 
     public void Send(IPEndPoint to, IWireMessage message) => send(to, message);
 
     /// <param name="to">Null for a probe that a relay carries.</param>
-    public LinkProbe NewProbe(NodeId target, IPEndPoint? to) => new((uint)_pending.Add(new(target, to, Now)), target, Self.Address);
+    public LinkProbe NewProbe(NodeId target, IPEndPoint? to) => new((uint)probes.Pending.Add(new(target, to, Now)), target, Self.Address);
 
     /// <returns>Null if no such probe was sent to that host.</returns>
     public SentProbe? Find(NodeId from, uint sequence) =>
-        _pending.Find(sequence) is { } probe && (probe.Target == from || probe.Target == default) && from != Self.Id ? probe : null;
+        probes.Pending.Find(sequence) is { Answered: null } probe && (probe.Target == from || probe.Target == default) && from != Self.Id ? probe : null;
 
     /// <summary>After a change of address, what answers say of the former one is of no use.</summary>
-    public void ForgetProbes() => _pending.Clear();
+    public void ForgetProbes() => probes.Pending.Clear();
 }
-
-internal sealed record SentProbe(NodeId Target, IPEndPoint? To, TimeSpan SentAt);

@@ -18,35 +18,35 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
     /// <summary>A link that has missed more is left to the scans.</summary>
     private const int RetriesMax = 8;
 
-    private readonly SortedDictionary<NodeId, LinkChoice> _peers = [];
-
-    /// <summary>The addresses from which members have sent to this host's own, unasked: they need no tunnel if this host turns out to be behind NAT.</summary>
-    private readonly SortedDictionary<NodeId, PeerLink> _known = [];
+    /// <summary>The <see cref="PeerState.Link"/> of all peers that have one, by id.</summary>
+    private LinkChoice[] _choices = [];
     private TimeSpan _nextAt;
 
     /// <summary>The members that forward this host's gossip.</summary>
     public ImmutableArray<NodeId> Relays { get; private set; } = [];
 
-    public TimeSpan? NextDue => _peers.Count == 0 ? null : _nextAt;
+    public TimeSpan? NextDue => _choices.Length == 0 ? null : _nextAt;
 
     /// <inheritdoc cref="PathsRecord.Links"/>
     public ImmutableSortedDictionary<NodeId, PeerLink> Links =>
-        _peers.Where(peer => peer.Value.Current is { } link
-                && (!link.Remote.Equals(peer.Value.Member.Address) || (!context.IsOpen && (link.IsPlain || peer.Value.Member.IsOutboundOnly))))
-            .Select(peer => KeyValuePair.Create(peer.Key, peer.Value.Current!))
-            .Concat(context.IsOpen ? [] : _known.Where(known => IsEarlierNeighbour(known.Key, known.Value)))
+        _choices.Where(choice => choice.Current is { } link
+                && (!link.Remote.Equals(choice.Member.Address) || (!context.IsOpen && (link.IsPlain || choice.Member.IsOutboundOnly))))
+            .Select(choice => KeyValuePair.Create(choice.Member.Id, choice.Current!))
+            .Concat(context.IsOpen ? [] : Peers.Values.Where(IsEarlierNeighbour).Select(peer => KeyValuePair.Create(peer.Id, peer.KnownLink!)))
             .ToImmutableSortedDictionary();
 
+    private SortedDictionary<NodeId, PeerState> Peers => context.Probes.Peers;
+
     /// <summary>The address at which a peer can be sent to without a relay; null if it has none that is being kept open.</summary>
-    public IPEndPoint? HopTo(NodeId peer) => _peers.GetValueOrDefault(peer) is { IsUsable: true } choice && IsKept(choice) ? choice.Current!.Remote : null;
+    public IPEndPoint? HopTo(NodeId peer) => ChoiceOf(peer) is { IsUsable: true } choice && IsKept(choice) ? choice.Current!.Remote : null;
 
     /// <summary>Takes up the links of the former start, so that a restart moves no traffic (I3).</summary>
     public void Adopt(ImmutableSortedDictionary<NodeId, PeerLink> links)
     {
         foreach ((NodeId peer, PeerLink link) in links.Where(link => !link.Value.IsPlain || context.IsOwn(link.Value.Local)))
         {
-            _known.TryAdd(peer, link);
-            if (_peers.GetValueOrDefault(peer) is { } choice && (choice.Current is null || !choice.Current.Remote.Equals(link.Remote)))
+            context.Probes.StateOf(peer).KnownLink ??= link;
+            if (ChoiceOf(peer) is { } choice && (choice.Current is null || !choice.Current.Remote.Equals(link.Remote)))
             {
                 choice.Adopt(link);
             }
@@ -55,27 +55,27 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
 
     public void DialledBy(Member member)
     {
-        if (_known.GetValueOrDefault(member.Id)?.Remote.Equals(member.Address) != true && (context.IsOpen || member.Reach is null))
+        if (KnownLinkOf(member.Id)?.Remote.Equals(member.Address) != true && (context.IsOpen || member.Reach is null))
         {
-            _known[member.Id] = new(context.Self.Address.Address, member.Address, IsPlain: true);
+            context.Probes.StateOf(member.Id).KnownLink = new(context.Self.Address.Address, member.Address, IsPlain: true);
         }
     }
 
     /// <summary>This host has another address, perhaps in another site.</summary>
     public void Moved()
     {
-        foreach (NodeId neighbour in _known.Keys.Where(peer => _known[peer].IsPlain).ToList())
+        foreach (PeerState peer in Peers.Values)
         {
-            _known.Remove(neighbour);
+            (peer.Link, peer.KnownLink) = (null, peer.KnownLink is { IsPlain: false } known ? known : null);
         }
 
-        _peers.Clear();
+        _choices = [];
     }
 
     /// <summary>Call it after every change of the members, the records, this host's addresses or its <see cref="Inbound"/>.</summary>
     public void Follow()
     {
-        SortedSet<NodeId> ended = [.. _peers.Keys];
+        List<LinkChoice> choices = [];
         foreach (Member member in context.Peers.Where(peer => !context.IsOpen || (!peer.IsOutboundOnly && MayHaveChoice(peer))))
         {
             ImmutableArray<IPEndPoint> candidates = CandidatesOf(member);
@@ -84,12 +84,8 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
                 continue;
             }
 
-            if (!ended.Remove(member.Id))
-            {
-                Add(member);
-            }
-
-            LinkChoice choice = _peers[member.Id];
+            LinkChoice choice = ChoiceOf(member.Id) ?? Add(member);
+            choices.Add(choice);
             if (member.StartNonce != choice.Member.StartNonce || (member.Status, choice.Member.Status) is (MemberStatus.Alive, MemberStatus.Dead))
             {
                 choice.Rescan();
@@ -99,19 +95,20 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
             choice.SetCandidates(candidates);
         }
 
-        foreach (NodeId id in ended)
+        foreach (LinkChoice ended in _choices.Except(choices))
         {
-            _peers.Remove(id);
+            Peers[ended.Member.Id].Link = null;
         }
 
+        _choices = [.. choices];
         ChooseRelays();
     }
 
-    public void Forget(NodeId peer) => _known.Remove(peer);
+    public void Forget(NodeId peer) => Peers.GetValueOrDefault(peer)?.KnownLink = null;
 
     public void Answered(NodeId from, SentProbe probe, LinkAck ack)
     {
-        if (_peers.GetValueOrDefault(from) is not { } choice || !ack.Own.Equals(choice.Member.Address))
+        if (ChoiceOf(from) is not { } choice || !ack.Own.Equals(choice.Member.Address))
         {
             return;
         }
@@ -121,7 +118,7 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
             choice.AnsweredThroughRelay();
             if (choice.Current is null)
             {
-                _known.Remove(from);
+                Forget(from);
             }
 
             return;
@@ -136,10 +133,10 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         if (context.Now >= _nextAt)
         {
             _nextAt = context.Now + Interval;
-            LinkChoice[] waiting = [.. _peers.Values.OrderBy(choice => choice.ProbedAt)];
+            LinkChoice[] waiting = [.. _choices.OrderBy(choice => choice.ProbedAt)];
             LinkChoice[] due =
             [
-                .. Relays.Select(id => _peers[id])
+                .. Relays.Select(id => ChoiceOf(id)!)
                     .Union(waiting.Where(IsUrgent).OrderBy(choice => choice.Member.IsOutboundOnly).Take(UrgentMax))
                     .Union(waiting.Where(choice => choice.IsUsable && IsKept(choice)).Take(RoutineMax)),
             ];
@@ -148,10 +145,14 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         }
     }
 
-    private void Add(Member member)
+    private LinkChoice? ChoiceOf(NodeId peer) => _choices.Length == 0 ? null : Peers.GetValueOrDefault(peer)?.Link;
+
+    private PeerLink? KnownLinkOf(NodeId peer) => Peers.GetValueOrDefault(peer)?.KnownLink;
+
+    private LinkChoice Add(Member member)
     {
-        LinkChoice choice = _peers[member.Id] = new(member);
-        if (_known.GetValueOrDefault(member.Id) is { } known && (context.Inbound != Inbound.Filtered || !known.IsPlain || context.Underlay.IsOnLink(known.Remote.Address)))
+        LinkChoice choice = context.Probes.StateOf(member.Id).Link = new(member);
+        if (KnownLinkOf(member.Id) is { } known && (context.Inbound != Inbound.Filtered || !known.IsPlain || context.Underlay.IsOnLink(known.Remote.Address)))
         {
             choice.Adopt(known);
         }
@@ -162,6 +163,7 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
 
         // Without a relay nobody reaches this host, so it does not wait for the next interval.
         _nextAt = Relays.IsEmpty && !context.IsOpen && !member.IsOutboundOnly ? context.Now : _nextAt;
+        return choice;
     }
 
     /// <summary>A public address, seen from a private one, may be a forwarded port of this host's own router, which need not loop it back.</summary>
@@ -184,7 +186,7 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
 
         // A neighbour on the LAN can connect back through no firewall but this host's own, so it is asked only if there are no others.
         bool wantsDialBack = Relays.Contains(id)
-            && (choice.Current?.IsPlain == false || _peers.Values.All(other => other.Member.IsOutboundOnly || other.Current?.IsPlain == true)) && inbound.TakeDialBack();
+            && (choice.Current?.IsPlain == false || _choices.All(other => other.Member.IsOutboundOnly || other.Current?.IsPlain == true)) && inbound.TakeDialBack();
         foreach (IPEndPoint address in choice.TakeProbes(context.Now))
         {
             bool isCurrent = address.Equals(choice.Current?.Remote);
@@ -204,12 +206,12 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         ImmutableArray<NodeId> former = Relays;
         Relays = context.IsOpen ? [] :
         [
-            .. _peers.Values
+            .. _choices
                 .Where(choice => choice.IsUsable && !choice.Member.IsOutboundOnly && (former.Contains(choice.Member.Id) || context.Now - choice.Probes.AnsweredAt < 2 * Interval))
                 .OrderBy(choice => (choice.Current!.IsPlain, !former.Contains(choice.Member.Id), choice.Probes.RoundTrip.Smoothed))
                 .Take(Reach.RelaysMax).Select(choice => choice.Member.Id).Order(),
         ];
-        foreach (LinkChoice choice in Relays.Length < former.Length ? _peers.Values.Where(choice => !choice.Member.IsOutboundOnly) : [])
+        foreach (LinkChoice choice in Relays.Length < former.Length ? _choices.Where(choice => !choice.Member.IsOutboundOnly) : [])
         {
             choice.Rescan();
         }
@@ -228,7 +230,7 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         // Where it was joined, a member is reached before its other addresses are known, and behind 1:1 NAT even if it does not know its public address.
         IPEndPoint? joined = member.IsOutboundOnly ? null
             : context.IsOpen ? (context.Records.ContainsKey(member.Id) ? null : inbound.AddressOfContact(member.Id))
-            : inbound.AddressOfContact(member.Id) ?? (_known.GetValueOrDefault(member.Id) is { IsPlain: false } known ? known.Remote : null);
+            : inbound.AddressOfContact(member.Id) ?? (KnownLinkOf(member.Id) is { IsPlain: false } known ? known.Remote : null);
         return
         [
             .. own.Concat(joined is null ? [] : [joined]).Distinct()
@@ -256,13 +258,13 @@ internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Acti
         }
 
         bool isPrivate = LocalUnderlay.IsPrivate(address) && LocalUnderlay.IsPrivate(ack.Seen.Address);
-        bool isKnown = _known.GetValueOrDefault(member.Id) is { IsPlain: true } known && known.Remote.Address.Equals(address);
+        bool isKnown = KnownLinkOf(member.Id) is { IsPlain: true } known && known.Remote.Address.Equals(address);
         return context.IsOpen ? isAdvertised || isPrivate
             : context.Underlay.IsOnLink(address) || ((isPrivate || isKnown) && context.Inbound != Inbound.Filtered && ack.Inbound != Inbound.Filtered);
     }
 
     /// <summary>A host of an earlier version answers no link probe, so only its own probes show that it reaches this host.</summary>
-    private bool IsEarlierNeighbour(NodeId id, PeerLink link) =>
-        link.IsPlain && context.Members.GetValueOrDefault(id) is { Reach: null } member && member.Address.Equals(link.Remote)
+    private bool IsEarlierNeighbour(PeerState peer) =>
+        peer.KnownLink is { IsPlain: true } link && context.Members.GetValueOrDefault(peer.Id) is { Reach: null } member && member.Address.Equals(link.Remote)
         && (context.Inbound != Inbound.Filtered || context.Underlay.IsOnLink(link.Remote.Address));
 }

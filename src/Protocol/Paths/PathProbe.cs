@@ -1,22 +1,41 @@
 namespace MeshNet.Protocol.Paths;
 
-/// <summary>What <see cref="PathProber"/> asks its actor to do, in order.</summary>
+/// <summary>What <see cref="PathProber"/> asks the actors to do, in order.</summary>
 public abstract record PathEffect
 {
     /// <summary>Sent to the peer after the effect, unless that failed.</summary>
-    public (NodeId Peer, PathAsk Message)? Then { get; init; }
+    public (NodeId Peer, IWireMessage Message)? Then { get; init; }
 
     /// <summary>Makes a mapping for this endpoint in this host's NAT, without reaching the far one.</summary>
     public sealed record OpenMapping(IPEndPoint Endpoint, int Hops) : PathEffect;
 
     /// <summary>Starts capturing the packets of a peer's probe.</summary>
-    public sealed record Listen(ProbeTarget From, ulong ProbeId) : PathEffect;
+    public sealed record Listen(ProbeTarget From, ulong ProbeId) : PathEffect
+    {
+        public ListenerId Listener => new(From.Peer, From.Path, ProbeId);
+    }
 
-    public sealed record StopListening(NodeId Peer, ProbePath Path) : PathEffect;
+    /// <summary>Answered by <see cref="Captured"/>.</summary>
+    /// <param name="IsLast">What has not arrived by now is lost.</param>
+    public sealed record ReadListener(ListenerId Listener, bool IsLast) : PathEffect
+    {
+        /// <summary>Removes the packets, and names their senders.</summary>
+        public bool WantsSources { get; init; }
+    }
+
+    public sealed record StopListening(ListenerId Listener) : PathEffect;
+
+    /// <summary>Sends pings to one target at once. <see cref="PingsEnded"/> follows when all are answered, or after the timeout.</summary>
+    public sealed record Ping(ulong Request, ImmutableArray<PathProbe> Probes, TimeSpan Timeout) : PathEffect;
+
+    /// <summary>Ends a <see cref="PathTest"/>.</summary>
+    public sealed record Reply(ulong Request, object Result) : PathEffect;
 
     /// <summary>Only sends <see cref="Then"/>.</summary>
     public sealed record Notify : PathEffect;
 }
+
+public readonly record struct ListenerId(NodeId Peer, ProbePath Path, ulong ProbeId);
 
 /// <summary>One probe: its path, its size and its purpose.</summary>
 /// <param name="Id">Its answer carries the lower 32 bits.</param>

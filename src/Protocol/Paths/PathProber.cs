@@ -1,9 +1,9 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// The state machine that schedules the probes of the containers' paths, and keeps their results in one <see cref="PeerState"/> for each peer. The choice between a
-/// direct tunnel and a relay, the path MTUs, the problems and the status are all read from that state. The owner calls <see cref="Tick"/> every <see cref="Interval"/>
-/// while <see cref="IsNeeded"/>.
+/// The state machine that schedules every probe of a path between two hosts, and keeps the results in one <see cref="PeerState"/> for each peer. The hops of gossip, the
+/// choice between a direct tunnel and a relay, the path MTUs, the problems and the status are all read from that state. It never waits for the kernel: after each input,
+/// its owner passes on <see cref="TakeOutput"/> and <see cref="TakeTestEffects"/>, and calls <see cref="Advance"/> at <see cref="NextWakeUp"/>.
 /// </summary>
 public sealed class PathProber
 {
@@ -13,60 +13,167 @@ public sealed class PathProber
     private readonly ProbeContext _context;
     private readonly TunnelProbes _tunnels;
     private readonly PlainProbes _plain;
-    private MtuDiscovery? _plainMtus;
-    private MtuDiscovery? _tunnelMtus;
-    private ProbeScope? _scope;
+    private readonly PathMtuProbes _mtus;
+    private readonly PortTests _ports;
+    private readonly PingTests _pings;
+    private LinkView? _links;
+    private PathState? _reported;
+    private MeshView? _answers;
+    private TickStep _step;
+    private TimeSpan? _nextTick;
+    private bool _isWaiting;
     private bool _isFullSecond;
+    private bool _hasNews;
 
     /// <param name="firstProbeId">Random, so that no two hosts' probes have the same id.</param>
-    /// <param name="hasArrived">Whether the listener of a plain path has captured its probe.</param>
-    public PathProber(ulong firstProbeId, Func<NodeId, ProbePath, bool> hasArrived)
+    /// <param name="send">Sends a link probe or its answer to an address, without an envelope.</param>
+    /// <param name="relay">Sends a link probe to a peer in an envelope, by this hop.</param>
+    public PathProber(
+        GossipPeer self, LocalUnderlay underlay, ulong firstProbeId, int peersMax, Action<IPEndPoint, IWireMessage> send, Action<GossipPeer, IPEndPoint, IWireMessage> relay)
     {
         _context = new(firstProbeId);
-        _tunnels = new(_context);
-        _plain = new(_context, hasArrived);
+        LinkContext links = new(_context, self, underlay, send);
+        Gossip = new(links, peersMax, relay);
+        (_tunnels, _plain, _ports, _pings) = (new(_context), new(_context), new(_context, links), new(_context, peersMax));
+        _mtus = new(_context, links, _tunnels);
     }
 
-    public bool IsNeeded => NeedsTunnel || _plain.IsNeeded || MeasuresMtus;
+    /// <summary>The part that the transport asks for every packet.</summary>
+    public GossipPaths Gossip { get; }
 
-    /// <summary>Some pair of hosts is tunnelled, if not with this one.</summary>
-    public bool NeedsTunnel => _tunnels.IsNeeded;
+    public PathsStatus Status => new PathSummaries(_context, _tunnels).Status(_links);
 
-    /// <summary>What the WireGuard device needs to follow the choice of paths.</summary>
-    public TunnelChoices Choices => _tunnels.Choices;
+    /// <summary>Null while there is nothing to do.</summary>
+    public TimeSpan? NextWakeUp => new[] { Gossip.NextWakeUp, _ports.NextDue, _nextTick }.Min();
 
-    /// <summary>What the transport has found out; null before its first word.</summary>
-    public LinkView? Links { get; private set; }
-
-    /// <inheritdoc cref="PlainProbes.Blocked"/>
-    public IEnumerable<BlockedPath> Blocked => _plain.Blocked;
-
-    /// <summary>The MTUs of the plain paths, not capped at the link MTU; null while they are not measured.</summary>
-    public MeasuredMtus? PlainMtus => _plainMtus?.Known;
-
-    public PathsStatus Status => new PathSummaries(_context, _tunnels).Status(Links);
-
-    /// <summary>What this host should publish; null while that is not known.</summary>
-    public PathsRecord? Record => Links is null || _tunnels.Candidates is null ? null
-        : new PathSummaries(_context, _tunnels).Record(Links, _scope is not null && (_scope.LinkMtu is null || !NeedsTunnel) ? MeasuredMtus.Unlimited : _tunnelMtus?.Known);
-
-    private bool MeasuresMtus => _scope is { HasOverlays: true, LinkMtu: not null, Members.Members.Count: > 1 };
-
-    /// <param name="device">Reads the WireGuard device's peers; called only if a peer is new.</param>
-    public void Follow(TimeSpan now, MeshView view, Func<ImmutableArray<DevicePeer>> device)
+    public void Advance(TimeSpan now)
     {
         _context.Now = now;
-        _tunnels.Follow(view, device);
-        ForgetRemoved();
+        Gossip.Advance();
+        _ports.Advance();
+        if (now >= _nextTick && _tunnels.IsNeeded)
+        {
+            WaitFor(!_isFullSecond && _tunnels.Tunnels.Any() ? TickStep.ReadDeviceAndTraffic : TickStep.ReadDevice);
+        }
+        else if (now >= _nextTick)
+        {
+            Tick(reading: null);
+        }
     }
 
-    /// <summary>The link probes notice a new public address or a silent host within seconds, so idle tunnels need not wait for their turn.</summary>
-    public void Follow(LinkView links)
+    /// <returns>False if the view changes nothing here. The tunnels follow it only with the next <see cref="TunnelReading"/>.</returns>
+    public bool Follow(TimeSpan now, MeshView view)
     {
-        bool hasMoved = !Equals(links.PublicAddress, Links?.PublicAddress);
+        _ports.View = view;
+        return Gossip.Follow(now, view);
+    }
+
+    public void Take(TimeSpan now, ProbeInput input)
+    {
+        _context.Now = now;
+        switch (input)
+        {
+            case ProbeScope scope:
+                (_mtus.Scope, _hasNews) = (scope, true);
+                _plain.Follow(Gossip.Self.Id, scope.Plain);
+                ForgetRemoved();
+                break;
+            case TunnelReading reading:
+                Follow(reading);
+                break;
+            case TickExecuted:
+                _isWaiting = false;
+                break;
+            case ProbeAnswered answer:
+                _context.Answered(answer.At, answer.Id);
+                break;
+            case Captured { Read.WantsSources: true } captured:
+                _ports.Take(captured);
+                break;
+            case Captured captured:
+                _plain.Take(captured);
+                break;
+            case PingsEnded ended:
+                _pings.Take(ended);
+                break;
+        }
+    }
+
+    /// <summary>Takes a peer's part in a probe of a plain path, or in a port test. Both use <see cref="PathAsk"/>, so that earlier versions ignore what they do not know.</summary>
+    /// <param name="timeOfDay">A port test compares the hosts' clocks.</param>
+    public void Receive(TimeSpan now, DateTimeOffset timeOfDay, NodeId from, IPAddress source, IWireMessage message)
+    {
+        _context.Now = now;
+        if (message is PathAsk { Stage: >= PathStage.Offer } ask)
+        {
+            _plain.Receive(from, ask);
+        }
+        else
+        {
+            _ports.Receive(timeOfDay, from, source, message);
+        }
+    }
+
+    /// <summary>Begins a test for doctor or trace, which ends in a <see cref="PathEffect.Reply"/>.</summary>
+    public void Begin(TimeSpan now, DateTimeOffset timeOfDay, ulong request, PathTest test)
+    {
+        _context.Now = now;
+        switch (test)
+        {
+            case TestPorts ports:
+                _ports.Begin(timeOfDay, request, ports);
+                break;
+            case PingPath ping:
+                _pings.Begin(request, ping);
+                break;
+        }
+    }
+
+    /// <summary>The paths actor has started, and will not answer what it was asked before.</summary>
+    public void ResumeTicks() => (_isWaiting, _hasNews) = (false, true);
+
+    /// <summary>The actor that executes the tests has started, and has none of their sockets.</summary>
+    public void AbortTests(Refused refusal)
+    {
+        _ports.Abort(refusal);
+        _pings.Abort(refusal);
+    }
+
+    /// <summary>The effects of the tests for doctor and trace. None of them blocks.</summary>
+    public List<PathEffect> TakeTestEffects() => _context.TakeTestEffects();
+
+    /// <returns>Null if there is nothing to do or to tell.</returns>
+    public ProbeOutput? TakeOutput()
+    {
+        FollowLinks();
+        _nextTick = !_isWaiting && (_tunnels.IsNeeded || _plain.IsNeeded || _mtus.IsNeeded) ? _nextTick ?? (_context.Now + Interval) : null;
+        PathState? state = _hasNews || (_reported is { } last && (last.PlainMtus != _mtus.Plain || !last.Blocked.SequenceEqual(_plain.Blocked))) ? _reported = Summarize() : null;
+        ProbeOutput? output = state is null && _step == TickStep.None && !_context.HasEffects ? null : new([.. _context.TakeEffects()], state, _answers, _step);
+        (_hasNews, _answers, _step) = (false, null, TickStep.None);
+        return output;
+    }
+
+    private PathState Summarize() => new(
+        _tunnels.Candidates?.View,
+        _tunnels.Choices,
+        _links is null || _tunnels.Candidates is null ? null : new PathSummaries(_context, _tunnels).Record(_links, _mtus.Tunnels),
+        _tunnels.IsNeeded ? Status : null,
+        _links?.Silent ?? [],
+        [.. _plain.Blocked],
+        _mtus.Plain);
+
+    /// <summary>The link probes notice a new public address or a silent host within seconds, so idle tunnels need not wait for their turn.</summary>
+    private void FollowLinks()
+    {
+        if (Gossip.View is not { } links || links.Equals(_links))
+        {
+            return;
+        }
+
+        bool hasMoved = !Equals(links.PublicAddress, _links?.PublicAddress);
         foreach (PeerState peer in _context.Peers.Values)
         {
-            if (hasMoved || links.Silent.Contains(peer.Id) != Links?.Silent.Contains(peer.Id))
+            if (hasMoved || links.Silent.Contains(peer.Id) != _links?.Silent.Contains(peer.Id))
             {
                 peer.Tunnel?.IsProbeDue = true;
             }
@@ -77,28 +184,31 @@ public sealed class PathProber
             }
         }
 
-        Links = links;
+        (_links, _hasNews) = (links, true);
     }
 
-    public List<PathEffect> Follow(ProbeScope scope)
+    private void Follow(TunnelReading reading)
     {
-        _scope = scope;
-        _plain.Follow(scope.Members.Self, scope.Plain);
-        ForgetRemoved();
-        return _context.TakeEffects();
+        (_answers, _hasNews) = (reading.View, true);
+        if (_tunnels.Follow(reading.View, reading.Peers))
+        {
+            ForgetRemoved();
+        }
+
+        if (reading.IsForTick)
+        {
+            Tick(reading);
+        }
     }
 
-    /// <summary>Afterwards, <see cref="Choices"/> must be applied: after each <see cref="PathEffect.OpenMapping"/>, and before the probes.</summary>
-    /// <param name="device">The WireGuard device's peers; null if it cannot be read, or is not needed.</param>
-    /// <param name="traffic">Reads the tunnel addresses that containers' packets have recently come from or gone to; null if those are not known.</param>
-    public List<PathEffect> Tick(TimeSpan now, ImmutableArray<DevicePeer>? device, Func<IReadOnlySet<IPAddress>?> traffic)
+    private void Tick(TunnelReading? reading)
     {
-        (_context.Now, _isFullSecond) = (now, !_isFullSecond);
-        if (device is { } peers && NeedsTunnel)
+        (_nextTick, _isFullSecond) = (null, !_isFullSecond);
+        if (reading?.Peers is { } peers && _tunnels.IsNeeded)
         {
             if (_isFullSecond)
             {
-                _tunnels.FollowTraffic(traffic);
+                _tunnels.FollowTraffic(reading.Traffic);
             }
 
             _tunnels.Tick(peers);
@@ -109,84 +219,20 @@ public sealed class PathProber
             _plain.Tick();
         }
 
-        MeasureMtus();
-        return _context.TakeEffects();
-    }
-
-    /// <param name="id">The lower 32 bits of the probe's id.</param>
-    public void Answered(TimeSpan at, uint id) => _context.Answered(at, id);
-
-    /// <summary>Takes a peer's part in a probe of a plain path.</summary>
-    public List<PathEffect> Receive(TimeSpan now, NodeId from, PathAsk message)
-    {
-        _context.Now = now;
-        _plain.Receive(from, message);
-        return _context.TakeEffects();
-    }
-
-    private void MeasureMtus()
-    {
-        if (_tunnelMtus is not null && (!NeedsTunnel || _scope!.LinkMtu is null))
+        _mtus.Tick(mayBegin: _isFullSecond);
+        if (reading is not null || _context.HasEffects)
         {
-            _tunnelMtus = null;
-            _context.Peers.Values.ToList().ForEach(peer => peer.TunnelMtu.Forget());
-        }
-
-        if (!MeasuresMtus)
-        {
-            return;
-        }
-
-        Measure(_plainMtus ??= new(_context, overhead: 0, _scope!.PlainMtus), PlainMtuTargets, () => _scope!.LinkMtu!.Value);
-        if (NeedsTunnel && _tunnels.Candidates is { View: var view } candidates)
-        {
-            _tunnelMtus ??= new(_context, OverlayPlan.TunnelOverhead, candidates.Paths.RecordOf(view.Self).TunnelMtus);
-            Measure(_tunnelMtus, _tunnels.MtuTargets, () => new MeshMtus(view).Own);
+            WaitFor(TickStep.Confirm);
         }
     }
 
-    private void Measure(MtuDiscovery discovery, Func<MtuTarget[]> peers, Func<int> link)
-    {
-        discovery.Continue(peers);
-        if (_isFullSecond)
-        {
-            discovery.Begin(peers, link());
-        }
-    }
-
-    /// <summary>
-    /// Measured over the gossip port, which is open where ICMP may be filtered. A host behind NAT measures only the paths to its relays, so that its uplink limits no
-    /// other pair. Plain traffic is not observed, so a plain pair never counts as idle.
-    /// </summary>
-    private MtuTarget[] PlainMtuTargets()
-    {
-        MembershipView members = _scope!.Members;
-        Member? self = members.Members.GetValueOrDefault(members.Self);
-        Reach? reach = self is { IsOutboundOnly: true } ? self.Reach : null;
-        bool isIdle = reach is not null && !_context.Peers.Values.Any(peer => peer.HasTraffic);
-        return
-        [
-            .. from member in members.Members.Values
-               where member.Id != members.Self && member is { Status: not MemberStatus.Left, IsOutboundOnly: false } && reach?.Relays.Contains(member.Id) != false
-                   && member.Address.AddressFamily == self?.Address.AddressFamily
-               let peer = _context.StateOf(member.Id)
-               let target = new ProbeTarget(member.Id, ProbePath.Gossip, member.Address.Address)
-               select new MtuTarget(target, peer.PlainMtu, member.Status == MemberStatus.Alive, isIdle && peer.Tunnel is not null),
-        ];
-    }
+    private void WaitFor(TickStep step) => (_step, _isWaiting, _nextTick) = (step, true, null);
 
     private void ForgetRemoved()
     {
-        foreach (PeerState peer in _context.Peers.Values.Where(peer => peer is { Tunnel: null, Plain.Count: 0 } && _scope?.Members.Members.ContainsKey(peer.Id) != true).ToList())
+        foreach (PeerState peer in _context.Peers.Values.Where(peer => peer.IsUnused && !Gossip.IsMember(peer.Id)).ToList())
         {
             _context.Peers.Remove(peer.Id);
         }
     }
 }
-
-/// <summary>What there is to probe beside the tunnels.</summary>
-/// <param name="Plain">The plain paths to live hosts that share a network with this one.</param>
-/// <param name="HasOverlays">Without one, no path MTU matters.</param>
-/// <param name="LinkMtu">Null if the MTU is configured, which turns path MTU discovery off.</param>
-/// <param name="PlainMtus">What was known of the plain paths before this start.</param>
-public sealed record ProbeScope(MembershipView Members, ImmutableArray<ProbeTarget> Plain, bool HasOverlays, int? LinkMtu, MeasuredMtus PlainMtus);

@@ -69,7 +69,7 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
         MeshView view = candidates.View;
         (string name, TunnelRecord? tunnel) = (view.Nodes[peer].Name, view.Tunnels.GetValueOrDefault(peer));
         NodeId open = candidates.Paths.IsOpen(peer) ? peer : view.Self;
-        NodeId declining = view.Paths.Keys.FirstOrDefault(host => candidates.Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: false });
+        NodeId declining = candidates.Declining;
         return tunnel is { Error.Length: > 0 } ? $"{name} has no WireGuard, and says: {tunnel.Error}"
             : tunnel?.Key is null || candidates.KeyOf(view.Self) is null ? $"the tunnel to {name} is not set up yet"
             : candidates.Paths.IsDirect(view.Self, peer)

@@ -1,9 +1,15 @@
 namespace MeshNet.Protocol.Paths;
 
-/// <summary>All that this host's probes have found out about the containers' paths to one peer.</summary>
+/// <summary>All that this host's probes have found out about the paths to one peer.</summary>
 internal sealed class PeerState(NodeId id)
 {
     public NodeId Id => id;
+
+    /// <summary>Of gossip; null unless there is a choice of addresses or relays.</summary>
+    public LinkChoice? Link { get; set; }
+
+    /// <summary>From before this start, or the one on which the peer has sent unasked: that needs no tunnel if this host turns out to be behind NAT.</summary>
+    public PeerLink? KnownLink { get; set; }
 
     /// <summary>Null unless the pair is tunnelled and both hosts have a key.</summary>
     public PeerTunnel? Tunnel { get; set; }
@@ -17,6 +23,8 @@ internal sealed class PeerState(NodeId id)
 
     /// <summary>Containers' packets have recently passed the tunnel to or from this peer, or through it as a relay.</summary>
     public bool HasTraffic { get; set; }
+
+    public bool IsUnused => this is { Link: null, KnownLink: null, Tunnel: null, Plain.Count: 0 };
 }
 
 /// <summary>One plain path to a peer. Each direction has its own probes, so a one-way drop is told apart.</summary>

@@ -5,8 +5,7 @@ namespace MeshNet.Protocol.Paths;
 /// listens; the sender sends packets along the path and says so; the receiver tells whether they arrived. So both learn the result, and the receiver captures packets
 /// only for a round trip, which keeps the cost off the containers' traffic. Only a loss that the receiver confirmed counts: a silent peer proves nothing.
 /// </summary>
-/// <param name="hasArrived">Whether the listener of a path has captured its probe.</param>
-internal sealed class PlainProbes(ProbeContext context, Func<NodeId, ProbePath, bool> hasArrived)
+internal sealed class PlainProbes(ProbeContext context)
 {
     /// <summary>Per second, whatever the mesh's size.</summary>
     public const int RoutineProbesMax = 3;
@@ -68,7 +67,7 @@ internal sealed class PlainProbes(ProbeContext context, Func<NodeId, ProbePath, 
             .ToLookup(path => path.Out.Misses > 0);
         foreach (PlainPath path in isLosing[true].Take(RechecksMax).Concat(isLosing[false].Take(RoutineProbesMax)))
         {
-            ulong id = context.NewProbeId();
+            ulong id = context.Pending.Add(null);
             path.Offered = (id, _clock);
             Add(new PathEffect.Notify(), path, id, PathStage.Offer);
         }
@@ -95,16 +94,31 @@ internal sealed class PlainProbes(ProbeContext context, Func<NodeId, ProbePath, 
                 break;
             case PathStage.Sent when path.Expected is { } expected && expected.Id == id:
                 path.Expected = expected with { SentAt = context.Now };
-                if (hasArrived(from, message.Path))
-                {
-                    Conclude(path, id, arrived: true);
-                }
-
+                context.Add(new PathEffect.ReadListener(new(from, message.Path, id), IsLast: false));
                 break;
             case PathStage.Arrived or PathStage.Lost when path.Offered.Id == id:
                 path.Offered = (null, path.Offered.At);
                 Record(path.Out, message.Stage == PathStage.Arrived);
                 break;
+        }
+    }
+
+    public void Take(Captured captured)
+    {
+        (NodeId peer, ProbePath kind, ulong id) = captured.Read.Listener;
+        if (context.Peers.GetValueOrDefault(peer)?.Plain.GetValueOrDefault(kind) is not { } path || path.Expected?.Id != id)
+        {
+            return;
+        }
+
+        if (captured.HasArrived is not { } arrived)
+        {
+            // The listener ended with its actor, which says nothing about the path.
+            StopListening(path);
+        }
+        else if (arrived || captured.Read.IsLast)
+        {
+            Conclude(path, id, arrived);
         }
     }
 
@@ -120,7 +134,7 @@ internal sealed class PlainProbes(ProbeContext context, Func<NodeId, ProbePath, 
     {
         if (path.Expected is { } expected && context.Now - expected.SentAt >= Grace)
         {
-            Conclude(path, expected.Id, hasArrived(path.Target.Peer, path.Target.Path));
+            context.Add(new PathEffect.ReadListener(new(path.Target.Peer, path.Target.Path, expected.Id), IsLast: true));
         }
         else if (_clock - path.Expected?.OfferedAt > ListenTimeout)
         {
@@ -156,10 +170,10 @@ internal sealed class PlainProbes(ProbeContext context, Func<NodeId, ProbePath, 
 
     private void StopListening(PlainPath path)
     {
-        if (path.Expected is not null)
+        if (path.Expected is { } expected)
         {
             path.Expected = null;
-            context.Add(new PathEffect.StopListening(path.Target.Peer, path.Target.Path));
+            context.Add(new PathEffect.StopListening(new(path.Target.Peer, path.Target.Path, expected.Id)));
         }
     }
 

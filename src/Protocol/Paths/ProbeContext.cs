@@ -3,30 +3,39 @@ namespace MeshNet.Protocol.Paths;
 /// <summary>What the parts of one <see cref="PathProber"/> share: the peers' states, the probes in flight, and the effects of the current input.</summary>
 internal sealed class ProbeContext(ulong firstProbeId)
 {
-    private readonly PendingProbes<Action<TimeSpan>> _pending = new(firstProbeId, capacity: 2048);
     private List<PathEffect> _effects = [];
+    private List<PathEffect> _testEffects = [];
 
-    /// <summary>Only the peers that something is probed for.</summary>
+    /// <summary>Only the peers that something is probed for, or known of.</summary>
     public SortedDictionary<NodeId, PeerState> Peers { get; } = [];
+
+    public PendingProbes Pending { get; } = new(firstProbeId);
 
     /// <summary>Monotonic, of the current input.</summary>
     public TimeSpan Now { get; set; }
 
-    public PeerState StateOf(NodeId peer) => Peers.GetValueOrDefault(peer) ?? (Peers[peer] = new(peer));
+    public bool HasEffects => _effects.Count > 0;
 
-    public ulong NewProbeId() => _pending.Add(null);
+    public PeerState StateOf(NodeId peer) => Peers.GetValueOrDefault(peer) ?? (Peers[peer] = new(peer));
 
     /// <summary>Sends a probe that the far end answers.</summary>
     /// <param name="answered">Called with the time of the answer.</param>
-    public void Send(ProbeTarget target, ProbePurpose purpose, int bytes, Action<TimeSpan> answered) => Add(new PathProbe(_pending.Add(answered), target, purpose, bytes));
+    public void Send(ProbeTarget target, ProbePurpose purpose, int bytes, Action<TimeSpan> answered) =>
+        Add(new PathProbe(Pending.Add(new(target.Peer, To: null, Now) { Answered = answered }), target, purpose, bytes));
 
-    public void Answered(TimeSpan at, uint id) => _pending.Take(id)?.Invoke(at);
+    public void Answered(TimeSpan at, uint id) => Pending.Take(id)?.Answered?.Invoke(at);
 
     public void Add(PathEffect effect) => _effects.Add(effect);
 
-    public List<PathEffect> TakeEffects()
+    public void AddForTest(PathEffect effect) => _testEffects.Add(effect);
+
+    public List<PathEffect> TakeEffects() => Take(ref _effects);
+
+    public List<PathEffect> TakeTestEffects() => Take(ref _testEffects);
+
+    private static List<PathEffect> Take(ref List<PathEffect> queue)
     {
-        (List<PathEffect> effects, _effects) = (_effects, []);
+        (List<PathEffect> effects, queue) = (queue, []);
         return effects;
     }
 }

@@ -6,15 +6,25 @@ internal sealed class TunnelCandidates(MeshView view)
     /// <summary>Of the endpoints at which open hosts see a peer. Behind a symmetric NAT they all differ, and none works.</summary>
     private const int SeenMax = 2;
 
+    private NodeId? _declining;
+
     public MeshView View => view;
 
     public HostPaths Paths { get; } = new(view);
 
-    private IEnumerable<(NodeId Id, PathsRecord Record)> Observers =>
-        from host in view.Paths.Keys
-        let record = Paths.RecordOf(host)
-        where record is { Inbound: Inbound.Open, Tunnels.IsEmpty: false }
-        select (host, record);
+    /// <summary>The first open host that does not relay; the default id if all do.</summary>
+    public NodeId Declining => _declining ??= view.Paths.Keys.FirstOrDefault(host => Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: false });
+
+    /// <summary>By host: who sees it at which endpoint. This and the other indexes are kept because every tick asks about every peer, on the transport's thread.</summary>
+    private ILookup<NodeId, (NodeId Observer, IPEndPoint At)> Sightings => field ??= view.Paths.Keys
+        .SelectMany(observer => Paths.RecordOf(observer).Tunnels, (observer, tunnel) => (Host: tunnel.Key, Seen: (observer, tunnel.Value)))
+        .ToLookup(sighting => sighting.Host, sighting => sighting.Seen);
+
+    /// <summary>The public addresses at which some host is seen at its own WireGuard port.</summary>
+    private ILookup<IPAddress, IPEndPoint> KeptPorts =>
+        field ??= view.Tunnels.SelectMany(host => SeenAt(host.Key).Where(seen => seen.Port == host.Value.Port)).ToLookup(seen => seen.Address);
+
+    private NodeId[] Relays => field ??= [.. view.Tunnels.Keys.Where(MayRelay)];
 
     public WireGuardKey? KeyOf(NodeId host) => view.Tunnels.GetValueOrDefault(host)?.Key;
 
@@ -40,8 +50,9 @@ internal sealed class TunnelCandidates(MeshView view)
             // Both ends learn the other's endpoint from the same record, so they begin to punch together.
             IPEndPoint[] seen =
             [
-                .. Observers.Where(host => host.Id != view.Self && (Paths.IsOpen(view.Self) || host.Record.Tunnels.ContainsKey(view.Self)))
-                    .Select(host => host.Record.Tunnels.GetValueOrDefault(peer)).OfType<IPEndPoint>().Distinct().Take(SeenMax),
+                .. Sightings[peer]
+                    .Where(by => by.Observer != view.Self && Paths.IsOpen(by.Observer) && (Paths.IsOpen(view.Self) || Paths.RecordOf(by.Observer).Tunnels.ContainsKey(view.Self)))
+                    .Select(by => by.At).Distinct().Take(SeenMax),
             ];
             endpoints = seen.Length == 0 ? []
                 : addresses.Select(address => new IPEndPoint(address, port)).Concat(seen).Concat(seen.Select(endpoint => new IPEndPoint(endpoint.Address, port)));
@@ -57,23 +68,19 @@ internal sealed class TunnelCandidates(MeshView view)
 
     /// <summary>The hosts that would forward to a peer.</summary>
     public IEnumerable<NodeId> RelaysTo(NodeId peer) =>
-        view.Tunnels.Keys.Where(host => host != peer && MayRelay(host) && (Paths.IsPlain(host, peer) || Paths.RecordOf(host).Tunnels.ContainsKey(peer)));
+        Relays.Where(host => host != peer && (Paths.IsPlain(host, peer) || Paths.RecordOf(host).Tunnels.ContainsKey(peer)));
 
     /// <summary>Where open hosts see it.</summary>
-    public IEnumerable<IPEndPoint> SeenAt(NodeId host) => Observers.Select(observer => observer.Record.Tunnels.GetValueOrDefault(host)).OfType<IPEndPoint>();
+    public IEnumerable<IPEndPoint> SeenAt(NodeId host) => Sightings[host].Where(by => Paths.IsOpen(by.Observer)).Select(by => by.At);
 
     /// <summary>With one observer, a NAT that keeps the port of any host behind it is taken for a cone.</summary>
     public NatKind NatOf(NodeId host)
     {
-        IPEndPoint[] seen =
-        [
-            .. view.Paths.Keys.Select(observer => Paths.RecordOf(observer).Tunnels.GetValueOrDefault(host)).OfType<IPEndPoint>()
-                .Where(endpoint => endpoint.AddressFamily == view.Nodes[host].Vtep.AddressFamily),
-        ];
+        IPEndPoint[] seen = [.. Sightings[host].Select(by => by.At).Where(endpoint => endpoint.AddressFamily == view.Nodes[host].Vtep.AddressFamily)];
         return Paths.RecordOf(host).Inbound != Inbound.Translated ? NatKind.None
             : seen.Length > 1 ? seen.DistinctBy(endpoint => endpoint.Port).Count() == 1 ? NatKind.Cone : NatKind.Symmetric
             : seen is not [var only] ? NatKind.Unknown
-            : view.Tunnels.Any(other => SeenAt(other.Key).Contains(new IPEndPoint(only.Address, other.Value.Port))) ? NatKind.Cone
+            : KeptPorts.Contains(only.Address) ? NatKind.Cone
             : NatKind.Remapping;
     }
 }

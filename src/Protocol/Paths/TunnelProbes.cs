@@ -33,11 +33,13 @@ internal sealed class TunnelProbes(ProbeContext context)
 
     private IEnumerable<PeerState> Tunnelled => context.Peers.Values.Where(peer => peer.Tunnel is not null);
 
-    public void Follow(MeshView view, Func<ImmutableArray<DevicePeer>> device)
+    /// <param name="device">Null if it cannot be read. A view with a new peer is then not followed, because that peer's relay would be lost.</param>
+    /// <returns>False if nothing has changed.</returns>
+    public bool Follow(MeshView view, ImmutableArray<DevicePeer>? device)
     {
         if (Candidates is not null && HostPaths.AreSame(Candidates.View, view))
         {
-            return;
+            return false;
         }
 
         TunnelCandidates candidates = new(view);
@@ -45,15 +47,27 @@ internal sealed class TunnelProbes(ProbeContext context)
         WireGuardKey? ownKey = candidates.KeyOf(view.Self);
         bool keepsOwnKey = Equals(ownKey, Candidates?.KeyOf(view.Self));
         SortedDictionary<NodeId, PeerTunnel> tunnels = [];
-        ImmutableArray<DevicePeer>? present = null;
+        Lazy<ILookup<WireGuardKey?, NodeId>> hosts = new(() => view.Tunnels.Keys.ToLookup(candidates.KeyOf));
+        Lazy<ILookup<IPAddress, WireGuardKey>>? holders = device is not { } entries ? null
+            : new(() => entries.SelectMany(entry => entry.Allowed, (entry, address) => (entry.Key, Address: address)).ToLookup(held => held.Address, held => held.Key));
         foreach (NodeId peer in isNeeded && ownKey is not null ? view.Nodes.Keys.Where(host => host != view.Self) : [])
         {
-            if (candidates.KeyOf(peer) is { } key && (candidates.Paths.To(peer) is VxlanRoute.Tunnelled || candidates.Paths.Privacy.IsTested(view.Self, peer)))
+            if (candidates.KeyOf(peer) is not { } key || !(candidates.Paths.To(peer) is VxlanRoute.Tunnelled || candidates.Paths.Privacy.IsTested(view.Self, peer)))
             {
-                IPAddress destination = candidates.Paths.AddressesOf(peer).Destination;
-                tunnels[peer] = keepsOwnKey && context.Peers.GetValueOrDefault(peer)?.Tunnel is { } known && known.Key.Equals(key)
-                    ? known
-                    : new(peer, key, RelayOnDevice(candidates, peer, (present ??= device()).FirstOrDefault(entry => entry.Allowed.Contains(destination))), context.Now);
+                continue;
+            }
+
+            if (keepsOwnKey && context.Peers.GetValueOrDefault(peer)?.Tunnel is { } known && known.Key.Equals(key))
+            {
+                tunnels[peer] = known;
+            }
+            else if (holders is not null)
+            {
+                tunnels[peer] = new(peer, key, RelayOnDevice(hosts.Value, peer, holders.Value[candidates.Paths.AddressesOf(peer).Destination].FirstOrDefault()), context.Now);
+            }
+            else
+            {
+                return false;
             }
         }
 
@@ -66,12 +80,12 @@ internal sealed class TunnelProbes(ProbeContext context)
 
         (Candidates, IsNeeded) = (candidates, isNeeded);
         FollowRelaying();
+        return true;
     }
 
-    /// <param name="read">While the traffic is not known, every pair counts as carrying some.</param>
-    public void FollowTraffic(Func<IReadOnlySet<IPAddress>?> read)
+    /// <param name="seen">While the traffic is not known, every pair counts as carrying some.</param>
+    public void FollowTraffic(IReadOnlySet<IPAddress>? seen)
     {
-        IReadOnlySet<IPAddress>? seen = Tunnelled.Any() ? read() : null;
         foreach (PeerState peer in Tunnelled)
         {
             TunnelAddresses addresses = Candidates!.Paths.AddressesOf(peer.Id);
@@ -147,9 +161,10 @@ internal sealed class TunnelProbes(ProbeContext context)
            select relay,
     ];
 
-    /// <param name="holder">The device's peer that has the host's destination address.</param>
-    private static NodeId? RelayOnDevice(TunnelCandidates candidates, NodeId peer, DevicePeer? holder) =>
-        candidates.View.Tunnels.Keys.Where(host => host != peer && holder is not null && holder.Key.Equals(candidates.KeyOf(host))).ToArray() is [var only] ? only : null;
+    /// <param name="hosts">By key.</param>
+    /// <param name="holder">The key of the device's peer that has the host's destination address.</param>
+    private static NodeId? RelayOnDevice(ILookup<WireGuardKey?, NodeId> hosts, NodeId peer, WireGuardKey? holder) =>
+        holder is not null && hosts[holder].Where(host => host != peer).ToArray() is [var only] ? only : null;
 
     private ProbeTarget TargetOf(NodeId peer, ProbePath path)
     {

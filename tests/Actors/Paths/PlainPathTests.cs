@@ -14,6 +14,7 @@ public sealed class PlainPathTests : ActorTestKit
     private static readonly NodeId s_second = new(2);
 
     private readonly Dictionary<NodeId, IActorRef> _hosts = [];
+    private readonly Dictionary<NodeId, IActorRef> _transports = [];
     private readonly Dictionary<ulong, Listener> _listening = [];
     private readonly List<IWireMessage> _gossip = [];
     private MeshView _view = Mesh.OfNodes(2).WithDemo().WithEndpoint(2, owner: 1).WithEndpoint(3, owner: 2).View();
@@ -27,7 +28,9 @@ public sealed class PlainPathTests : ActorTestKit
         {
             IActorRef rest = Sys.ActorOf(PropsFactory.Create(() => new Surroundings(this, self)));
             Kernel kernel = new(this);
-            _hosts[self] = Sys.ActorOf(PropsFactory.Create(() => new PathsActor(new(kernel, kernel, rest, rest, rest, rest, self == s_first ? 1000u : 2000u))));
+            IPAddress address = IPAddress.Parse(self == s_first ? "192.0.2.1" : "192.0.2.2");
+            IActorRef transport = _transports[self] = Sys.ActorOf(PlainTransport.Props(self, address, send => Carry(self, send)));
+            _hosts[self] = Sys.ActorOf(PropsFactory.Create(() => new PathsActor(new(kernel, kernel, rest, transport, rest, rest))));
             _hosts[self].Tell(new ChangeUnderlay(IPAddress.Loopback, 7948, LinkMtu: null, MeasuredMtus.Unlimited, (_, _) => Assert.Fail("the MTU is configured")), TestActor);
             Sys.ActorOf(SpoofingActor.Props(rest, new Kernel(this)));
         }
@@ -108,6 +111,39 @@ public sealed class PlainPathTests : ActorTestKit
         Assert.Empty(Messages);
     }
 
+    [Fact]
+    public void Probing_goes_on_after_the_transport_has_restarted_and_no_listener_is_left_open()
+    {
+        _losesGossip = (_, ask) => ask.Stage == PathStage.Sent;
+        for (int tenth = 0; tenth < 100 && _listening.Count < 2; tenth++)
+        {
+            Advance(TimeSpan.FromSeconds(0.1));
+        }
+
+        Assert.Equal(2, _listening.Count);
+        _transports.Values.ToList().ForEach(transport => ExpectFailure<InvalidOperationException>(() => Fail(transport)));
+        Assert.Empty(_listening);
+
+        (_losesGossip, _losesPacketsTo) = ((_, _) => false, _ => true);
+        Advance(TimeSpan.FromSeconds(15));
+        Assert.Equal(2, Messages.Count());
+    }
+
+    private void Fail(IActorRef transport)
+    {
+        transport.Tell("anything unknown");
+        RunUntilIdle();
+    }
+
+    private void Carry(NodeId from, SendTo send)
+    {
+        _gossip.Add(send.Message);
+        if (!_losesGossip(from, (PathAsk)send.Message))
+        {
+            _transports[send.To].Tell(new Received(from, new(IPAddress.Loopback, 7947), MessageCodec.Decode(MessageCodec.Encode(send.Message))));
+        }
+    }
+
     private sealed class Surroundings : ReceiveActor
     {
         public Surroundings(PlainPathTests test, NodeId self)
@@ -117,14 +153,6 @@ public sealed class PlainPathTests : ActorTestKit
             Receive<CountOverlays>(_ => Sender.Tell(new OverlayCount(1)));
             Receive<GetMembershipView>(_ => Sender.Tell(new MembershipView(
                 self, test._hosts.Keys.ToImmutableSortedDictionary(id => id, id => new Member(id, "", address, default, 0, MemberStatus.Alive)))));
-            Receive<SendTo>(send =>
-            {
-                test._gossip.Add(send.Message);
-                if (!test._losesGossip(self, (PathAsk)send.Message))
-                {
-                    test._hosts[send.To].Tell(new Received(self, address, MessageCodec.Decode(MessageCodec.Encode(send.Message))));
-                }
-            });
             ReceiveAny(_ => { });
         }
     }
@@ -146,6 +174,8 @@ public sealed class PlainPathTests : ActorTestKit
         public IReadOnlySet<IPAddress>? ReadTraffic() => throw NoTunnel();
 
         public void OpenMapping(IPEndPoint endpoint, int hops) => throw NoTunnel();
+
+        public Task<ImmutableArray<int>> PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout) => throw NoTunnel();
 
         public IDisposable Watch(Action<uint> answered) => new MemoryStream();
 

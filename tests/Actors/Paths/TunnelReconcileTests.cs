@@ -22,7 +22,8 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
     public TunnelReconcileTests()
     {
         _mesh = CreateTestProbe();
-        _actor = Sys.ActorOf(Props.Create(() => new PathsActor(new(this, this, _mesh.Ref, ActorRefs.Nobody, ActorRefs.Nobody, ActorRefs.Nobody, 0))));
+        IActorRef transport = Sys.ActorOf(PlainTransport.Props(Mesh.Node(1), IPAddress.Parse("192.0.2.1"), _ => throw NotTunnelled()));
+        _actor = Sys.ActorOf(Props.Create(() => new PathsActor(new(this, this, _mesh.Ref, transport, ActorRefs.Nobody, ActorRefs.Nobody))));
         RunUntilIdle();
         _mesh.ExpectMsg<GetMeshView>();
     }
@@ -143,6 +144,8 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
     void IProbeSockets.Send(PathProbe probe) => throw NotTunnelled();
 
     IProbeListener IProbeSockets.Listen(ProbeTarget from, ulong probeId) => throw NotTunnelled();
+
+    Task<ImmutableArray<int>> IProbeSockets.PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout) => throw NotTunnelled();
 
     IDisposable IPathProbes.Watch(Action<uint> answered) => throw NotTunnelled();
 

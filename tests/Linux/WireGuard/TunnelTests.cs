@@ -1,6 +1,8 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Paths;
 using MeshNet.Linux.Processes;
 using MeshNet.Linux.Routes;
 using MeshNet.Linux.Tests.Overlay;
@@ -65,13 +67,19 @@ public sealed class TunnelTests
         foreach (Action accident in accidents)
         {
             accident();
-            Assert.NotEqual(true, await lab.Overlays[0].Tunnel.ReachesAsync(lab.Vtep(1), TimeSpan.FromSeconds(1), default));
+            Assert.False(await AnswersAsync(TimeSpan.FromSeconds(1)));
             Assert.False(Ping(lab).IsSuccess);
             Assert.Equal((0, 0), Seen(cable));
 
             Join(lab);
             Assert.True(Eventually.Holds(() => Ping(lab).IsSuccess));
-            Assert.True(await lab.Overlays[0].Tunnel.ReachesAsync(lab.Vtep(1), TimeSpan.FromSeconds(6), default));
+            Assert.True(await AnswersAsync(TimeSpan.FromSeconds(6)));
+        }
+
+        async Task<bool> AnswersAsync(TimeSpan timeout)
+        {
+            using NetworkNamespace inside = NetworkNamespace.Open(Path.Combine(lab.Overlays[0].NamespaceDirectory, TunnelEnd.Device));
+            return await new Echo(inside) { Timeout = timeout }.SendAsync(lab.Vtep(1), [0], default) is [not null];
         }
     }
 

@@ -1,10 +1,10 @@
-using MeshNet.Actors.Paths;
 using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
 using MeshNet.Node.Metrics;
 using MeshNet.Node.Paths;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Api;
 
@@ -140,6 +140,8 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens,
     public PathAnswers KnownPaths { get; set; } = PathAnswers.None;
 
     public Task<PathAnswers> KnownPathsAsync(CancellationToken cancellation) => Task.FromResult(KnownPaths);
+
+    public Task<PingRow[]> PingsAsync(CancellationToken cancellation) => Task.FromResult<PingRow[]>([new($"{new NodeId(2)}", 1500, 1400, AnswersInTunnel: false)]);
 
     public Task<PortReports> PathsAsync(CancellationToken cancellation) =>
         Task.FromResult(new PortReports([new(new NodeId(2), true, true, null, true, null, null)]));

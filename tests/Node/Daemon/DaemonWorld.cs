@@ -11,7 +11,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
-using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
 using MeshNet.Linux.Firewall;
 using MeshNet.Node.AdminCluster;
@@ -22,6 +21,7 @@ using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
+using MeshNet.Node.Paths;
 using MeshNet.Node.Storage;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Node.Trace;
@@ -30,7 +30,6 @@ using MeshNet.Node.Underlay;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Networks;
-using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Daemon;
 
@@ -161,7 +160,7 @@ internal sealed class FakeDisk : IDurableStore
 }
 
 /// <summary>Edges that count what stands open, and fail where the test says.</summary>
-internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IProbeSockets
+internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics
 {
     public static readonly IPEndPoint Own = new(IPAddress.Parse("192.0.2.10"), 7946);
 
@@ -227,8 +226,6 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IProbeSockets
         return new(store, null!, []);
     }
 
-    public IProbeSockets OpenProbes(DisposeStack opened) => this;
-
     public IHostDiagnostics Diagnostics => this;
 
     /// <summary>The hosts that accept connections.</summary>
@@ -240,17 +237,11 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics, IProbeSockets
     public Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation) =>
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);
 
-    public Task<TraceHalf> TraceAsync(TracePath path, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
+    public Task<TraceHalf> TraceAsync(TracePath path, PathTests tests, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
 
     public ImmutableArray<Refusal> ReadRefusals(NetworkId network) => [];
 
     public Task<string> DescribeEngineAsync(CancellationToken cancellation) => Task.FromResult("version 29.1");
-
-    public void Send(PathProbe probe)
-    {
-    }
-
-    public IProbeListener Listen(ProbeTarget from, ulong probeId) => throw new IOException("this host has no sockets");
 }
 
 /// <summary>What an actor answers, and what it has heard.</summary>

@@ -1,10 +1,10 @@
-using MeshNet.Actors.Paths;
 using MeshNet.Node.Api;
 using MeshNet.Node.Api.AkkaManagement;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Paths;
 using MeshNet.Node.Tests.Daemon;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Lifecycle;
 
@@ -50,11 +50,25 @@ public sealed class BehindNatTests : DaemonTest
     public async Task A_probe_of_the_paths_takes_a_tunnels_state_for_that_of_vxlan()
     {
         _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths with { Peers = Sites.Paths.Peers.SetItem(Sites.Office.Id, new(PathKind.None, IsTunnelled: true)) };
+        _world.Node.Answers[typeof(TestPorts)] = () => new PortReports(
+            [.. _world.Node.Asked.OfType<TestPorts>().Single().Peers.Keys.Select(peer => new PortReport(peer, false, false, null, false, null, null))]);
         await using NodeDaemon daemon = await JoinedAsync();
 
         Dictionary<NodeId, PortReport> reports = (await daemon.PathsAsync(default)).Reports.ToDictionary(report => report.Peer);
 
         Assert.Equal((true, false, null), (reports[Sites.Cloud.Id].VxlanOut, reports[Sites.Office.Id].VxlanOut, reports[Sites.Neighbour.Id].VxlanOut));
+    }
+
+    [Fact]
+    public async Task Only_a_host_with_a_plain_path_is_pinged()
+    {
+        _world.Node.Answers[typeof(PingPath)] = () => new Pinged(1400);
+        await using NodeDaemon daemon = await JoinedAsync();
+
+        PingRow row = Assert.Single(await daemon.PingsAsync(default));
+
+        Assert.Equal(($"{Sites.Neighbour.Id}", 1400), (row.Id, row.PacketBytesMax));
+        Assert.All(_world.Node.Asked.OfType<PingPath>(), ping => Assert.Equal(Sites.Neighbour.Id, ping.Target.Peer));
     }
 
     [Theory]

@@ -68,11 +68,7 @@ internal sealed class TraceWorld : IDisposable
         _lab.Dispose();
     }
 
-    private Task<TraceHalf> ReadAsync(int side)
-    {
-        TraceReader reader = new(_lab.Overlays[side], Port);
-        return reader.ReadAsync(Path(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0, default);
-    }
+    private Task<TraceHalf> ReadAsync(int side) => TraceHost.ReadAsync(_lab.Overlays[side], Path(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0);
 
     private TracePath Path(int side)
     {

@@ -38,8 +38,7 @@ public sealed class TunnelledTraceTests
             PeerVtep = AddressesOf(far).Destination,
             TunnelMtu = lab.Tunnel(host).Mtu,
         };
-        TraceReader reader = new(lab.Overlays[host], 7948);
-        return new(path.Node, await reader.ReadAsync(path, container.ProcessId, default));
+        return new(path.Node, await TraceHost.ReadAsync(lab.Overlays[host], path, container.ProcessId));
 
         TraceStation Endpoint(int of) =>
             new($"container{of}", $"host{of}", lab.Vtep(of).ToString(), Ipv4.ToText(TwoHosts.Local(of).Address), TwoHosts.Local(of).Mac.ToString(), [], "");

@@ -10,7 +10,7 @@ public sealed class PlainProbesTests
     private readonly PlainProbes _probes;
     private bool _hasArrived;
 
-    public PlainProbesTests() => _probes = new(_context, (_, _) => _hasArrived);
+    public PlainProbesTests() => _probes = new(_context);
 
     [Fact]
     public void A_thousand_paths_are_all_probed_in_turn_at_a_bounded_rate()
@@ -75,7 +75,13 @@ public sealed class PlainProbesTests
     {
         _context.Now += TimeSpan.FromSeconds(1);
         _probes.Tick();
-        return [.. _context.TakeEffects().Where(effect => effect.Then?.Message.Stage == PathStage.Offer).Select(effect => effect.Then!.Value)];
+        List<PathEffect> effects = _context.TakeEffects();
+        foreach (PathEffect.ReadListener read in effects.OfType<PathEffect.ReadListener>())
+        {
+            _probes.Take(new(read, _hasArrived, []));
+        }
+
+        return [.. effects.Where(effect => effect.Then?.Message is PathAsk { Stage: PathStage.Offer }).Select(effect => (effect.Then!.Value.Peer, (PathAsk)effect.Then.Value.Message))];
     }
 
     /// <summary>The peer probes this host.</summary>

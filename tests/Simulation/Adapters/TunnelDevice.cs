@@ -103,6 +103,8 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
 
     public IProbeListener Listen(ProbeTarget from, ulong probeId) => _listeners[probeId] = new(() => _listeners.Remove(probeId));
 
+    public Task<ImmutableArray<int>> PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout) => throw new NotSupportedException("doctor does not run in the simulator");
+
     public IDisposable Watch(Action<uint> answered)
     {
         _answered = answered;

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Paths;
 using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Checks;
@@ -43,7 +42,7 @@ internal static class BestPaths
         return null;
     }
 
-    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Of<PathsActor>(), new GetPaths());
+    public static PathsStatus StatusOf(Host host) => host.Ask<PathsStatus>(host.Parts!.Transport, new GetPaths());
 
     /// <summary>No kernel has an entry that would send a container's packet through a router without WireGuard.</summary>
     public static void CheckNonePlain(World world)

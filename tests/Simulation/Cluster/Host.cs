@@ -352,7 +352,6 @@ internal sealed class Host
         if (_world.Underlay.Sites.Count > 0)
         {
             // Without sites no path fails on its own, and the probes of plain paths would only slow large worlds down.
-            system.ActorOf(PortTestActor.Props(Parts.Transport, Network.Tunnel, () => Network.Address.Address, Parts.Of<PathsActor>()), "port-tests");
             Parts.Of<PathsActor>().Tell(
                 new ChangeUnderlay(Network.Address.Address, VxlanPort: 7948, Record.UnderlayMtu, MeasuredMtus.Unlimited, (_, _) => { }), ActorRefs.NoSender);
         }

@@ -5,8 +5,8 @@ using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Tests.Paths;
 
-/// <summary>Two nodes try the ways between them; the test stands between them and loses what it likes.</summary>
-public sealed class PortTestActorTests : ActorTestKit
+/// <summary>The tests of doctor and trace between two hosts, which have no paths actor. The test stands between them and loses what it likes.</summary>
+public sealed class OnDemandProbeTests : ActorTestKit
 {
     private static readonly (NodeId Id, IPAddress Address) First = (new NodeId(1), IPAddress.Parse("192.0.2.1"));
     private static readonly (NodeId Id, IPAddress Address) Second = (new NodeId(2), IPAddress.Parse("192.0.2.2"));
@@ -17,16 +17,15 @@ public sealed class PortTestActorTests : ActorTestKit
     private readonly TestProbe _asker;
     private readonly ActorSystem _secondSystem;
 
-    public PortTestActorTests()
+    public OnDemandProbeTests()
     {
         _asker = CreateTestProbe();
         // A system of its own, for a clock of its own.
         _secondSystem = Loop.CreateSystem("second");
         foreach (((NodeId self, IPAddress address), ActorSystem system) in new[] { (First, Sys), (Second, _secondSystem) })
         {
-            IActorRef transport = system.ActorOf(PropsFactory.Create(() => new Carrier(_wire, self, address)), $"transport-{address}");
-            FakePort port = new(_wire, address);
-            _wire.Nodes[self] = system.ActorOf(PortTestActor.Props(transport, port, () => address, ActorRefs.Nobody), $"paths-{address}");
+            IActorRef transport = _wire.Nodes[self] = system.ActorOf(PlainTransport.Props(self, address, send => Carry(system, self, address, send)));
+            system.ActorOf(PropsFactory.Create(() => new PathTestsActor(transport, new FakePort(_wire, address))));
         }
 
         RunUntilIdle();
@@ -117,17 +116,48 @@ public sealed class PortTestActorTests : ActorTestKit
     }
 
     [Fact]
-    public void After_a_second_failure_a_trial_waits_for_a_moment()
+    public void A_test_whose_actor_fails_is_refused_and_the_next_one_works()
     {
         _wire.Listeners.Add(First.Address, []);
         ExpectFailure<ArgumentException>(Begin);
-        ExpectFailure<ArgumentException>(Begin);
+        Assert.Equal(RefusalCode.Unavailable, _asker.ExpectMsg<Refused>().Code);
         _wire.Listeners.Clear();
-        Begin();
-        Assert.Empty(_wire.Listeners);
-
         Advance(TimeSpan.FromSeconds(3));
-        Assert.Equal(new PortReport(Second.Id, true, true, true, true, true, NoOffset), Assert.Single(_asker.ExpectMsg<PortReports>().Reports));
+
+        Assert.Equal(new PortReport(Second.Id, true, true, true, true, true, NoOffset), Try());
+    }
+
+    [Fact]
+    public void A_second_port_test_is_refused_while_the_first_runs()
+    {
+        Begin();
+        Begin();
+        Assert.Contains("already being tested", _asker.ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
+        Advance(TimeSpan.FromSeconds(3));
+        Assert.True(Assert.Single(_asker.ExpectMsg<PortReports>().Reports).VxlanIn);
+    }
+
+    [Theory]
+    [InlineData(9000, 1500, 1500)]
+    [InlineData(1399, 1500, 1399)]
+    [InlineData(65_535, 65_536, 65_536)]
+    [InlineData(0, 1500, null)]
+    public void Pings_find_the_largest_packet_that_passes_up_to_the_wanted_size(int pathMtu, int wanted, int? expected)
+    {
+        _wire.Mtu = pathMtu;
+        Assert.Equal(new Pinged(expected), Ping(PingPath.Underlay(Second.Id, Second.Address, source: null, wanted)));
+    }
+
+    [Fact]
+    public void A_ping_in_the_tunnel_is_answered_or_lost_or_refused_with_the_reason()
+    {
+        PingPath ping = PingPath.InTunnel(Second.Id, Second.Address, TimeSpan.FromSeconds(1));
+        _wire.Mtu = 1420;
+        Assert.Equal(new Pinged(0), Ping(ping));
+        _wire.Mtu = 0;
+        Assert.Equal(new Pinged(null), Ping(ping));
+        _wire.Mtu = null;
+        Assert.Equal(new Refused("no socket", RefusalCode.StepFailed), Ping(ping));
     }
 
     protected override void Dispose(bool disposing)
@@ -147,6 +177,22 @@ public sealed class PortTestActorTests : ActorTestKit
         Begin(address);
         Advance(TimeSpan.FromSeconds(3));
         return Assert.Single(_asker.ExpectMsg<PortReports>().Reports);
+    }
+
+    private object Ping(PingPath ping)
+    {
+        _wire.Nodes[First.Id].Tell(ping, _asker.Ref);
+        RunUntilIdle();
+        return _asker.ExpectMsg<object>();
+    }
+
+    private void Carry(ActorSystem system, NodeId from, IPAddress address, SendTo send)
+    {
+        if (!_wire.Loses(from, send.Message))
+        {
+            Received received = new(from, new IPEndPoint(address, 7947), MessageCodec.Decode(MessageCodec.Encode(_wire.Changes(send.Message))));
+            system.Scheduler.ScheduleTellOnce(_wire.Delay, _wire.Nodes[send.To], received, ActorRefs.NoSender);
+        }
     }
 
     private void Publish(PathsRecord ofFirst)
@@ -186,23 +232,9 @@ public sealed class PortTestActorTests : ActorTestKit
         public TimeSpan Delay { get; set; }
 
         public IPAddress? LosesPacketsOf { get; set; }
-    }
 
-    private sealed class Carrier : ReceiveActor
-    {
-        public Carrier(Wire wire, NodeId self, IPAddress address)
-        {
-            Receive<Register>(_ => { });
-            Receive<SendTo>(send =>
-            {
-                if (!wire.Loses(self, send.Message))
-                {
-                    IWireMessage effectiveMtu = MessageCodec.Decode(MessageCodec.Encode(wire.Changes(send.Message)));
-                    Received received = new(self, new IPEndPoint(address, 7947), effectiveMtu);
-                    Context.System.Scheduler.ScheduleTellOnce(wire.Delay, wire.Nodes[send.To], received, Self);
-                }
-            });
-        }
+        /// <summary>Only smaller pings or ones of this size are answered, and none at 0. Null: none can be sent.</summary>
+        public int? Mtu { get; set; }
     }
 
     private sealed class FakePort(Wire wire, IPAddress own) : IProbeSockets
@@ -221,6 +253,10 @@ public sealed class PortTestActorTests : ActorTestKit
                 wire.Listeners.GetValueOrDefault(probe.Target.To)?.Add(own);
             }
         }
+
+        public Task<ImmutableArray<int>> PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout) => wire.Mtu is { } mtu
+            ? Task.FromResult<ImmutableArray<int>>([.. probes.Select(probe => probe.Bytes).Where(bytes => mtu > 0 && bytes <= mtu)])
+            : Task.FromException<ImmutableArray<int>>(new IOException("no socket"));
 
         private sealed class Listener(Wire wire, IPAddress own) : IProbeListener
         {

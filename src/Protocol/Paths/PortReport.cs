@@ -1,9 +1,9 @@
-namespace MeshNet.Actors.Paths;
+namespace MeshNet.Protocol.Paths;
 
-/// <summary>To <see cref="PortTestActor"/>: probe the paths to these hosts. Reply: <see cref="PortReports"/> or a refusal.</summary>
+/// <summary>Tests the ports of these hosts. Reply: <see cref="PortReports"/> or a refusal.</summary>
 /// <param name="ProbeId">Random, to distinguish concurrent probes from several hosts.</param>
 /// <param name="Peers">Each with the address of its plain VXLAN; null for a pair that is not plain, whose VXLAN port is not probed.</param>
-public sealed record TestPorts(ulong ProbeId, ImmutableSortedDictionary<NodeId, IPAddress?> Peers);
+public sealed record TestPorts(ulong ProbeId, ImmutableSortedDictionary<NodeId, IPAddress?> Peers) : PathTest;
 
 /// <summary>The result for each probed host.</summary>
 public sealed record PortReports(ImmutableArray<PortReport> Reports);
