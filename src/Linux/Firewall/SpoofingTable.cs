@@ -9,8 +9,8 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
 {
     private readonly NftablesTable _table = new(SpoofingRules.Table, [SpoofingRules.Spoofed], SpoofingRules.Body, hidden);
 
-    /// <summary>By link: the elements that were added for it, while the table has had no other change. Listing the table costs several times as much as deleting them.</summary>
-    private readonly Dictionary<string, Dictionary<string, ImmutableSortedSet<string>>> _added = [];
+    /// <summary>By set: the elements as this object has last left them; null while they are not known. Listing the table costs several times as much as an edit.</summary>
+    private Dictionary<string, ImmutableSortedSet<string>>? _written;
 
     /// <summary>Frames dropped so far, as of the last reconcile.</summary>
     public long Spoofed { get; private set; }
@@ -18,16 +18,7 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     /// <summary>Restricts each of the plan's endpoints to its own addresses, or removes the table if the plan allows spoofing.</summary>
     /// <returns>A description of the change; null if none was needed.</returns>
     /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
-    public string? Ensure(OverlayPlan plan)
-    {
-        string? change = Explained(() => Write(plan));
-        if (change is not null)
-        {
-            _added.Clear();
-        }
-
-        return change;
-    }
+    public string? Ensure(OverlayPlan plan) => Explained(() => Write(plan));
 
     /// <summary>Called before the endpoint's link is created, so that no packet is lost and none passes unchecked.</summary>
     /// <exception cref="NftablesException">nftables rejected the change.</exception>
@@ -35,7 +26,7 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     {
         Dictionary<string, ImmutableSortedSet<string>> elements = SpoofingRules.Elements(plan, [endpoint]);
         _table.Add(elements);
-        _added[endpoint.Name] = elements;
+        _written = _written?.ToDictionary(set => set.Key, set => set.Value.Union(elements[set.Key]));
         return null;
     });
 
@@ -49,6 +40,7 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
 
     private string? Write(OverlayPlan plan)
     {
+        _written = null;
         TableContents? contents = _table.Read();
         Spoofed = contents?.PacketsOf(SpoofingRules.Spoofed) ?? 0;
         if (plan.AllowsSpoofing)
@@ -56,16 +48,30 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
             return _table.Delete();
         }
 
-        return _table.Ensure(contents, SpoofingRules.Elements(plan, plan.Locals), new UnplannedPorts(plan, links).Keep);
+        Dictionary<string, ImmutableSortedSet<string>> wanted = SpoofingRules.Elements(plan, plan.Locals);
+        UnplannedPorts unplanned = new(plan, links);
+        string? change = _table.Ensure(contents, wanted, unplanned.Keep);
+        _written = wanted.ToDictionary(set => set.Key, set => set.Value.Union(contents?.ElementsOf(set.Key).Where(element => unplanned.Keep(set.Key, element)) ?? []));
+        return change;
     }
 
     /// <summary>Called after the link is gone. Entries that expire are left, since deleting one that just did would fail.</summary>
     public void Remove(string linkName)
     {
-        if (!_added.Remove(linkName, out Dictionary<string, ImmutableSortedSet<string>>? elements) || !_table.TryRemove(elements))
+        Dictionary<string, ImmutableSortedSet<string>>? known = _written;
+        Dictionary<string, ImmutableSortedSet<string>>? gone =
+            known?.ToDictionary(set => set.Key, set => set.Value.Where(IsOfLink).ToImmutableSortedSet(StringComparer.Ordinal));
+        _written = null;
+        if (gone is not null && _table.TryRemove(gone))
         {
-            _table.RemoveWhere((set, element) => set != SpoofingRules.Spoofers && UnplannedPorts.PortOf(element) == linkName);
+            _written = known!.ToDictionary(set => set.Key, set => set.Value.Except(gone[set.Key]));
         }
+        else
+        {
+            _table.RemoveWhere((set, element) => set != SpoofingRules.Spoofers && IsOfLink(element));
+        }
+
+        bool IsOfLink(string element) => element.StartsWith(linkName, StringComparison.Ordinal) && UnplannedPorts.PortOf(element) == linkName;
     }
 
     /// <summary>Adds context to an nftables error, which is shown in the status and when a container fails to start.</summary>
