@@ -38,7 +38,7 @@ internal sealed class EngineMounts(string proc = "/proc")
                 _searchedAt = Stopwatch.GetTimestamp();
             }
 
-            return [.. _separate.Intersect(_engines).Select(engine => $"{engine}/root")];
+            return _separate.Length == 0 ? [] : [.. _separate.Intersect(_engines).Select(engine => $"{engine}/root")];
         }
     }
 
