@@ -34,9 +34,10 @@ public sealed class SeedTests
     [InlineData(226631158, 9)] // A host leaves, and the key is rotated before it hears the acknowledgement.
     [InlineData(320071815, 3)] // The key is rotated before any member has a record of a joiner.
     [InlineData(320072244, 5)] // A joiner loses power before it has the mesh's state, and the key is rotated meanwhile.
-    public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes)
+    [InlineData(3620255701, 3, true)] // A network is created again with another subnet while other hosts use the old one.
+    public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
-        Outcome outcome = new SeedRun(seed, nodes, Broken.None).Run();
+        Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();
         Assert.True(outcome.Violation is null, outcome.Describe());
     }
 

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.References;
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Ownership;
 using MeshNet.Simulation.Adapters;
@@ -196,6 +197,10 @@ internal sealed class Rest(World world)
         return null;
     }
 
+    /// <summary>The host's user has created it again with another definition while other hosts still use the old one, and the host reports that.</summary>
+    private static bool IsRedefined(Host host, string network) =>
+        ProblemBoard.Of(host.System!).Reported.Any(problem => problem.Type.Code == DockerProblems.NetworkRedefined.Code && problem.Subject == network);
+
     private static string? FindMissingMirror(Host host)
     {
         MeshView view = View(host);
@@ -205,7 +210,7 @@ internal sealed class Rest(World world)
             // engine made twice stays twice while both have containers.
             EngineNetwork[] named = [.. host.Engine.Networks.Values.Where(engine => engine.Name == network.Record.Name)];
             bool isMirrored = named.Any(engine => view.Bindings.GetValueOrDefault(engine.Id) == network.Id);
-            bool isInTheWay = named.Any(engine => !engine.Attachments.IsEmpty);
+            bool isInTheWay = named.Any(engine => !engine.Attachments.IsEmpty) || IsRedefined(host, network.Record.Name);
             bool isSurplus = named.Length > 1 && named.Any(engine => engine.Attachments.IsEmpty);
             if (isSurplus || (!isMirrored && !isInTheWay))
             {
@@ -221,7 +226,7 @@ internal sealed class Rest(World world)
         foreach (EngineNetwork engine in host.Engine.Networks.Values)
         {
             bool isKnown = view.Bindings.TryGetValue(engine.Id, out NetworkId id) && view.Networks.ContainsKey(id);
-            if (!isKnown && !status.Networks.Any(told => told.EngineNetworkId == engine.Id && told.Error.Length > 0))
+            if (!isKnown && !IsRedefined(host, engine.Name) && !status.Networks.Any(told => told.EngineNetworkId == engine.Id && told.Error.Length > 0))
             {
                 return $"network {engine.Name} of the engine of {host.Name} is none of the mesh's, and nobody is told";
             }
@@ -239,7 +244,8 @@ internal sealed class Rest(World world)
         ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(containers);
         foreach (NetworkView network in view.Networks.Values)
         {
-            if (network.Uses.GetValueOrDefault(host.Id) != uses.GetValueOrDefault(network.Id))
+            // The containers of a host that has redefined a network wait for the new one, and must not keep the old one alive.
+            if (network.Uses.GetValueOrDefault(host.Id) != (IsRedefined(host, network.Record.Name) ? null : uses.GetValueOrDefault(network.Id)))
             {
                 return $"{host.Name} has not told what refers to network {network.Record.Name} as it is";
             }
