@@ -89,11 +89,12 @@ public sealed class AdminSystem : IAsyncDisposable
     {
         long began = Stopwatch.GetTimestamp();
         ActorSystem system = await _supervisor.Ask<ActorSystem>(new GetAdminSystem(), timeout, cancellation).ConfigureAwait(false);
-        IActorRef there = await FindAsync(system, host, Left(), cancellation).ConfigureAwait(false);
-        return await there.Ask<HostAnswer>(question, Left(), cancellation).ConfigureAwait(false);
-
-        TimeSpan Left() => TimeSpan.FromTicks(Math.Max((timeout - Stopwatch.GetElapsedTime(began)).Ticks, 1));
+        IActorRef there = await FindAsync(system, host, Left(timeout, began), cancellation).ConfigureAwait(false);
+        return await there.Ask<HostAnswer>(question, Left(timeout, began), cancellation).ConfigureAwait(false);
     }
+
+    /// <summary>Never zero or less, which Akka takes for no timeout at all.</summary>
+    private static TimeSpan Left(TimeSpan timeout, long began) => TimeSpan.FromTicks(Math.Max((timeout - Stopwatch.GetElapsedTime(began)).Ticks, 1));
 
     /// <summary>Resolves the remote actor first: a request may have side effects, so it is sent only once, and messages to a host that has just restarted are lost.</summary>
     private async Task<IActorRef> FindAsync(ActorSystem system, NodeId host, TimeSpan timeout, CancellationToken cancellation)
@@ -103,7 +104,7 @@ public sealed class AdminSystem : IAsyncDisposable
         for (int attempt = 1; ; attempt++)
         {
             TimeSpan wait = new BackOff(FirstTry, timeout).After(attempt);
-            TimeSpan left = timeout - Stopwatch.GetElapsedTime(began);
+            TimeSpan left = Left(timeout, began);
             Task next = Task.Delay(wait, cancellation);
             try
             {

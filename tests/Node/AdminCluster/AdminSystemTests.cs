@@ -90,6 +90,19 @@ public sealed class AdminSystemTests : IAsyncLifetime
         Assert.Contains("\"ready\"", await AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status")), StringComparison.Ordinal);
     }
 
+    /// <summary>The timeouts lie so close together that some of them end while a retry of the lookup is due.</summary>
+    [Fact]
+    public async Task A_question_to_a_silent_host_ends_whenever_its_timeout_falls()
+    {
+        AdminHost asking = await StartAsync(First);
+        await AskAsync(asking, First, 200, HostQuestion.Get("/meshnet/status"));
+
+        Exception?[] ends = await Task.WhenAll(Enumerable.Range(1, 600).Select(milliseconds => Record.ExceptionAsync(
+            () => asking.Admin.AskAsync(Second, HostQuestion.Get("/meshnet/status"), TimeSpan.FromMilliseconds(milliseconds), default).WaitAsync(Timeout))));
+
+        Assert.All(ends, silence => Assert.True(silence is ActorNotFoundException or AskTimeoutException, $"{silence}"));
+    }
+
     private async Task<AdminHost> StartAsync(NodeId self)
     {
         AdminHost host = await AdminHost.StartAsync(_rim, _wires, self, _directory.Path);
