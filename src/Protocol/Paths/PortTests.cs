@@ -14,10 +14,16 @@ internal sealed class PortTests(ProbeContext context, LinkContext links)
 
     private const int IncomingMax = 64;
 
+    /// <summary>Tests that wait for their turn, because a peer takes part in one test of this host at a time.</summary>
+    private const int WaitingMax = 4;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
 
     private readonly SortedDictionary<NodeId, IncomingPortTest> _incoming = [];
+
+    /// <summary>With the difference between the time of day and the monotonic clock.</summary>
+    private readonly Queue<(ulong Request, TestPorts Wanted, DateTimeOffset ClockBase)> _waiting = [];
     private PortTest? _run;
 
     /// <summary>The latest; null before the first.</summary>
@@ -27,9 +33,15 @@ internal sealed class PortTests(ProbeContext context, LinkContext links)
 
     public void Begin(DateTimeOffset timeOfDay, ulong request, TestPorts wanted)
     {
-        if (_run is not null)
+        if (_waiting.Count == WaitingMax)
         {
             Add(new PathEffect.Reply(request, new Refused("the paths to the other hosts are already being tested: try again in a moment", RefusalCode.Unavailable)));
+            return;
+        }
+
+        if (_run is not null)
+        {
+            _waiting.Enqueue((request, wanted, timeOfDay - context.Now));
             return;
         }
 
@@ -90,6 +102,7 @@ internal sealed class PortTests(ProbeContext context, LinkContext links)
             if (captured.Read.IsLast)
             {
                 End(run.ToReports());
+                BeginNext();
             }
         }
         else if (_incoming.GetValueOrDefault(listener.Peer) is { } incoming && incoming.Listener == listener)
@@ -107,6 +120,19 @@ internal sealed class PortTests(ProbeContext context, LinkContext links)
         if (_run is not null)
         {
             End(refusal);
+        }
+
+        while (_waiting.TryDequeue(out (ulong Request, TestPorts, DateTimeOffset) waiting))
+        {
+            Add(new PathEffect.Reply(waiting.Request, refusal));
+        }
+    }
+
+    private void BeginNext()
+    {
+        if (_waiting.TryDequeue(out (ulong Request, TestPorts Wanted, DateTimeOffset ClockBase) next))
+        {
+            Begin(next.ClockBase + context.Now, next.Request, next.Wanted);
         }
     }
 

@@ -128,13 +128,15 @@ public sealed class OnDemandProbeTests : ActorTestKit
     }
 
     [Fact]
-    public void A_second_port_test_is_refused_while_the_first_runs()
+    public void Port_tests_that_are_asked_for_at_once_take_turns_and_a_sixth_is_refused()
     {
-        Begin();
-        Begin();
+        Enumerable.Range(0, 6).ToList().ForEach(_ => Begin());
         Assert.Contains("already being tested", _asker.ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
-        Advance(TimeSpan.FromSeconds(3));
-        Assert.True(Assert.Single(_asker.ExpectMsg<PortReports>().Reports).VxlanIn);
+        Advance(TimeSpan.FromSeconds(11));
+        for (int test = 0; test < 5; test++)
+        {
+            Assert.Equal(new PortReport(Second.Id, true, true, true, true, true, NoOffset), Assert.Single(_asker.ExpectMsg<PortReports>().Reports));
+        }
     }
 
     [Theory]
