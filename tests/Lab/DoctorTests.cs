@@ -35,7 +35,7 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
     [InlineData(
         "nft add table inet shut; nft add chain inet shut out '{ type filter hook output priority 0; }'; nft add rule inet shut out udp dport 7948 drop",
         "nft delete table inet shut",
-        "UDP 7948 from this host, which carries the containers' packets, does not arrive at docker-node2")]
+        "UDP 7948 from this host, which carries the containers' packets, does not arrive at docker-node2: a firewall rule on this host drops it")]
     public async Task A_broken_host_is_told_what_mends_it(string broken, string repaired, string expected)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.77.0.0/16");
@@ -51,6 +51,13 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         {
             _ = (await Node1.Exec("sh", "-ec", repaired)).Output;
         }
+    }
+
+    [Fact]
+    public async Task Two_doctors_at_once_both_pass()
+    {
+        CommandResult[] both = await Task.WhenAll(Node1.MeshNet("doctor"), Node1.MeshNet("doctor"));
+        Assert.All(both, said => Assert.DoesNotContain("WRONG", said.Output, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -31,6 +31,20 @@ public static class ProbePackets
         return payload;
     }
 
+    /// <summary>Sends one packet that no listener waits for. That fails at once if an output rule drops it.</summary>
+    public static bool MayLeave(NetworkNamespace from, IPEndPoint to)
+    {
+        using Socket socket = from.CreateSocket(to.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            return socket.SendTo(Payload(probeId: 0), to) > 0;
+        }
+        catch (SocketException refusal)
+        {
+            return refusal.SocketErrorCode != SocketError.AccessDenied;
+        }
+    }
+
     /// <summary>A whole Ethernet frame for the direct path, with IPv4 addresses.</summary>
     public static byte[] Frame(MacAddress from, MacAddress to, uint source, uint destination, ulong probeId)
     {

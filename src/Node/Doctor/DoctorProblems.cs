@@ -117,8 +117,11 @@ public static class DoctorProblems
 
     public static readonly ProblemType<(int port, string host, string commands)> GossipLostOutbound = new(
         GossipLostInbound,
-        "UDP {port} from this host does not arrive at {host}: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
+        "UDP {port} from this host does not arrive at {host}: 'meshnet doctor' there tells whether its firewall drops it; if not, check the network between the hosts",
         Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
+
+    public static readonly ProblemType<(int port, string host, string command)> GossipDroppedHere = new(
+        GossipLostInbound, "UDP {port} from this host does not arrive at {host}: a firewall rule on this host drops it, which 'nft list ruleset' shows", Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(int port, string host, string command)> VxlanLostInbound = new(
         DataPathProblems.VxlanBlocked,
@@ -128,9 +131,14 @@ public static class DoctorProblems
 
     public static readonly ProblemType<(int port, string host, string commands)> VxlanLostOutbound = new(
         DataPathProblems.VxlanBlocked,
-        "UDP {port} from this host, which carries the containers' packets, does not arrive at {host}: 'nft list ruleset' shows the local rules; if none drops "
-            + "it, check the network between the hosts",
+        "UDP {port} from this host, which carries the containers' packets, does not arrive at {host}: 'meshnet doctor' there tells whether its firewall "
+            + "drops it; if not, check the network between the hosts",
         Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
+
+    public static readonly ProblemType<(int port, string host, string command)> VxlanDroppedHere = new(
+        DataPathProblems.VxlanBlocked,
+        "UDP {port} from this host, which carries the containers' packets, does not arrive at {host}: a firewall rule on this host drops it, which 'nft list ruleset' shows",
+        Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(string host, IPEndPoint address, string status, string advice)> PeerWithoutPath = new(
         MemberProblems.Unreachable, "{host} ({address}) does not answer gossip datagrams; its status here is {status}", Remedy.Steps("{advice}"));

@@ -25,13 +25,17 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory)));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
-        all.Add(HostChecks.Encryption(host.Tunnel.FindError(), mesh.NeedsWireGuard, mesh.Nodes, mesh.EncryptedNetworks));
+        if (mesh.IsWhole || !mesh.Nodes.IsEmpty)
+        {
+            // Only the daemon knows what needs WireGuard.
+            all.Add(HostChecks.Encryption(host.Tunnel.FindError(), mesh.NeedsWireGuard, mesh.Nodes, mesh.EncryptedNetworks));
+        }
 
         // Without an open host, other sites look dead whatever their state, and the daemon's problem says so.
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
-            .Select(node => PeerTest.RunAsync(host, mesh, node, cancellation)))
+            .Select(node => PeerTest.RunAsync(host, mesh, node, _ports.Vxlan, cancellation)))
             .ConfigureAwait(false);
         (Diagnosis firewall, InputFilter input) = await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false);
         all.Add(firewall);

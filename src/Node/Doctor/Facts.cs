@@ -122,6 +122,12 @@ public sealed record PeerProbe(
     /// <summary>Whether it is reachable through WireGuard; null if there is no tunnel to it.</summary>
     public bool? IsReachableInTunnel { get; init; }
 
+    /// <summary>A rule of this host drops datagrams to its gossip port.</summary>
+    public bool IsGossipDroppedHere { get; init; }
+
+    /// <summary>A rule of this host drops packets to its VXLAN port.</summary>
+    public bool IsVxlanDroppedHere { get; init; }
+
     /// <summary>The path of a pair that is not plain, which is reported instead of probed; null for a plain pair.</summary>
     public PathSummary? Indirect { get; init; }
 

@@ -76,11 +76,18 @@ public static class PathCheck
         Problem?[] lost =
         [
             paths.DatagramIn ? null : Inbound(DoctorProblems.GossipLostInbound, ports.Gossip),
-            paths.DatagramOut == false ? Outbound(DoctorProblems.GossipLostOutbound, ports.Gossip) : null,
+            paths.DatagramOut != false ? null
+                : peer.IsGossipDroppedHere ? DroppedHere(DoctorProblems.GossipDroppedHere, ports.Gossip)
+                : Outbound(DoctorProblems.GossipLostOutbound, ports.Gossip),
             paths.VxlanIn ? null : Inbound(DoctorProblems.VxlanLostInbound, ports.Vxlan),
-            paths.VxlanOut == false ? Outbound(DoctorProblems.VxlanLostOutbound, ports.Vxlan) : null,
+            paths.VxlanOut != false ? null
+                : peer.IsVxlanDroppedHere ? DroppedHere(DoctorProblems.VxlanDroppedHere, ports.Vxlan)
+                : Outbound(DoctorProblems.VxlanLostOutbound, ports.Vxlan),
         ];
         return lost.OfType<Problem>();
+
+        Problem DroppedHere(ProblemType<(int port, string host, string command)> type, int port) => FirewallCheck.Lasting(
+            type.Raise(host, (port, host, command: FirewallRemedy.ForLeaving(input.For(peer.Address.Address), "", $"{peer.Address.Address}", port))), input);
 
         Problem Outbound(ProblemType<(int port, string host, string commands)> type, int port) => type.Raise(host, (port, host, commands: ForEveryFirewall(new("udp", port))));
 

@@ -1,4 +1,5 @@
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Contracts;
 
@@ -10,7 +11,7 @@ internal static class PeerTest
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Sends nothing to a host of a pair that is not plain: its address may be that of some other machine at this site.</summary>
-    public static async Task<PeerProbe> RunAsync(OverlayHost host, MeshFacts mesh, NodeRow node, CancellationToken cancellation)
+    public static async Task<PeerProbe> RunAsync(OverlayHost host, MeshFacts mesh, NodeRow node, int vxlanPort, CancellationToken cancellation)
     {
         PathRow? paths = mesh.Paths.FirstOrDefault(path => path.Id == node.Id);
         IPEndPoint address = IPEndPoint.Parse(node.Address);
@@ -35,6 +36,8 @@ internal static class PeerTest
         {
             IsReachableInTunnel = IsPeerOf(host.Tunnel, address.Address) ? pings?.AnswersInTunnel : null,
             UsesTcp = usesTcp,
+            IsGossipDroppedHere = paths is { DatagramOut: false } && !ProbePackets.MayLeave(host.Namespace, address),
+            IsVxlanDroppedHere = paths is { VxlanOut: false } && !ProbePackets.MayLeave(host.Namespace, new(plain, vxlanPort)),
         };
     }
 

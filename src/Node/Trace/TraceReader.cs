@@ -176,7 +176,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, PathTests te
             own.ToString(), port, routeView.Interface, routeView.Path?.Source.ToString() ?? "", routeView.Path?.Gateway?.ToString()
                 ?? "", guard.Accepts(vtep), wanted, passing, null)
         {
-            LetsOut = LetsOut(new IPEndPoint(vtep, port)),
+            LetsOut = ProbePackets.MayLeave(host.Namespace, new(vtep, port)),
             Detour = routeView.Detour,
             FixedNeighbour = routeView.Fixed is { } entry ? $"{entry.Address} dev {routeView.Interface}" : "",
             Rules = InputFilter.Read(host.Namespace, [new IptablesCommand()], routeView.Interface).For(vtep),
@@ -194,20 +194,6 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, PathTests te
     {
         int? index = host.Netlink.Addresses.List().FirstOrDefault(address => address.Address.Equals(own))?.LinkIndex;
         return index is { } found && host.Netlink.Links.Find(found) is { IsUp: false } link ? link.Name : "";
-    }
-
-    /// <summary>A send fails at once if an output rule drops the packet.</summary>
-    private bool LetsOut(IPEndPoint peer)
-    {
-        using Socket socket = host.Namespace.CreateSocket(peer.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        try
-        {
-            return socket.SendTo(ProbePackets.Payload(probeId: 0), peer) > 0;
-        }
-        catch (SocketException refusal)
-        {
-            return refusal.SocketErrorCode != SocketError.AccessDenied;
-        }
     }
 
     private static async Task<TraceProbe?> ProbeAsync(ContainerSide? inside, TracePath path, TraceContainer container, int packetBytesMax, CancellationToken cancellation)

@@ -66,6 +66,16 @@ public sealed class HostChecksTests
     }
 
     [Fact]
+    public void A_port_that_this_host_drops_on_its_way_out_gets_a_remedy_for_this_host()
+    {
+        PeerProbe peer = Good with { Paths = AllOpen with { DatagramOut = false, VxlanOut = false }, IsGossipDroppedHere = true, IsVxlanDroppedHere = true };
+        Assert.Collection(
+            HostChecks.Paths([peer], Ports).Findings,
+            gossip => Assert.Matches("^iptables -I OUTPUT .*7947", gossip.Repair),
+            vxlan => Assert.Matches("^iptables -I OUTPUT .*7948", vxlan.Repair));
+    }
+
+    [Fact]
     public void A_host_that_answers_no_ping_but_all_else_is_no_fault()
     {
         Diagnosis diagnosis = HostChecks.Paths([Good with { PacketBytesMax = 0 }], Ports);

@@ -43,7 +43,7 @@ public sealed class NatCheckTests
         MeshFacts mesh = new(IsWhole: true, "ready", "self", "192.0.2.10:7946", [], [.. Nodes], [], [], []);
 
         // Any probe would need the host.
-        PeerProbe office = await PeerTest.RunAsync(host: null!, mesh, Nodes.Single(node => node.Name == "office"), default);
+        PeerProbe office = await PeerTest.RunAsync(host: null!, mesh, Nodes.Single(node => node.Name == "office"), Ports.Vxlan, default);
 
         Diagnosis paths = HostChecks.Paths([office], Ports);
         Assert.Equal("this host reaches office (relayed by cloud, inside WireGuard, round trip 25.0 ms)", paths.Seen);
