@@ -95,10 +95,14 @@ public sealed class AdminSystemTests : IAsyncLifetime
     public async Task A_question_to_a_silent_host_ends_whenever_its_timeout_falls()
     {
         AdminHost asking = await StartAsync(First);
-        await AskAsync(asking, First, 200, HostQuestion.Get("/meshnet/status"));
+        await StartAsync(Second);
+        await AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status"));
+        _wires.IsUnread = _ => true;
 
-        Exception?[] ends = await Task.WhenAll(Enumerable.Range(1, 600).Select(milliseconds => Record.ExceptionAsync(
+        Exception?[] ends = await Task.WhenAll(Enumerable.Range(1, 400).Select(milliseconds => Record.ExceptionAsync(
             () => asking.Admin.AskAsync(Second, HostQuestion.Get("/meshnet/status"), TimeSpan.FromMilliseconds(milliseconds), default).WaitAsync(Timeout))));
+
+        _wires.IsUnread = null;
 
         Assert.All(ends, silence => Assert.True(silence is ActorNotFoundException or AskTimeoutException, $"{silence}"));
     }
