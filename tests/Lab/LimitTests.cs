@@ -17,7 +17,7 @@ public sealed class LimitTests(DockerLab lab) : LabTest(lab)
     /// <summary>Connections and pipes of what goes on at the moment of the look; a leak would be hundreds.</summary>
     private const int DescriptorsMore = 25;
 
-    /// <summary>Garbage is bounded by the budget of the youngest generation, 1 MiB; the rest is room for one look at a busy moment.</summary>
+    /// <summary>Garbage is bounded by the budget of the youngest generation, 4 MiB; the rest is room for one look at a busy moment.</summary>
     private const int GrowthKibibytesMax = 16_384;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(28);
