@@ -120,6 +120,7 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
     /// <summary>None was lost on its way between hosts: containers come until every address of the small network is in use.</summary>
     private async Task EveryAddressCanBeHad()
     {
+        await Task.WhenAll(Hosts.Select(RemoveStopped));
         int number = 0;
         (int count, TimeSpan took) = await Eventually.Becomes("all addresses of the small network are in use", async () =>
         {
@@ -129,6 +130,15 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
         }, count => count == TightAddresses, Convergence);
         await ClusterOracle.Agrees(Hosts);
         Figures.Print($"all {count} addresses of the small network were in use {took.TotalSeconds:0.0} s later: none was lost");
+    }
+
+    /// <summary>A stopped container keeps its --ip from all others.</summary>
+    private static async Task RemoveStopped(LabHost host)
+    {
+        foreach (string id in (await host.Docker("ps", "-aq", "--filter", "name=^c[0-9]", "--filter", "status=created", "--filter", "status=exited")).Lines)
+        {
+            _ = (await host.Docker("rm", "-f", id)).Output;
+        }
     }
 
     /// <summary>Through all prunes, what was created before the first of them can be started.</summary>
