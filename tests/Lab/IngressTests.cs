@@ -165,7 +165,9 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
         await AllAnswer(Node3, "web1");
         int before = await Entries();
 
-        Assert.Equal(connections, (await Ask(Node3, connections)).Count(name => name == "web1"));
+        // One process makes them all: on a busy machine, starting one for each took more than a minute.
+        CommandResult answers = await Lab.Outside("curl", "-sS", "-m", "5", "-H", "Connection: close", $"http://{Node3.Address}/name?[1-{connections}]");
+        Assert.Equal(connections, answers.Lines.Count(name => name == "web1"));
 
         // The margin is for the outer packets' 64 source ports in each direction, and for gossip.
         Assert.InRange(await Entries() - before, 0, connections + 200);
