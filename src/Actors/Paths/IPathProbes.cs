@@ -19,7 +19,7 @@ public interface IPathProbes : IProbeSockets, IBlockingAdapter
     IDisposable Watch(Action<uint> answered);
 }
 
-/// <summary>What the tests of doctor and trace use of <see cref="IPathProbes"/>. It does not block on <see cref="ProbePath.Vxlan"/>, nor for pings.</summary>
+/// <summary>What the tests of doctor and trace use of <see cref="IPathProbes"/>. Pings and calls for <see cref="ProbePath.Vxlan"/> do not block.</summary>
 /// <exception cref="IOException">From every method, if no socket can be opened.</exception>
 public interface IProbeSockets
 {

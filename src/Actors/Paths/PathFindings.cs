@@ -11,7 +11,7 @@ internal sealed class PathFindings(ILoggingAdapter log)
     /// <summary>As of the last update.</summary>
     public ImmutableArray<Problem> Problems { get; private set; } = [];
 
-    /// <param name="view">That of the state.</param>
+    /// <param name="view">The view that the tunnels in <paramref name="state"/> follow.</param>
     /// <param name="underlay">Null while only tunnels are probed.</param>
     /// <param name="mtuError">Why path MTU discovery fails; null if it does not.</param>
     public void Update(PathState state, MeshView view, ChangeUnderlay? underlay, int wireGuardPort, string? mtuError)

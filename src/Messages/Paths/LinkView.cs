@@ -6,7 +6,7 @@ public sealed record LocalUnderlay
     private static readonly ImmutableArray<IPNetwork> s_private =
         [.. new[] { "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "127.0.0.0/8", "fc00::/7" }.Select(IPNetwork.Parse)];
 
-    /// <summary>The one that VXLAN sends from, which differs from the advertised one behind 1:1 NAT; null for the advertised one.</summary>
+    /// <summary>The address that VXLAN sends from, which differs from the advertised one behind 1:1 NAT; null for the advertised one.</summary>
     public IPAddress? Own { get; init; }
 
     /// <summary>Every address of this host.</summary>

@@ -44,7 +44,7 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
         return new(path.Kind.ToString().ToLowerInvariant(), path.IsTunnelled, relay, Milliseconds(roundTrip), path.Error);
     }
 
-    private static bool HasRecords(MeshView view, NodeId peer) => view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(peer);
+    internal static bool HasRecords(MeshView view, NodeId peer) => view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(peer);
 
     private static double? Milliseconds(TimeSpan? time) => time is { } known ? Math.Round(known.TotalMilliseconds, 3) : null;
 

@@ -49,8 +49,7 @@ public sealed class PathTests(IActorRef transport, TimeSpan timeout)
             // Pings leave from the advertised address, as the containers' packets do, unless the pair has found a path between other addresses.
             IPAddress own = underlay.Address.Address;
             bool isAdvertised = address.Equals(member.Address.Address) && own.AddressFamily == address.AddressFamily && own.Equals(underlay.Own);
-            bool isKnown = view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(member.Id);
-            int wanted = isKnown ? Math.Min(underlay.LinkMtu, mtus.To(member.Id).Underlay) : underlay.LinkMtu;
+            int wanted = PathAnswers.HasRecords(view, member.Id) ? Math.Min(underlay.LinkMtu, mtus.To(member.Id).Underlay) : underlay.LinkMtu;
             Task<bool> inTunnel = AnswersInTunnelAsync(member.Id, member.Address.Address, TunnelTimeout, cancellation);
             int? passing = await PingAsync(PingPath.Underlay(member.Id, address, isAdvertised ? own : null, wanted), cancellation).ConfigureAwait(false);
             return new(member.Id.ToString(), wanted, passing, await inTunnel.ConfigureAwait(false));

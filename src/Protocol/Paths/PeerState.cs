@@ -5,10 +5,10 @@ internal sealed class PeerState(NodeId id)
 {
     public NodeId Id => id;
 
-    /// <summary>Of gossip; null unless there is a choice of addresses or relays.</summary>
+    /// <summary>The link that gossip takes to the peer; null unless there is a choice of addresses or relays.</summary>
     public LinkChoice? Link { get; set; }
 
-    /// <summary>From before this start, or the one on which the peer has sent unasked: that needs no tunnel if this host turns out to be behind NAT.</summary>
+    /// <summary>A link stored before this start, or one on which the peer has sent unasked. It needs no tunnel if this host turns out to be behind NAT.</summary>
     public PeerLink? KnownLink { get; set; }
 
     /// <summary>Null unless the pair is tunnelled and both hosts have a key.</summary>
