@@ -41,7 +41,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     {
         (_setup, _kernel) = (setup, setup.Kernel);
         (_probes, _findings) = (new(setup, Log, Context.System.Scheduler), new(Log));
-        Context.ActorOf(BackOffSupervisor.Create(() => new PathTestsActor(setup.Transport, setup.Probes)), "tests");
+        Context.ActorOf(BackOffSupervisor.Create(() => new OnDemandProbesActor(setup.Transport, setup.Probes)), "tests");
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => (_announced, _announcedPaths, _repeatedFor) = (null, null, null));
         Receive<ChangeUnderlay>(OnUnderlay);

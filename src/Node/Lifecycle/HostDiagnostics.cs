@@ -23,12 +23,12 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
     /// <summary>A short timeout, as a running container is found at once.</summary>
     private static readonly CgroupProcessesOptions Running = new() { Limit = TimeSpan.FromMilliseconds(300) };
 
-    public async Task<TraceHalf> TraceAsync(TracePath path, PathTests tests, CancellationToken cancellation)
+    public async Task<TraceHalf> TraceAsync(TracePath path, ProberClient prober, CancellationToken cancellation)
     {
         try
         {
             using OverlayHost host = OverlayHosts.Open(settings());
-            TraceReader reader = new(host, (ushort)settings().VxlanPort, tests);
+            TraceReader reader = new(host, (ushort)settings().VxlanPort, prober);
             if (path.ClientKey is { } key)
             {
                 TraceClient client = ClientChecks.Read(host.Clients, key, settings().Tunnel.ClientPort);

@@ -43,7 +43,7 @@ public interface IHostDiagnostics
 {
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
-    Task<TraceHalf> TraceAsync(TracePath path, PathTests tests, CancellationToken cancellation);
+    Task<TraceHalf> TraceAsync(TracePath path, ProberClient prober, CancellationToken cancellation);
 
     /// <summary>The traffic that this host's containers denied on a network within the last hour.</summary>
     /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>

@@ -222,14 +222,14 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public Task<PortReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
-    public async Task<PingRow[]> PingsAsync(CancellationToken cancellation) => await Tests().PingAllAsync(
+    public async Task<PingRow[]> PingsAsync(CancellationToken cancellation) => await Prober().PingAllAsync(
         await ViewAsync(cancellation).ConfigureAwait(false), await MembersAsync(cancellation).ConfigureAwait(false), _presence.Mesh().Underlay, cancellation).ConfigureAwait(false);
 
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
-        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, Tests(), cancellation).ConfigureAwait(false);
+        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, Prober(), cancellation).ConfigureAwait(false);
         if (half.Underlay is not { } underlay)
         {
             return half;
@@ -279,7 +279,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             ProblemBoard.Of(_context.System).Reported)];
     }
 
-    private PathTests Tests() => new(_presence.Mesh().Parts.Transport, _context.Times.Answer);
+    private ProberClient Prober() => new(_presence.Mesh().Parts.Transport, _context.Times.Answer);
 
     private async Task<PortReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)
     {
@@ -288,7 +288,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         ImmutableSortedDictionary<NodeId, IPAddress?> peers = members.Members.Values
             .Where(member => member.Id != members.Self && member.Status != MemberStatus.Left && isWanted(member))
             .ToImmutableSortedDictionary(member => member.Id, member => PathAnswers.PlainAddress(view, members, member));
-        PortReports reports = await Tests().PortsAsync(peers, cancellation).ConfigureAwait(false);
+        PortReports reports = await Prober().PortsAsync(peers, cancellation).ConfigureAwait(false);
         PathAnswers known = peers.ContainsValue(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
         return new([.. reports.Reports.Select(report => peers[report.Peer] is null ? ByTunnel(report) : report)]);
 

@@ -20,8 +20,8 @@ namespace MeshNet.Node.Trace;
 /// <summary>Reads a path's kernel state and probes the path. Changes nothing.</summary>
 /// <param name="host">This host.</param>
 /// <param name="vxlanPort">The UDP port of VXLAN.</param>
-/// <param name="tests">Pings the other host.</param>
-public sealed class TraceReader(OverlayHost host, ushort vxlanPort, PathTests tests)
+/// <param name="prober">Pings the other host.</param>
+public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient prober)
 {
     private const int SmallPacketBytes = 84;
 
@@ -171,7 +171,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, PathTests te
         using PingWatch watch = new(host.Namespace, own, vtep);
         int? passing = routeView.Path is null
             ? null
-            : await tests.PingAsync(PingPath.Underlay(path.PeerNode, vtep, source: null, wanted), cancellation).ConfigureAwait(false);
+            : await prober.PingAsync(PingPath.Underlay(path.PeerNode, vtep, source: null, wanted), cancellation).ConfigureAwait(false);
         return new(
             own.ToString(), port, routeView.Interface, routeView.Path?.Source.ToString() ?? "", routeView.Path?.Gateway?.ToString()
                 ?? "", guard.Accepts(vtep), wanted, passing, null)
@@ -187,7 +187,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, PathTests te
         };
 
         async Task<bool?> AnswersInTunnelAsync() =>
-            tunnel is null ? null : await tests.AnswersInTunnelAsync(path.PeerNode, vtep, TunnelTimeout, cancellation).ConfigureAwait(false);
+            tunnel is null ? null : await prober.AnswersInTunnelAsync(path.PeerNode, vtep, TunnelTimeout, cancellation).ConfigureAwait(false);
     }
 
     private string DownInterface(IPAddress own)

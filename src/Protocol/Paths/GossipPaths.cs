@@ -14,7 +14,7 @@ public sealed class GossipPaths
     private readonly Dictionary<NodeId, (IPEndPoint Advertised, IPEndPoint Seen, TimeSpan At)> _remapped = [];
     private readonly LinkContext _context;
     private readonly InboundCheck _inbound;
-    private readonly LinkProber _links;
+    private readonly LinkProbes _links;
     private readonly GossipRouter _router;
     private Inbound _followed;
     private bool _hasMembers;

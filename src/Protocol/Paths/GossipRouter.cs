@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>Chooses the next hop of gossip. Between open hosts at their advertised addresses there is none, and packets go as they are.</summary>
-internal sealed class GossipRouter(LinkContext context, LinkProber links, int peersMax)
+internal sealed class GossipRouter(LinkContext context, LinkProbes links, int peersMax)
 {
     /// <summary>A few heartbeats.</summary>
     private static readonly TimeSpan LinkLife = TimeSpan.FromSeconds(4);

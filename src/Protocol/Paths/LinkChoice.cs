@@ -15,7 +15,7 @@ internal sealed class LinkChoice(Member member)
     /// <summary>The same while the current one is silent. One is too few: a daemon that has restarted answers on all at once.</summary>
     private const int FailoverAnswersMin = 2;
 
-    private static readonly BackOff s_scanIntervals = new(LinkProber.Interval, TimeSpan.FromSeconds(16));
+    private static readonly BackOff s_scanIntervals = new(LinkProbes.Interval, TimeSpan.FromSeconds(16));
 
     /// <summary>Of the addresses that could replace the current one. One miss fails them.</summary>
     private readonly Dictionary<IPEndPoint, ProbeSeries> _others = [];

@@ -14,8 +14,8 @@ public sealed class PathProber
     private readonly TunnelProbes _tunnels;
     private readonly PlainProbes _plain;
     private readonly PathMtuProbes _mtus;
-    private readonly PortTests _ports;
-    private readonly PingTests _pings;
+    private readonly PortProbes _ports;
+    private readonly PingProbes _pings;
     private LinkView? _links;
     private PathState? _reported;
     private MeshView? _answers;

@@ -25,7 +25,7 @@ public sealed class OnDemandProbeTests : ActorTestKit
         foreach (((NodeId self, IPAddress address), ActorSystem system) in new[] { (First, Sys), (Second, _secondSystem) })
         {
             IActorRef transport = _wire.Nodes[self] = system.ActorOf(PlainTransport.Props(self, address, send => Carry(system, self, address, send)));
-            system.ActorOf(PropsFactory.Create(() => new PathTestsActor(transport, new FakePort(_wire, address))));
+            system.ActorOf(PropsFactory.Create(() => new OnDemandProbesActor(transport, new FakePort(_wire, address))));
         }
 
         RunUntilIdle();

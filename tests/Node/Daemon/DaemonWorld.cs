@@ -237,7 +237,7 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics
     public Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation) =>
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);
 
-    public Task<TraceHalf> TraceAsync(TracePath path, PathTests tests, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
+    public Task<TraceHalf> TraceAsync(TracePath path, ProberClient prober, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
 
     public ImmutableArray<Refusal> ReadRefusals(NetworkId network) => [];
 

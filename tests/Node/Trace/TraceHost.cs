@@ -25,7 +25,7 @@ internal sealed class TraceHost : IPacketNetwork
         {
             Props props = PropsFactory.Create(() => new TransportActor(session, new TraceHost()));
             IActorRef transport = system.ActorOf(props.WithDispatcher(Akka.Dispatch.Dispatchers.DefaultDispatcherId));
-            IActorRef tests = system.ActorOf(PropsFactory.Create(() => new PathTestsActor(transport, new PathProbes(host, host.Tunnel, Port, 7949))));
+            IActorRef tests = system.ActorOf(PropsFactory.Create(() => new OnDemandProbesActor(transport, new PathProbes(host, host.Tunnel, Port, 7949))));
 
             // It answers only after it has told the transport of itself.
             await tests.Ask<ActorIdentity>(new Identify(0), TimeSpan.FromSeconds(30));

@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Paths;
 /// Tests the ports of other hosts in both directions, when doctor or trace asks. A TCP request asks the peer to listen; then each side sends a UDP datagram and a packet to
 /// the VXLAN port, and the peer reports over TCP what it received. The first reply is immediate and is used to compare clocks.
 /// </summary>
-internal sealed class PortTests(ProbeContext context, LinkContext links)
+internal sealed class PortProbes(ProbeContext context, LinkContext links)
 {
     /// <summary>Larger than any datagram, which forces the message onto TCP.</summary>
     private const int StreamPaddingBytes = 70_000;

@@ -7,13 +7,13 @@ namespace MeshNet.Actors.Paths;
 /// Sends and captures the packets of the tests that <see cref="PathProber"/> runs for doctor and trace. It is apart from <see cref="PathsActor"/> because it must also work
 /// while a call of that actor to the kernel hangs.
 /// </summary>
-public sealed class PathTestsActor : TaskActor
+public sealed class OnDemandProbesActor : TaskActor
 {
     private readonly IActorRef _transport;
     private readonly IProbeSockets _sockets;
     private readonly ProbeSender _sender;
 
-    public PathTestsActor(IActorRef transport, IProbeSockets sockets)
+    public OnDemandProbesActor(IActorRef transport, IProbeSockets sockets)
     {
         (_transport, _sockets, _sender) = (transport, sockets, new(sockets, transport, Context.GetLogger(), LogLevel.WarningLevel));
         Receive<TestEffects>(batch => Array.ForEach([.. batch.Effects], Execute));

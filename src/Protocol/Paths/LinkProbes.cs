@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Paths;
 /// An open host probes only other open hosts, and only if there is more than one way to them.
 /// </summary>
 /// <param name="relay">Sends a probe through a relay.</param>
-internal sealed class LinkProber(LinkContext context, InboundCheck inbound, Action<Member, LinkProbe> relay)
+internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Action<Member, LinkProbe> relay)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 

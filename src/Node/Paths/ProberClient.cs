@@ -10,7 +10,7 @@ namespace MeshNet.Node.Paths;
 
 /// <summary>Asks the transport's <see cref="PathProber"/> for the tests of doctor and trace.</summary>
 /// <param name="timeout">Of each test.</param>
-public sealed class PathTests(IActorRef transport, TimeSpan timeout)
+public sealed class ProberClient(IActorRef transport, TimeSpan timeout)
 {
     /// <summary>Allows for one WireGuard handshake retry.</summary>
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(6);

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>Pings paths when doctor or trace asks. The far kernel answers, so the result also tells about a host whose daemon is down.</summary>
-internal sealed class PingTests(ProbeContext context, int peersMax)
+internal sealed class PingProbes(ProbeContext context, int peersMax)
 {
     /// <summary>Two runs of doctor at once, each with two pings for every host.</summary>
     private const int TestsPerPeerMax = 4;
