@@ -122,4 +122,10 @@ public enum ProbePath : byte
 
     /// <summary>A ping to the peer's underlay address, for doctor and trace.</summary>
     Underlay = 7,
+
+    /// <summary>To one of the peer's gossip addresses, as a <see cref="LinkProbe"/> datagram.</summary>
+    Link = 8,
+
+    /// <summary>A <see cref="LinkProbe"/> datagram through a relay of gossip, which tells a broken link from a dead peer.</summary>
+    RelayedLink = 9,
 }

@@ -225,27 +225,27 @@ public sealed class GossipPaths
         {
             _inbound.Hinted(from, source, ack);
         }
-        else if (_context.Find(from, ack.Sequence) is { } probe)
+        else if (_context.Find(from, ack.Sequence) is { } sent)
         {
-            Take(from, probe, ack);
+            Take(from, sent, ack);
         }
     }
 
-    private void Take(NodeId from, SentProbe probe, LinkAck ack)
+    private void Take(NodeId from, SentProbe sent, LinkAck ack)
     {
         if (ack.IsDialBack)
         {
             _inbound.DialledBack();
         }
-        else if (probe.To is not null)
+        else if (sent.Probe.Target is { Path: ProbePath.Link } link)
         {
-            _inbound.Answered(from, probe.To, ack);
+            _inbound.Answered(from, link.Endpoint, ack);
         }
 
         FollowInbound();
         if (!ack.IsDialBack)
         {
-            _links.Answered(from, probe, ack);
+            _links.Answered(from, sent, ack);
         }
     }
 

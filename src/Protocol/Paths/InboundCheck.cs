@@ -69,7 +69,7 @@ internal sealed class InboundCheck(LinkContext context)
     {
         if (context.IsOpen && !context.IsOwn(hint.Seen.Address))
         {
-            context.Send(source, context.NewProbe(from, source));
+            context.Probe(from, source);
         }
     }
 
@@ -144,12 +144,12 @@ internal sealed class InboundCheck(LinkContext context)
         if (IsAskingContact)
         {
             bool wantsDialBack = _join is { IsDecided: false, Peer: not null };
-            context.Send(_join!.Contact, context.NewProbe(default, _join.Contact) with { WantsDialBack = wantsDialBack, KeepsOpen = !context.IsOpen });
+            context.Probe(peer: default, _join!.Contact, keepsOpen: !context.IsOpen, wantsDialBack);
         }
 
         foreach (Sighting sighting in Unconfirmed)
         {
-            context.Send(sighting.At, context.NewProbe(sighting.By, sighting.At));
+            context.Probe(sighting.By, sighting.At);
         }
     }
 

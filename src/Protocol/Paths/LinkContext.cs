@@ -31,12 +31,19 @@ internal sealed class LinkContext(ProbeContext probes, GossipPeer self, LocalUnd
 
     public void Send(IPEndPoint to, IWireMessage message) => send(to, message);
 
-    /// <param name="to">Null for a probe that a relay carries.</param>
-    public LinkProbe NewProbe(NodeId target, IPEndPoint? to) => new((uint)probes.Pending.Add(new(target, to, Now)), target, Self.Address);
+    /// <summary>Probes one address of a peer. The transport sends the datagram itself, so that no kernel call can hold it up.</summary>
+    /// <param name="peer">Default for whichever host has the address.</param>
+    public void Probe(NodeId peer, IPEndPoint at, bool keepsOpen = false, bool wantsDialBack = false) =>
+        send(at, Begin(new(peer, ProbePath.Link, at.Address) { Port = at.Port }) with { KeepsOpen = keepsOpen, WantsDialBack = wantsDialBack });
+
+    /// <summary>Begins a <see cref="PathProbe"/> of a link.</summary>
+    /// <returns>The datagram that carries it.</returns>
+    public LinkProbe Begin(ProbeTarget link) => new((uint)probes.Begin(link, ProbePurpose.Liveness, bytes: 0, answered: null).Id, link.Peer, Self.Address);
 
     /// <returns>Null if no such probe was sent to that host.</returns>
     public SentProbe? Find(NodeId from, uint sequence) =>
-        probes.Pending.Find(sequence) is { Answered: null } probe && (probe.Target == from || probe.Target == default) && from != Self.Id ? probe : null;
+        probes.Pending.Find(sequence) is { Probe.Target: { Path: ProbePath.Link or ProbePath.RelayedLink, Peer: var peer } } sent
+        && (peer == from || peer == default) && from != Self.Id ? sent : null;
 
     /// <summary>After a change of address, what answers say of the former one is of no use.</summary>
     public void ForgetProbes() => probes.Pending.Clear();

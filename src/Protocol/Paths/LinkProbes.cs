@@ -106,14 +106,15 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
 
     public void Forget(NodeId peer) => Peers.GetValueOrDefault(peer)?.KnownLink = null;
 
-    public void Answered(NodeId from, SentProbe probe, LinkAck ack)
+    public void Answered(NodeId from, SentProbe sent, LinkAck ack)
     {
         if (ChoiceOf(from) is not { } choice || !ack.Own.Equals(choice.Member.Address))
         {
             return;
         }
 
-        if (probe.To is null)
+        ProbeTarget link = sent.Probe.Target;
+        if (link.Path == ProbePath.RelayedLink)
         {
             choice.AnsweredThroughRelay();
             if (choice.Current is null)
@@ -124,7 +125,7 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
             return;
         }
 
-        choice.Answered(context.Now, new(ack.Seen.Address, probe.To, IsPlain(choice.Member, probe.To.Address, ack)), context.Now - probe.SentAt);
+        choice.Answered(context.Now, new(ack.Seen.Address, link.Endpoint, IsPlain(choice.Member, link.To, ack)), context.Now - sent.SentAt);
         ChooseRelays();
     }
 
@@ -191,12 +192,12 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
         {
             bool isCurrent = address.Equals(choice.Current?.Remote);
             bool keepsOpen = !context.IsOpen && (isCurrent ? IsKept(choice) : Relays.IsEmpty);
-            context.Send(address, context.NewProbe(id, address) with { KeepsOpen = keepsOpen, WantsDialBack = wantsDialBack && isCurrent });
+            context.Probe(id, address, keepsOpen, wantsDialBack && isCurrent);
         }
 
         if (!context.IsOpen && choice is { Current.IsPlain: true, IsUsable: false })
         {
-            relay(choice.Member, context.NewProbe(id, to: null));
+            relay(choice.Member, context.Begin(new(id, ProbePath.RelayedLink, choice.Member.Address.Address)));
         }
     }
 

@@ -57,8 +57,13 @@ public sealed record ProbeTarget(NodeId Peer, ProbePath Path, IPAddress To)
     /// <summary>The address to send from; null for a probe over gossip.</summary>
     public IPAddress? Source { get; init; }
 
+    /// <summary>The peer's gossip port; 0 unless the path is <see cref="ProbePath.Link"/>.</summary>
+    public int Port { get; init; }
+
     /// <summary>Null unless the path is <see cref="ProbePath.Direct"/>.</summary>
     public DirectHop? Direct { get; init; }
+
+    public IPEndPoint Endpoint => new(To, Port);
 }
 
 /// <summary>How to address a frame like a container's on the direct path.</summary>

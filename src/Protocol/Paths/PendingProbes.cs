@@ -7,23 +7,14 @@ internal sealed class PendingProbes(ulong lastId)
 
     private readonly Dictionary<uint, SentProbe> _pending = [];
 
-    /// <param name="probe">Null for one that gets no answer.</param>
-    /// <returns>Its id. An answer carries the lower 32 bits, which are never those of a <see cref="LinkAck.Hint"/>.</returns>
-    public ulong Add(SentProbe? probe)
+    /// <summary>An answer carries the lower 32 bits of the id, which are never those of a <see cref="LinkAck.Hint"/>.</summary>
+    public ulong NextId()
     {
         _pending.Remove((uint)(++lastId - Capacity));
-        if ((uint)lastId == LinkAck.Hint)
-        {
-            return Add(probe);
-        }
-
-        if (probe is not null)
-        {
-            _pending[(uint)lastId] = probe;
-        }
-
-        return lastId;
+        return (uint)lastId == LinkAck.Hint ? NextId() : lastId;
     }
+
+    public void Add(SentProbe sent) => _pending[(uint)sent.Probe.Id] = sent;
 
     public SentProbe? Find(uint id) => _pending.GetValueOrDefault(id);
 
@@ -32,9 +23,5 @@ internal sealed class PendingProbes(ulong lastId)
     public void Clear() => _pending.Clear();
 }
 
-/// <param name="To">Of a link probe, unless a relay carries it.</param>
-internal sealed record SentProbe(NodeId Target, IPEndPoint? To, TimeSpan SentAt)
-{
-    /// <summary>Called with the time of the answer; null for a link probe, whose answer says more.</summary>
-    public Action<TimeSpan>? Answered { get; init; }
-}
+/// <param name="Answered">Called with the time of the answer; null on a link, where the answer is a <see cref="LinkAck"/>.</param>
+internal sealed record SentProbe(PathProbe Probe, TimeSpan SentAt, Action<TimeSpan>? Answered);

@@ -20,8 +20,15 @@ internal sealed class ProbeContext(ulong firstProbeId)
 
     /// <summary>Sends a probe that the far end answers.</summary>
     /// <param name="answered">Called with the time of the answer.</param>
-    public void Send(ProbeTarget target, ProbePurpose purpose, int bytes, Action<TimeSpan> answered) =>
-        Add(new PathProbe(Pending.Add(new(target.Peer, To: null, Now) { Answered = answered }), target, purpose, bytes));
+    public void Send(ProbeTarget target, ProbePurpose purpose, int bytes, Action<TimeSpan> answered) => Add(Begin(target, purpose, bytes, answered));
+
+    /// <summary>Numbers a probe and awaits its answer. The caller sends it.</summary>
+    public PathProbe Begin(ProbeTarget target, ProbePurpose purpose, int bytes, Action<TimeSpan>? answered)
+    {
+        PathProbe probe = new(Pending.NextId(), target, purpose, bytes);
+        Pending.Add(new(probe, Now, answered));
+        return probe;
+    }
 
     public void Answered(TimeSpan at, uint id) => Pending.Take(id)?.Answered?.Invoke(at);
 
