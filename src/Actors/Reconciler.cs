@@ -125,13 +125,23 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
 
     protected override bool AroundReceive(Receive receive, object message)
     {
-        bool isHandled = base.AroundReceive(receive, message);
-        if (message is not MeshView)
+        if (message is MeshView)
         {
-            Settle();
+            return base.AroundReceive(receive, message);
         }
 
-        return isHandled;
+        // Any other message may call the kernel, also outside a pass. This problem's delay hides it unless such a call hangs.
+        _stall.Report(_stalled?.Subject == Title ? _stalled : _stalled = ReconcilerProblems.Stalled.Raise(Title, Title));
+        try
+        {
+            bool isHandled = base.AroundReceive(receive, message);
+            Settle();
+            return isHandled;
+        }
+        finally
+        {
+            _stall.Clear();
+        }
     }
 
     /// <summary>Runs a pass at once. A request that somebody waits for calls it directly.</summary>
@@ -143,21 +153,12 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
             return new();
         }
 
-        // Its delay hides this problem unless a kernel call hangs.
-        _stall.Report(_stalled?.Subject == Title ? _stalled : _stalled = ReconcilerProblems.Stalled.Raise(Title, Title));
-        try
-        {
-            TDesired? desired = Desire();
-            KernelResult result = desired is not null ? Converge(desired, pass)
-                : Applied is not null || !_hasRun || (pass != Pass.Change && !Faults.IsEmpty) ? Record(Remove(), isComplete: true)
-                : new();
-            (Applied, _hasRun) = (desired, true);
-            return result;
-        }
-        finally
-        {
-            _stall.Clear();
-        }
+        TDesired? desired = Desire();
+        KernelResult result = desired is not null ? Converge(desired, pass)
+            : Applied is not null || !_hasRun || (pass != Pass.Change && !Faults.IsEmpty) ? Record(Remove(), isComplete: true)
+            : new();
+        (Applied, _hasRun) = (desired, true);
+        return result;
     }
 
     /// <summary>Logs and keeps the faults of an operation, which causes a retry.</summary>

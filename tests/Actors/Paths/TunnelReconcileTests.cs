@@ -17,6 +17,7 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
     private string? _edit;
     private string? _fault;
     private string? _error;
+    private string[]? _problemsInFirstCall;
     private int _removals;
 
     public TunnelReconcileTests()
@@ -118,7 +119,20 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
         Assert.Equal(0, Repairs("tunnel").Count);
     }
 
-    string? ITunnelKernel.FindError() => _error;
+    [Fact]
+    public void A_kernel_call_outside_a_reconcile_counts_as_stalled_until_it_returns()
+    {
+        Publish(View(1, isEncrypted: true));
+
+        Assert.Equal(["the WireGuard tunnel: a kernel operation hangs"], _problemsInFirstCall);
+        Assert.Empty(Problems);
+    }
+
+    string? ITunnelKernel.FindError()
+    {
+        _problemsInFirstCall ??= [.. Problems];
+        return _error;
+    }
 
     KernelResult ITunnelKernel.Reconcile(TunnelPlan plan, bool rotatesKey)
     {
