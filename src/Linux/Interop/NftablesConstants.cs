@@ -21,6 +21,10 @@ internal static class NftablesConstants
     public const ushort NFTA_OBJ_TYPE = 3;
     public const ushort NFTA_OBJ_DATA = 4;
     public const ushort NFTA_COUNTER_PACKETS = 2;
+    public const ushort NFTA_SET_ELEM_LIST_ELEMENTS = 3;
+    public const ushort NFTA_LIST_ELEM = 1;
+    public const ushort NFTA_SET_ELEM_KEY = 1;
+    public const ushort NFTA_DATA_VALUE = 1;
 
     public const uint NFT_OBJECT_COUNTER = 1;
     public const byte NFPROTO_INET = 1;

@@ -12,26 +12,29 @@ public sealed class NftablesMonitor : IDisposable
     private readonly Socket _socket;
     private readonly Func<string, bool> _isWatched;
     private readonly Action _removed;
+    private readonly Func<string, bool>? _isRemovedLink;
     private readonly CancellationTokenSource _stop = new();
     private volatile bool _isBroken;
 
-    private NftablesMonitor(Socket socket, Func<string, bool> isWatched, Action removed)
+    private NftablesMonitor(Socket socket, Func<string, bool> isWatched, Action removed, Func<string, bool>? isRemovedLink)
     {
         _socket = socket;
         _isWatched = isWatched;
         _removed = removed;
+        _isRemovedLink = isRemovedLink;
         ListenAsync(_stop.Token).ObserveLoop("the nftables monitor");
     }
 
     /// <param name="networkNamespace">The namespace to watch.</param>
     /// <param name="isWatched">Selects the tables to watch, by name.</param>
     /// <param name="removed">Called from any thread, also when events were lost, and when the monitor breaks.</param>
-    public static NftablesMonitor Open(NetworkNamespace networkNamespace, Func<string, bool> isWatched, Action removed)
+    /// <param name="isRemovedLink">Selects links by name. The removal of a set element that begins with such a name is not reported.</param>
+    public static NftablesMonitor Open(NetworkNamespace networkNamespace, Func<string, bool> isWatched, Action removed, Func<string, bool>? isRemovedLink = null)
     {
         ArgumentNullException.ThrowIfNull(networkNamespace);
         using SafeDescriptor descriptor = networkNamespace.Run(() => NetlinkTransport.OpenDescriptor(NETLINK_NETFILTER));
         NetlinkTransport.SetOption(descriptor, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, NFNLGRP_NFTABLES);
-        return new(new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true)), isWatched, removed);
+        return new(new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true)), isWatched, removed, isRemovedLink);
     }
 
     /// <summary>True once the monitor has failed. Open a new one to get further events.</summary>
@@ -81,7 +84,7 @@ public sealed class NftablesMonitor : IDisposable
         NetlinkReader reader = new(datagram);
         while (reader.TryRead(out NetlinkMessage message))
         {
-            if (message.Type is NFT_DELTABLE or NFT_DELCHAIN or NFT_DELRULE or NFT_DELSET or NFT_DELSETELEM)
+            if (message.Type is NFT_DELTABLE or NFT_DELCHAIN or NFT_DELRULE or NFT_DELSET || (message.Type == NFT_DELSETELEM && !IsOfRemovedLink(message)))
             {
                 foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
                 {
@@ -94,5 +97,25 @@ public sealed class NftablesMonitor : IDisposable
         }
 
         return false;
+    }
+
+    /// <summary>The kernel sends one message for each element.</summary>
+    private bool IsOfRemovedLink(NetlinkMessage message) =>
+        _isRemovedLink is not null
+        && FindText(message.AttributesAfter<NetfilterHeader>(), [NFTA_SET_ELEM_LIST_ELEMENTS, NFTA_LIST_ELEM, NFTA_SET_ELEM_KEY, NFTA_DATA_VALUE]) is { } link
+        && _isRemovedLink(link);
+
+    /// <param name="path">The types of the nested attributes, from the outside in.</param>
+    private static string? FindText(AttributeReader attributes, ReadOnlySpan<ushort> path)
+    {
+        foreach (NetlinkAttribute attribute in attributes)
+        {
+            if (attribute.Type == path[0])
+            {
+                return path.Length == 1 ? attribute.AsText() : FindText(attribute.Nested, path[1..]);
+            }
+        }
+
+        return null;
     }
 }

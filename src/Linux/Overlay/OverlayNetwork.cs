@@ -52,6 +52,7 @@ public sealed class OverlayNetwork : IDisposable
         {
             KernelResult result = new();
             OverlayNamespace hidden = _hidden = OverlayNamespace.Ensure(_hidden, _path, result);
+            _watch?.ForgetRemovals();
 
             // If these fail, running containers keep working, but new ones cannot start.
             result.TryEdit(KernelObject.Rules, SpoofingRules.Table, () => hidden.Spoofing.Ensure(plan));
@@ -257,6 +258,7 @@ public sealed class OverlayNetwork : IDisposable
         Link? port = hidden.Netlink.Links.Find(name);
         if (port is not null)
         {
+            _watch?.ExpectRemoval(name);
             hidden.FastPath.Remove(port);
             hidden.Netlink.Links.Delete(port.Index);
         }
@@ -371,6 +373,7 @@ public sealed class OverlayNetwork : IDisposable
     {
         LinkOperations links = Created().Netlink.Links;
         int mtu = Plan!.Mtu;
+        _watch?.ForgetRemoval(endpoint.Name);
         if (!Plan.AllowsSpoofing)
         {
             _hidden!.Spoofing.Add(Plan, endpoint);

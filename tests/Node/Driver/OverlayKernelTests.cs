@@ -217,6 +217,23 @@ public sealed class OverlayKernelTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_link_that_the_driver_removes_needs_no_resync_but_its_successor_is_watched()
+    {
+        int resyncs = 0;
+        _kernel.Reconcile(Plan);
+        _kernel.PrepareLink(Plan, Link);
+        using IDisposable watch = _kernel.Watch(_ => Interlocked.Increment(ref resyncs), () => { });
+
+        _kernel.RemoveLink(Network, Name);
+        Assert.DoesNotContain(Name, Hidden("nft", "list", "ruleset"), StringComparison.Ordinal);
+        Assert.Equal(0, Volatile.Read(ref resyncs));
+
+        _kernel.PrepareLink(Plan, Link);
+        Hidden("nft", "flush", "set", "bridge", OverlayNames.SpoofingTable, "ports");
+        Assert.True(Eventually.Holds(() => Volatile.Read(ref resyncs) > 0), "the removal of the new link's element caused no resync");
+    }
+
+    [PrivilegedFact]
     public void A_link_that_ended_with_its_container_leaves_nothing_to_repair()
     {
         _kernel.Reconcile(Plan);
