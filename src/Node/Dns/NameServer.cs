@@ -117,9 +117,13 @@ internal sealed class NameServer : INameServer
     {
         lock (_lock)
         {
-            // A closed server's namespace may be gone, or be another server's.
-            Task<SandboxRepairs> applying = _closed ? Task.FromResult(new SandboxRepairs(new(), new()))
-                : OwnThread.RunAsync(() => new SandboxRepairs(RestoreRules(), _virtual.Apply(virtualIps)));
+            // A closed server's namespace may be gone, or be another server's. Most sandboxes have no virtual IPs, and need no thread.
+            if (_closed || (!_areRulesMissing && virtualIps.IsEmpty && _virtual.AreEmpty))
+            {
+                return Task.FromResult(new SandboxRepairs(new(), new()));
+            }
+
+            Task<SandboxRepairs> applying = OwnThread.RunAsync(() => new SandboxRepairs(RestoreRules(), _virtual.Apply(virtualIps)));
             _applying = applying;
             return applying;
         }

@@ -17,6 +17,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
     private readonly UpstreamForwarder _upstreams;
     private readonly SharedParts _shared;
     private readonly DatagramLoop _loop = new();
+    private readonly SandboxWatch _sandboxes = new();
     private readonly SemaphoreSlim _starts = new(ThreadsMax);
     private readonly ConcurrentDictionary<NameServer, byte> _servers = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -63,7 +64,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(sandbox);
         NetworkNamespace opened =
-            await SandboxNamespace.OpenAsync(sandbox.Path, _settings.SandboxAppears, cancellation).ConfigureAwait(false);
+            await SandboxNamespace.OpenAsync(sandbox.Path, _sandboxes, _settings.SandboxAppears, cancellation).ConfigureAwait(false);
         try
         {
             if (opened.Inode == _ownInode)
@@ -109,6 +110,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         ParallelOptions atOnce = new() { MaxDegreeOfParallelism = ThreadsMax };
         await Parallel.ForEachAsync(_servers.Keys, atOnce, (server, _) => new(server.SuspendAsync())).ConfigureAwait(false);
         _loop.Dispose();
+        _sandboxes.Dispose();
         _stopping.Dispose();
         _starts.Dispose();
     }

@@ -10,10 +10,13 @@ namespace MeshNet.Node.Dns;
 /// <summary>Opens a sandbox's network namespace by its path.</summary>
 internal static class SandboxNamespace
 {
+    /// <summary>A watched directory may be replaced, and then no event comes.</summary>
+    private static readonly TimeSpan s_watchTimeout = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Waits until the file is there and a namespace is mounted on it.</summary>
     /// <exception cref="SandboxGoneException">The timeout expired.</exception>
     /// <exception cref="IOException">The file is there, but the mount is out of reach.</exception>
-    public static async Task<NetworkNamespace> OpenAsync(string path, TimeSpan timeout, CancellationToken cancellation)
+    public static async Task<NetworkNamespace> OpenAsync(string path, SandboxWatch watch, TimeSpan timeout, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(timeout);
@@ -27,7 +30,16 @@ internal static class SandboxNamespace
                     return found;
                 }
 
-                await Task.Delay(StartPause.After(Stopwatch.GetElapsedTime(began)), limit.Token).ConfigureAwait(false);
+                // The mount follows the file at once, and has no event. A dockerd with its own mounts may see another directory at this path.
+                if (!EngineMounts.OfThisHost.AreSeparate && Path.GetDirectoryName(path) is { } directory && watch.NextFileIn(directory) is { } file && !File.Exists(path))
+                {
+                    await Task.WhenAny(file, Task.Delay(s_watchTimeout, limit.Token)).Unwrap().ConfigureAwait(false);
+                    began = Stopwatch.GetTimestamp();
+                }
+                else
+                {
+                    await Task.Delay(StartPause.After(Stopwatch.GetElapsedTime(began)), limit.Token).ConfigureAwait(false);
+                }
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested && File.Exists(path))

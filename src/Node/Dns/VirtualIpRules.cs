@@ -27,6 +27,9 @@ internal sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     /// <summary>The rules that were installed last; null if that failed. Empty at first, so that a sandbox without VIPs costs no nftables call.</summary>
     private volatile string? _installed = "";
 
+    /// <summary>The sandbox is known to have no rules.</summary>
+    public bool AreEmpty => _installed is "";
+
     /// <summary>Whether something in the container has removed the rules.</summary>
     public bool AreMissing()
     {

@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Event;
 using MeshNet.Actors.Dns;
 using MeshNet.Linux.Host;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
@@ -44,7 +45,7 @@ public sealed class RestartTests : IDisposable
         using Socket kept = Client(isConnected: true);
         using DatagramLoop loop = new();
         await using NameServer server = NameServer.Start(
-            await SandboxNamespace.OpenAsync(_sandbox.Path, TimeSpan.FromSeconds(1), default),
+            NetworkNamespace.Open(_sandbox.Path),
             new NameSandbox(_sandbox.Path, EngineResolver: true, ResolverFile: null),
             TestTables.Demo(),
             new(s_settings, new NameCounters(), new UpstreamForwarder(s_settings), new ConcurrencyLimit(1), loop));
