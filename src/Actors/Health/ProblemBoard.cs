@@ -78,8 +78,8 @@ public sealed class ProblemBoard
             if (!problems.IsEmpty)
             {
                 TimeSpan now = _clock.MonotonicClock;
-                ILookup<(string, string), TimeSpan> since = (before.IsDefault ? [] : before).ToLookup(entry => entry.Problem.Key, entry => entry.Since);
-                _reports[reporter] = [.. problems.Select(problem => (problem, since[problem.Key].FirstOrDefault(now)))];
+                ILookup<(string, string), TimeSpan>? since = before.IsDefault ? null : before.ToLookup(entry => entry.Problem.Key, entry => entry.Since);
+                _reports[reporter] = ImmutableArray.CreateRange(problems, problem => (problem, since?[problem.Key].FirstOrDefault(now) ?? now));
             }
         }
     }
