@@ -90,7 +90,7 @@ public sealed class Bans
     [InlineData("Context.ActorOf(Props.Create(() => new DnsActor(random)))")]
     [InlineData("new OneForOneStrategy(maxNrOfRetries: 3, withinTimeMilliseconds: 1000, decider)")]
     [InlineData("Context.System.Uptime")]
-    public void So_does_the_ban_in_actors(string code) => Assert.Contains(BannedInActors, ban => Regex.IsMatch(code, ban.Pattern));
+    public void The_ban_in_actors_finds_what_it_bans(string code) => Assert.Contains(BannedInActors, ban => Regex.IsMatch(code, ban.Pattern));
 
     [Theory]
     [InlineData("private readonly Dictionary<uint, List<string>> _rows = [];", "foreach (var row in _rows)")]

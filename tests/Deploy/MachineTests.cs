@@ -174,7 +174,7 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
             string former = await machines.First.Unit("meshnet.service", "MainPID");
             long started = await Moment("ActiveEnterTimestampMonotonic");
             await Eventually.Becomes(
-                "the daemon has said that it lives for longer than the watchdog's patience",
+                "the daemon has said that it lives for longer than the watchdog's timeout",
                 () => Moment("WatchdogTimestampMonotonic"),
                 said => said > started + 25_000_000,
                 TimeSpan.FromMinutes(1));

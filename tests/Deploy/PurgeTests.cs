@@ -7,7 +7,7 @@ namespace MeshNet.Deploy.Tests;
 public sealed class PurgeTests(BuiltPackages packages) : CloudPair(packages)
 {
     [LongFact]
-    public async Task It_warns_before_it_disconnects_containers_and_leaves_the_mesh()
+    public async Task A_purge_warns_before_it_disconnects_containers_and_leaves_the_mesh()
     {
         string said = (await Second.Shell("meshnet network expose demo; apt-get purge -y meshnet 2>&1")).Output;
 

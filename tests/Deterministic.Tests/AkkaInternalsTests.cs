@@ -15,6 +15,6 @@ public sealed class AkkaInternalsTests
     }
 
     [Fact]
-    public void So_is_one_that_changed_its_type() =>
+    public void A_member_that_changed_its_type_is_refused() =>
         Assert.Throws<NotSupportedException>(() => AkkaInternals.StaticField<string>(typeof(EmptyChildrenContainer), "_emptyStats", "lost"));
 }

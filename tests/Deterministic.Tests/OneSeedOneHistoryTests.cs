@@ -13,7 +13,7 @@ public sealed class OneSeedOneHistoryTests
 
     /// <summary>Akka numbers some actors of its own throughout the process.</summary>
     [Fact]
-    public void It_does_not_matter_what_the_process_did_before() => Assert.Equal(History.Play(7), History.Play(7));
+    public void A_history_does_not_depend_on_what_the_process_did_before() => Assert.Equal(History.Play(7), History.Play(7));
 
     [Fact]
     public void Another_seed_is_another_history() => Assert.NotEqual(History.Play(7), History.Play(8));

@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
 {
     [Fact]
-    public async Task A_well_host_is_found_well()
+    public async Task Doctor_finds_no_problem_on_a_healthy_host()
     {
         await CreateNetworkEverywhere("demo");
         await Node1.RunIdle("first", "--network", "demo");
@@ -36,7 +36,7 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
         "nft add table inet shut; nft add chain inet shut out '{ type filter hook output priority 0; }'; nft add rule inet shut out udp dport 7948 drop",
         "nft delete table inet shut",
         "UDP 7948 from this host, which carries the containers' packets, does not arrive at docker-node2: a firewall rule on this host drops it")]
-    public async Task A_broken_host_is_told_what_mends_it(string broken, string repaired, string expected)
+    public async Task Doctor_names_the_fix_for_a_broken_host(string broken, string repaired, string expected)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.77.0.0/16");
         _ = (await Node1.Exec("sh", "-ec", broken)).Output;

@@ -21,7 +21,7 @@ public sealed class FirewallTests : IAsyncLifetime
     public Task After_a_flush_our_rules_return_and_dockers_are_named() => Flush("nft flush ruleset");
 
     [LongFact]
-    public async Task So_they_do_after_a_flush_of_one_iptables_table()
+    public async Task Our_rules_return_after_a_flush_of_one_iptables_table()
     {
         await Flush("iptables -F");
         await _lab.Clear();

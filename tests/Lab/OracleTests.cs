@@ -8,16 +8,16 @@ public sealed class OracleTests(DockerLab lab) : LabTest(lab)
     [Theory]
     [InlineData("bridge fdb replace {mac} dev mnvx0 dst 192.0.2.77", "FDB entry {mac} to {vtep} is missing")]
     [InlineData("ip link add mnleak type bridge", "link mnleak belongs to nothing")]
-    public Task It_objects_to(string command, string expected) => Objects(command, expected);
+    public Task The_oracle_detects_damage(string command, string expected) => Objects(command, expected);
 
     [LongTheory]
     [InlineData("ip neigh replace {address} lladdr 02:00:00:00:00:77 dev mnvx0 nud permanent", "neighbour {address} is {mac} is missing")]
     [InlineData("bridge fdb add 02:00:00:00:00:77 dev mnvx0 dst 192.0.2.77", "FDB entry 02:00:00:00:00:77 to 192.0.2.77 belongs to nothing")]
     [InlineData("ip link set mnbr0 mtu 1300", "mnbr0 has MTU 1300")]
-    public Task It_objects_as_well_to(string command, string expected) => Objects(command, expected);
+    public Task The_oracle_detects_further_kinds_of_damage(string command, string expected) => Objects(command, expected);
 
     [Fact]
-    public async Task It_objects_to_a_name_that_is_not_answered()
+    public async Task The_oracle_detects_a_name_that_is_not_answered()
     {
         await CreateNetworkEverywhere("demo");
         await Node1.RunIdle("first", "--network", "demo");
@@ -34,7 +34,7 @@ public sealed class OracleTests(DockerLab lab) : LabTest(lab)
 
     /// <summary>As the file of an overlay's namespace is between its unmounting and its removal.</summary>
     [Fact]
-    public async Task It_looks_again_at_a_host_that_it_could_not_read()
+    public async Task The_oracle_looks_again_at_a_host_that_it_could_not_read()
     {
         const string File = "/run/meshnet/netns/half-removed";
         _ = (await Node1.Exec("sh", "-c", $"mkdir -p /run/meshnet/netns && touch {File}")).Output;

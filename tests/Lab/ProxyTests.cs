@@ -37,7 +37,7 @@ public sealed class ProxyTests(DockerLab lab) : LabTest(lab)
     [Theory]
     [InlineData("TERM")]
     [InlineData("KILL")]
-    public async Task They_follow_a_name_of_another_host_after_a_restart_of_the_daemon(string signal)
+    public async Task Haproxy_and_nginx_follow_a_name_of_another_host_after_a_restart_of_the_daemon(string signal)
     {
         await CreateNetworkEverywhere("demo");
         await Serve(Node2, "first");

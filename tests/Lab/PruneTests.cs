@@ -27,7 +27,7 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
     [Theory]
     [InlineData("dockerd")]
     [InlineData("meshnet")]
-    public async Task It_does_so_while_the_host_s_daemon_is_down(string daemon)
+    public async Task A_prune_elsewhere_leaves_a_used_network_while_its_host_s_daemon_is_down(string daemon)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.63.0.0/24");
         await MakeContainersThatDoNotRun();

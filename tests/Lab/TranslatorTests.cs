@@ -15,7 +15,7 @@ public sealed class TranslatorTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task Its_containers_are_reached_in_clear_and_through_a_tunnel()
+    public async Task Containers_behind_one_to_one_nat_are_reached_in_clear_and_through_a_tunnel()
     {
         (LabHost first, LabHost second) = (_lab.Hosts[0], _lab.Hosts[1]);
         await Translate(first, second);

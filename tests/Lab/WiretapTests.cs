@@ -18,7 +18,7 @@ public sealed class WiretapTests(DockerLab lab) : LabTest(lab)
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task He_reads_nothing_while_all_goes_well_and_when_it_does_not()
+    public async Task An_eavesdropper_reads_no_cleartext_even_during_faults()
     {
         await CreateNetworkEverywhere("secret", "-o", "encrypted=true");
         await Node1.RunIdle("c1", "--network", "secret");

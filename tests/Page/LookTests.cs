@@ -23,10 +23,11 @@ public sealed class LookTests(Browser browser) : IClassFixture<Browser>
         "3-hosts", MadeUpMesh.StartAsync(hosts: 3, containers: 24), (Desk, ColorScheme.Light), (Desk, ColorScheme.Dark), (Phone, ColorScheme.Light), (Phone, ColorScheme.Dark));
 
     [BrowserFact]
-    public Task So_do_200_hosts() => Look("200-hosts", MadeUpMesh.StartAsync(hosts: 200, containers: 5000), (Desk, ColorScheme.Light), (Phone, ColorScheme.Dark));
+    public Task The_page_is_laid_out_correctly_with_200_hosts() =>
+        Look("200-hosts", MadeUpMesh.StartAsync(hosts: 200, containers: 5000), (Desk, ColorScheme.Light), (Phone, ColorScheme.Dark));
 
     [BrowserFact]
-    public Task So_does_a_healthy_mesh() => Look("healthy", MadeUpMesh.StartAsync(hosts: 3, containers: 9, isHealthy: true), (Desk, ColorScheme.Light));
+    public Task The_page_is_laid_out_correctly_for_a_healthy_mesh() => Look("healthy", MadeUpMesh.StartAsync(hosts: 3, containers: 9, isHealthy: true), (Desk, ColorScheme.Light));
 
     /// <summary>The page is loaded once: width and colour scheme only change its styles.</summary>
     private async Task Look(string name, Task<MadeUpMesh> starting, params (int Width, ColorScheme Scheme)[] looks)

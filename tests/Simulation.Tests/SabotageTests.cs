@@ -22,7 +22,7 @@ public sealed class SabotageTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Is_caught(string name)
+    public void A_rule_that_is_broken_on_purpose_is_caught(string name)
     {
         StringWriter output = new();
         Broken broken = Broken.All.Single(one => one.Name == name);

@@ -9,7 +9,7 @@ public sealed class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Holds(string name)
+    public void The_invariants_hold_in_the_scenario(string name)
     {
         StringWriter output = new();
         Scenario scenario = Scenario.All.Single(one => one.Name == name);

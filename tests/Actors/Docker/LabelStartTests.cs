@@ -24,7 +24,7 @@ public sealed class LabelStartTests : EngineTestKit
     [InlineData(typeof(AttachLink))]
     [InlineData(typeof(ConnectGatewayBridge))]
     [InlineData(typeof(ServeSandbox))]
-    public void Its_process_stands_still_until_all_is_there(Type lastAsked)
+    public void A_labelled_containers_process_stands_still_until_all_is_there(Type lastAsked)
     {
         Answers[lastAsked] = _ => null;
         Start();
@@ -35,7 +35,7 @@ public sealed class LabelStartTests : EngineTestKit
 
     /// <summary>The engine answers only after the start, and the start waits for the process.</summary>
     [Fact]
-    public void Its_process_goes_on_before_the_engine_is_asked()
+    public void A_labelled_containers_process_goes_on_before_the_engine_is_asked()
     {
         Engine.Hold($"inspect {Web[0]}");
         Start();

@@ -253,7 +253,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     }
 
     [Fact]
-    public void Its_hostname_is_an_alias_and_in_its_hosts_file_before_it_runs()
+    public void A_containers_hostname_is_an_alias_and_in_its_hosts_file_before_it_runs()
     {
         Engine.Hostname = "queue";
         Start();

@@ -10,7 +10,7 @@ public sealed class OwnEndpointsTests
     private MeshView _view = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
 
     [Fact]
-    public void Those_of_this_host_come_change_and_go()
+    public void Endpoints_of_this_host_come_change_and_go()
     {
         See(_view.WithEndpoint(Demo, new(1), "a", "web").WithEndpoint(Demo, new(2), "b", "db", Mesh.Other));
         Assert.Equal("web", Assert.Single(_own.All).Endpoint.Name);

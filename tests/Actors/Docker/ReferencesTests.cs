@@ -87,7 +87,7 @@ public sealed class ReferencesTests : EngineTestKit
     }
 
     [Fact]
-    public void Nor_does_one_that_ends_after_the_next_list()
+    public void A_lookup_that_ends_after_the_next_list_does_not_bring_a_removed_container_back()
     {
         Start();
         Engine.Containers.Add(Stopped('a', "short", "demo", ""));

@@ -23,7 +23,7 @@ public sealed class CostOfChangeTests
 
     /// <summary>Both meshes have as many networks: a change goes through their list, which about doubles its cost at 100.</summary>
     [Fact]
-    public void It_costs_hardly_more_among_100000_endpoints_on_100_networks_with_1000_on_this_host()
+    public void An_endpoint_change_costs_hardly_more_among_100000_endpoints_on_100_networks_with_1000_on_this_host()
     {
         long small = BytesPerChange(100, networks: 100);
         long large = BytesPerChange(1_000, networks: 100);

@@ -7,7 +7,7 @@ namespace MeshNet.Actors.Tests.Driver;
 public sealed class DriverActorTests : DriverTestKit
 {
     [Fact]
-    public void It_asks_for_what_the_mesh_knows_at_each_start_and_does_not_wait_for_a_change()
+    public void The_driver_asks_for_what_the_mesh_knows_at_each_start_and_does_not_wait_for_a_change()
     {
         TestProbe mesh = CreateTestProbe();
         Sys.Stop(_driver);

@@ -16,7 +16,7 @@ public sealed class TunnelledHostsTests
     };
 
     [Fact]
-    public void Its_endpoints_and_floods_go_to_its_tunnel_address_and_its_MTU_limits_nobody_else()
+    public void A_tunnelled_hosts_endpoints_and_floods_go_to_its_tunnel_address_and_its_MTU_limits_nobody_else()
     {
         MeshView view = With(View("multicast"), 3, s_translated);
         TunnelAddresses far = new HostPaths(view).AddressesOf(Mesh.Node(3));
@@ -47,7 +47,7 @@ public sealed class TunnelledHostsTests
     }
 
     [Fact]
-    public void It_is_never_on_link()
+    public void A_tunnelled_host_is_never_on_link()
     {
         MeshView view = With(View("mode=routed"), 3, s_translated);
         OverlayPlan plan = new NetworkPlanner().Plan(

@@ -29,7 +29,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     }
 
     [Fact]
-    public void It_is_made_at_once_with_a_subnet_that_collides_with_nothing()
+    public void Dockers_gateway_bridge_is_made_at_once_with_a_subnet_that_collides_with_nothing()
     {
         _kernel.HostRoutes.Add(Cidr("172.18.4.0/24"));
 
@@ -44,7 +44,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     [InlineData(true, 0, "10.200.1.0/24")]
     [InlineData(true, 1, "172.18.0.0/16")]
     [InlineData(false, 0, "172.18.0.0/16")]
-    public void It_moves_into_dockers_address_pools_if_it_is_ours_and_unused(bool isOurs, int containers, string expected)
+    public void Dockers_gateway_bridge_moves_into_dockers_address_pools_if_it_is_ours_and_unused(bool isOurs, int containers, string expected)
     {
         _engine.Pools.Add(new(Cidr("10.200.0.0/16"), 24));
         _kernel.HostRoutes.Add(Cidr("10.200.0.0/24"));
@@ -99,7 +99,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     }
 
     [Fact]
-    public void It_is_left_alone_when_it_is_right()
+    public void Dockers_gateway_bridge_is_left_alone_when_it_is_right()
     {
         _engine.Gateway = new(Cidr("172.25.0.0/16"), true, true, IsOurs: false, Containers: 3);
 

@@ -41,7 +41,7 @@ public sealed class OwnGatewayTests : ActorTestKit
     }
 
     [Fact]
-    public void Its_subnet_avoids_the_mesh_the_pool_and_the_hosts_routes()
+    public void The_gateway_bridges_subnet_avoids_the_mesh_the_pool_and_the_hosts_routes()
     {
         _kernel.HostRoutes.Add(Subnet);
 

@@ -276,7 +276,7 @@ public sealed class GossipActorTests : ActorTestKit
     {
         Advance(TimeSpan.FromMilliseconds(1));
         _store.IsFull = true;
-        Create("doomed");
+        Create("unwritten");
         ExpectMsg<Refused>();
         _store.IsFull = false;
         Advance(TimeSpan.FromSeconds(2));

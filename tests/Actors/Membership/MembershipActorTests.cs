@@ -34,7 +34,7 @@ public sealed class MembershipActorTests : ActorTestKit
     }
 
     [Fact]
-    public void It_registers_for_its_messages_and_knows_itself_from_the_first_moment()
+    public void The_membership_actor_registers_for_its_messages_and_knows_itself_from_the_first_moment()
     {
         _transport.ExpectMsg<Register>(register => Assert.Equal((WireType.Probe, WireType.JoinRefusal), (register.First, register.Last)));
         Assert.Equal(Self, Assert.Single(View().Members).Key);
@@ -92,7 +92,7 @@ public sealed class MembershipActorTests : ActorTestKit
     }
 
     [Fact]
-    public void It_never_writes_to_the_disk_itself_and_tells_all_that_is_to_be_kept_as_often_as_it_is_asked()
+    public void The_membership_actor_never_writes_to_the_disk_itself_and_tells_all_that_is_to_be_kept_as_often_as_it_is_asked()
     {
         Join();
         Hear(new JoinRequest(new MemberClaim(Third)), Third);

@@ -81,7 +81,7 @@ public sealed class RestartWithBackOffTests : ActorTestKit
     }
 
     [Fact]
-    public void Its_parent_can_stop_while_it_waits()
+    public void A_parent_can_stop_while_its_child_waits_to_restart()
     {
         _child.Tell("fail");
         _child.Tell("fail");

@@ -13,7 +13,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
     private readonly List<TransportSession> _sessions = [];
 
     [Fact]
-    public void It_uses_no_nonce_again()
+    public void A_reverted_host_uses_no_nonce_again()
     {
         byte[] before = Send(Start(1), new ProbeNack(0));
         byte[] after = Send(Start(1), new ProbeNack(1));
@@ -24,7 +24,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
     }
 
     [Fact]
-    public void It_is_heard_again_after_one_packet_and_after_each_further_revert()
+    public void A_reverted_host_is_heard_again_after_one_packet_and_after_each_further_revert()
     {
         Host peer = Start(2);
         Deliver(peer, Send(Start(1), new ProbeNack(0)));
@@ -61,7 +61,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
         Assert.Equal(PacketHeader.Version, Send(Start(1, ProtocolRevision.HostMac), new ProbeNack(0))[0]);
 
     [Fact]
-    public void So_is_an_earlier_version_that_no_record_tells_of_yet()
+    public void An_earlier_version_without_a_record_yet_is_sent_packets_that_it_can_decrypt()
     {
         Host host = Start(1);
         byte[] plain = MessageCodec.Encode(new ProbeNack(0));

@@ -66,7 +66,7 @@ public sealed class ChaosPlanTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Its_steps_are_in_order_and_over_in_time_and_every_side_of_a_cut_has_somebody(int seed)
+    public void A_plans_steps_are_in_order_and_over_in_time_and_every_side_of_a_cut_has_somebody(int seed)
     {
         IReadOnlyList<ChaosStep> plan = Plan(seed);
         Assert.Equal(plan.Select(step => step.At).Order(), plan.Select(step => step.At));

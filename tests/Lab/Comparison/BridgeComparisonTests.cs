@@ -63,10 +63,10 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     }
 
     [LongFact]
-    public Task So_it_does_in_the_cases_that_take_minutes() => Compare(VirtualIpCases.Slow);
+    public Task A_container_behaves_as_on_a_bridge_in_the_cases_that_take_minutes() => Compare(VirtualIpCases.Slow);
 
     [LongFact]
-    public async Task So_it_does_without_dockers_userland_proxy()
+    public async Task A_container_behaves_as_on_a_bridge_without_dockers_userland_proxy()
     {
         const string Configuration = "/etc/docker/daemon.json";
         try

@@ -97,7 +97,7 @@ public static class HostComparison
 
     /// <summary>Where packets go, for each host that there is a path to.</summary>
     private static Dictionary<string, string> Vteps(HostState state) => state.Mesh.Nodes
-        .Where(node => node.Vtep.Length > 0 && (node.Tunnelled || node.Path != "none")).GroupBy(node => node.Name, (_, namesakes) => namesakes.Last())
+        .Where(node => node.Vtep.Length > 0 && (node.Tunnelled || node.Path != "none")).GroupBy(node => node.Name, (_, sameName) => sameName.Last())
         .ToDictionary(node => node.Name, node => node.Tunnelled ? KernelOverlay.Tunnel : node.Vtep);
 
     private static bool HasTunnel(HostState state) => state.Mesh.Nodes.Any(node => node.Vtep.Length > 0 && (node.Tunnelled || node.Inbound is not ("" or "open")));

@@ -55,9 +55,9 @@ public sealed record MeshState(MeshNode[] Nodes, MeshNetwork[] Networks, MeshEnd
     /// <summary>An endpoint's name in queries: the bare name of one on several networks means the first shared with who asks. A replica's has its host.</summary>
     public string ClearName(MeshEndpoint endpoint)
     {
-        MeshEndpoint[] namesakes = [.. Endpoints.Where(other => other.Name == endpoint.Name)];
-        string name = namesakes.Any(other => other.Network == endpoint.Network && other.Node != endpoint.Node) ? $"{endpoint.Name}.{endpoint.Node}" : endpoint.Name;
-        return namesakes.Any(other => other.Network != endpoint.Network) ? $"{name}.{endpoint.Network}" : name;
+        MeshEndpoint[] sameName = [.. Endpoints.Where(other => other.Name == endpoint.Name)];
+        string name = sameName.Any(other => other.Network == endpoint.Network && other.Node != endpoint.Node) ? $"{endpoint.Name}.{endpoint.Node}" : endpoint.Name;
+        return sameName.Any(other => other.Network != endpoint.Network) ? $"{name}.{endpoint.Network}" : name;
     }
 
     /// <summary>This host's own endpoints.</summary>

@@ -17,7 +17,7 @@ public sealed class DirectFastPathTests : DirectTests
     private protected override bool NeedsRules => !TcxFactAttribute.IsKnown;
 
     [TcxFact]
-    public void It_passes_neither_bridge_nor_rules_and_nothing_is_left_of_it()
+    public void The_direct_fast_path_passes_neither_bridge_nor_rules_and_nothing_is_left_of_it()
     {
         using TwoHosts lab = new(hasFastPath: true);
         Attach(lab, isReached: true);
@@ -47,7 +47,7 @@ public sealed class DirectFastPathTests : DirectTests
     }
 
     [TcxFact]
-    public void It_outlives_the_daemon_and_the_next_one_finds_nothing_to_do()
+    public void The_direct_fast_path_outlives_the_daemon_and_the_next_one_finds_nothing_to_do()
     {
         using TwoHosts lab = new(hasFastPath: true);
         Attach(lab, isReached: true);

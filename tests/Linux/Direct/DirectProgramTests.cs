@@ -14,7 +14,7 @@ public sealed class DirectProgramTests
     private static readonly MacAddress s_stranger = MacAddress.Parse("02:c0:a8:00:00:03");
 
     [PrivilegedFact]
-    public void It_gives_a_frame_the_macs_of_the_hosts_and_those_of_the_containers_again()
+    public void The_ebpf_program_gives_a_frame_the_macs_of_the_hosts_and_those_of_the_containers_again()
     {
         using TestNamespace host = new("bpf");
         host.Execute("sh", "-ec", "ip link add overlay type veth peer name port; ip link add segment type veth peer name cable");

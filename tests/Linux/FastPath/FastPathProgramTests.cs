@@ -19,7 +19,7 @@ public sealed class FastPathProgramTests
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void It_takes_just_the_frames_that_the_bridge_would_pass_on(bool isClosed, bool isNeighbourClosed)
+    public void The_ebpf_program_takes_just_the_frames_that_the_bridge_would_pass_on(bool isClosed, bool isNeighbourClosed)
     {
         using TestNamespace inside = new("bpf");
         inside.Execute("sh", "-ec", "ip link add here type veth peer name there; ip link add next type veth peer name far; ip link add vx type veth peer name wire; ip link add near type veth peer name host");

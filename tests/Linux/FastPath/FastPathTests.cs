@@ -41,7 +41,7 @@ public sealed class FastPathTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void It_outlives_the_daemon_and_the_next_one_finds_nothing_to_do()
+    public void The_fast_path_outlives_the_daemon_and_the_next_one_finds_nothing_to_do()
     {
         Attach();
         _lab.Networks[0].Dispose();
@@ -53,7 +53,7 @@ public sealed class FastPathTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void Older_kernels_have_it_too()
+    public void The_fast_path_works_on_older_kernels()
     {
         _lab.Attach();
         for (int side = 0; side < 2; side++)

@@ -56,7 +56,7 @@ public sealed class UnderlayTableTests
     }
 
     [PrivilegedFact]
-    public void It_is_said_when_somebody_flushes_everything()
+    public void A_flush_of_the_whole_ruleset_is_reported()
     {
         using TwoHosts lab = new();
         UnderlayTable table = Table(lab, 1);

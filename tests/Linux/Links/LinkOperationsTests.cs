@@ -194,8 +194,8 @@ public sealed class LinkOperationsTests
         }
 
         host.Netlink.Links.CreateBridge(new NewLink { Name = "stays" });
-        IEnumerable<Link> doomed = host.Netlink.Links.List().Where(link => link.Name.StartsWith("mna", StringComparison.Ordinal));
-        host.Netlink.Links.DeleteAll(doomed.Select(link => link.Index).Append(4711));
+        IEnumerable<Link> toDelete = host.Netlink.Links.List().Where(link => link.Name.StartsWith("mna", StringComparison.Ordinal));
+        host.Netlink.Links.DeleteAll(toDelete.Select(link => link.Index).Append(4711));
         Assert.DoesNotContain(host.Netlink.Links.List(), link => link.Kind == "veth");
         Assert.NotNull(host.Netlink.Links.Find("stays"));
         host.Netlink.Links.DeleteAll([]);

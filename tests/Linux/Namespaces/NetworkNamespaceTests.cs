@@ -146,7 +146,7 @@ public sealed class NetworkNamespaceTests
     }
 
     [PrivilegedFact]
-    public void It_works_on_a_lab_host_where_run_is_a_private_tmpfs()
+    public void A_namespace_works_on_a_lab_host_where_run_is_a_private_tmpfs()
     {
         string path = $"/run/mn-t-{Guid.NewGuid():N}/netns/demo";
         // A thread's children inherit its mount namespace, so what it calls sees the same tmpfs.

@@ -41,7 +41,7 @@ public sealed class ProcessHoldTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_goes_on_by_itself_after_the_limit()
+    public async Task A_held_process_resumes_by_itself_after_the_limit()
     {
         using ProcessHold hold = await ProcessHold.TakeAsync(_process, TimeSpan.FromMilliseconds(20));
         Assert.Equal("hello", await Say("hello"));
@@ -49,7 +49,7 @@ public sealed class ProcessHoldTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_can_be_held_again()
+    public async Task A_process_can_be_held_again()
     {
         (await ProcessHold.TakeAsync(_process, Ample)).Dispose();
         Assert.True(Eventually.Holds(() => State() == 'S'));

@@ -23,7 +23,8 @@ public sealed class Ipv6SubnetTests
     [InlineData("fd00:1:0:1::5")]
     [InlineData("fd00::ffff")]
     [InlineData("10.0.5.5")]
-    public void Others_go_with_none(string address) => Assert.False(Parse("fd00:1::/64").TryFind(IPAddress.Parse(address), Ipv4Subnet, out _));
+    public void An_address_outside_the_mapped_range_has_no_ipv4_counterpart(string address) =>
+        Assert.False(Parse("fd00:1::/64").TryFind(IPAddress.Parse(address), Ipv4Subnet, out _));
 
     [Theory]
     [InlineData("fd00::1/64")]

@@ -28,7 +28,7 @@ public sealed class JoinTokenTests
     [InlineData("{0}\u200B{1}.")]
     [InlineData("On each other host, run:\n\n  echo {0}\n{1} | sudo meshnet join --token - 192.0.2.10:7947")]
     [InlineData("meshnet join --token {0}{1} 234.0.2.10")]
-    public void It_is_found_however_it_was_pasted(string around)
+    public void A_token_is_found_however_it_was_pasted(string around)
     {
         string text = string.Format(CultureInfo.InvariantCulture, around, Token.Print()[..40], Token.Print()[40..]);
 
@@ -66,7 +66,7 @@ public sealed class JoinTokenTests
     }
 
     [Fact]
-    public void Its_own_text_does_not_show_the_secret()
+    public void A_tokens_own_text_does_not_show_the_secret()
     {
         Assert.Contains("(secret)", Token.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain(Convert.ToHexString(Token.Secret.Bytes), Token.ToString(), StringComparison.OrdinalIgnoreCase);

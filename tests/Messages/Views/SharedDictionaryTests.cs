@@ -10,7 +10,7 @@ public sealed class SharedDictionaryTests
     [InlineData(2, 60)]
     [InlineData(3, 1500)]
     [InlineData(4, 1500)]
-    public void It_holds_what_a_sorted_dictionary_holds_and_tells_two_versions_apart(int seed, int keys)
+    public void A_shared_dictionary_holds_what_a_sorted_dictionary_holds_and_tells_two_versions_apart(int seed, int keys)
     {
         Random random = new(seed);
         SharedDictionary<uint, Item> shared = None;

@@ -62,7 +62,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Its_actors_are_not_made_on_another_host()
+    public async Task A_hostile_members_actors_are_not_made_on_another_host()
     {
         Deploy there = new(new RemoteScope(AdminAddress.Of(Victim)));
         _hostile.ActorOf(Props.Create<Intruder>().WithDeploy(there), "intruder").Tell("begin");
@@ -73,7 +73,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_ends_stops_and_restarts_no_actor()
+    public async Task A_hostile_member_ends_stops_and_restarts_no_actor()
     {
         _host.Tell(PoisonPill.Instance);
         _host.Tell(Kill.Instance);
@@ -92,7 +92,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
     [InlineData("system")]
     [InlineData("system/cluster")]
     [InlineData("user/host/../island")]
-    public async Task It_finds_no_actor_but_those_it_may_ask(string path)
+    public async Task A_hostile_member_finds_no_actor_but_those_it_may_ask(string path)
     {
         Task<ActorIdentity> search = Select(path).Ask<ActorIdentity>(new Identify(path), Timeout);
 
@@ -102,7 +102,7 @@ public sealed class HostileMemberTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Its_objects_are_not_made_by_the_names_of_their_types()
+    public async Task A_hostile_members_objects_are_not_made_by_the_names_of_their_types()
     {
         _host.Tell(new Parcel("anything"));
 

@@ -16,7 +16,7 @@ public sealed class OpenApiTests : IAsyncLifetime
     public async Task DisposeAsync() => await _served.DisposeAsync();
 
     [Fact]
-    public void It_is_an_openapi_document()
+    public void The_api_description_is_an_openapi_document()
     {
         ReadResult read = OpenApiDocument.Parse(s_document.ToJsonString(), "json");
 
@@ -25,7 +25,7 @@ public sealed class OpenApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public void It_is_current() => Assert.True(
+    public void The_api_description_is_current() => Assert.True(
         OpenApiFile.Text == OpenApiGenerator.Generate(_served.Server.Routes), "src/Node/Api/openapi.json is stale: run tests/update-reference");
 
     public static IEnumerable<object[]> Described => Operations().Select(operation => new object[] { operation.Verb, operation.Path });

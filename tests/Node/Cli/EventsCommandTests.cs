@@ -39,7 +39,7 @@ public sealed class EventsCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task It_shows_what_was_and_what_comes_until_it_is_interrupted()
+    public async Task The_command_shows_past_and_new_events_until_it_is_interrupted()
     {
         Happens("one");
         Task<int> running = Run("events", "--since", "1h");

@@ -12,11 +12,11 @@ public sealed class NodeCommandTests
     [InlineData("node --state-dir /var/lib/meshnet", true)]
     [InlineData("node ls", false)]
     [InlineData("status", false)]
-    public void Only_the_daemon_has_all_the_time_it_needs_to_end(string line, bool isPatient)
+    public void Only_the_daemon_has_all_the_time_it_needs_to_end(string line, bool hasNoTimeout)
     {
         ParseResult asked = CommandTree.Create().Parse(line);
 
         Assert.Empty(asked.Errors);
-        Assert.Equal(isPatient, NodeCommand.Invocation(asked).ProcessTerminationTimeout == Timeout.InfiniteTimeSpan);
+        Assert.Equal(hasNoTimeout, NodeCommand.Invocation(asked).ProcessTerminationTimeout == Timeout.InfiniteTimeSpan);
     }
 }

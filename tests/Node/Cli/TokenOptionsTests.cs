@@ -21,7 +21,7 @@ public sealed class TokenOptionsTests : IDisposable
     [InlineData("MNET1-ABC\n")]
     [InlineData("\n  MNET1-ABC  \n")]
     [InlineData("MNET1-ABC")]
-    public async Task It_comes_from_standard_input(string input)
+    public async Task The_token_comes_from_standard_input(string input)
     {
         Assert.Equal(Token, await Read(input, "--token", "-"));
         Assert.Equal(Token, await Read(input, "--token-file", "-"));
@@ -49,7 +49,7 @@ public sealed class TokenOptionsTests : IDisposable
     }
 
     [Fact]
-    public async Task It_comes_from_a_file()
+    public async Task The_token_comes_from_a_file()
     {
         await File.WriteAllTextAsync(TokenFile, $"\n{Token}\n");
         Assert.Equal(Token, await Read("", "--token-file", TokenFile));
@@ -65,7 +65,7 @@ public sealed class TokenOptionsTests : IDisposable
 
     /// <summary>Whatever this test was called with stands there, and nobody has hidden it.</summary>
     [Fact]
-    public async Task That_it_still_stands_in_the_process_list_is_said()
+    public async Task A_token_that_stays_in_the_process_list_is_reported()
     {
         string shown = (await File.ReadAllTextAsync("/proc/self/cmdline")).Split('\0')[0];
         Assert.Equal(shown, await Read("", "--token", shown));

@@ -41,7 +41,7 @@ public sealed class ChosenServersTests : IDisposable
     [InlineData("--dns, dockerd down")]
     [InlineData("daemon.json")]
     [InlineData("mounted")]
-    public async Task They_are_asked_and_the_host_s_are_not(string how)
+    public async Task A_containers_own_dns_servers_are_asked_and_the_host_s_are_not(string how)
     {
         await File.WriteAllTextAsync(_dockerdFile, how == "daemon.json" ? $$"""{ "dns": ["{{Office}}"] }""" : "{}");
         NameSandbox place = how == "--dns, dockerd down"

@@ -131,7 +131,7 @@ public sealed class SandboxResolverTests
     [Theory]
     [InlineData(1, 1)]
     [InlineData(Timeout.Infinite, 0)]
-    public async Task It_is_told_before_when_the_start_takes_long_or_too_many_wait(int milliseconds, int places)
+    public async Task An_address_is_answered_early_when_the_start_takes_long_or_too_many_wait(int milliseconds, int places)
     {
         NameServerSettings settings = new() { StartWait = TimeSpan.FromMilliseconds(milliseconds), ForwardsPerSandboxMax = places };
         SandboxResolver resolver = Resolver(TestTables.Demo(health: EndpointHealth.Joining), settings, new());

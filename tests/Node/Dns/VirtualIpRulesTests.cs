@@ -77,7 +77,7 @@ public sealed class VirtualIpRulesTests : IDisposable
 
     /// <summary>Without them, connections that are open would end whenever the daemon is restarted.</summary>
     [PrivilegedFact]
-    public async Task They_stay_when_the_daemon_stops_and_go_when_the_container_leaves_the_network()
+    public async Task Virtual_ip_rules_stay_when_the_daemon_stops_and_go_when_the_container_leaves_the_network()
     {
         await using NameServers servers = new(new NameServerSettings());
         NameSandbox place = new(_sandbox.Path, EngineResolver: false, ResolverFile: null);

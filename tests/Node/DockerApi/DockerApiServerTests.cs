@@ -64,7 +64,7 @@ public sealed class DockerApiServerTests : IAsyncLifetime
     [InlineData("""{"label":["zone=back"],"driver":["meshnet"],"dangling":["0"]}""", "back")]
     [InlineData("""{"name":{"ron":true},"type":["custom"],"scope":["local"]}""", "front")]
     [InlineData("""{"driver":["bridge"]}""", "")]
-    public async Task So_does_the_list_of_networks(string filters, string names) =>
+    public async Task The_list_of_networks_obeys_docker_s_filters(string filters, string names) =>
         Assert.Equal(names, string.Join(' ', (await Get($"/networks?filters={filters}")).EnumerateArray().Select(network => network.GetProperty("Name"))));
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class FirewallCheckTests
     private static readonly FirewallState Good = Docker(EgressOutcome.Passed);
 
     [Fact]
-    public void It_says_only_what_packets_have_shown()
+    public void The_firewall_check_says_only_what_packets_have_shown()
     {
         Diagnosis tested = Evaluate(Good, InputFilter.Open, Open);
         Assert.Empty(tested.Findings);

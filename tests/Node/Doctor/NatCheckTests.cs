@@ -16,7 +16,7 @@ public sealed class NatCheckTests
     [InlineData("translated", "cone", "a cone NAT, seen as 203.0.113.7", "forward UDP port 7949 on this site's router to 192.0.2.10:7949")]
     [InlineData("translated", "symmetric", "hole punching fails", "forward UDP port 7949")]
     [InlineData("filtered", "none", "behind a firewall", "allow inbound UDP 7949 to 192.0.2.10")]
-    public void It_names_the_kind_of_nat_and_the_port_that_would_spare_the_relay(string inbound, string nat, string seen, string repair)
+    public void Doctor_names_the_kind_of_nat_and_the_port_that_would_spare_the_relay(string inbound, string nat, string seen, string repair)
     {
         Diagnosis diagnosis = Assert.Single(NatCheck.Evaluate([.. Nodes.Select(node => node.Self ? node with { Inbound = inbound, Nat = nat } : node)], Ports));
 
@@ -34,7 +34,7 @@ public sealed class NatCheckTests
     }
 
     [Fact]
-    public void It_advises_nothing_for_the_path_to_a_removed_host() =>
+    public void Doctor_advises_nothing_for_the_path_to_a_removed_host() =>
         Assert.Empty(Assert.Single(NatCheck.Evaluate([.. Nodes.Select(node => node.Name == "office" ? node with { Status = "removed" } : node)], Ports)).Findings);
 
     [Fact]

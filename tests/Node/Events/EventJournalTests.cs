@@ -123,7 +123,7 @@ public sealed class EventJournalTests : IDisposable
     [InlineData("2026-12-18T15:02:00Z", "2", "3")]
     [InlineData("2026-12-18T16:02:00.001+01:00", "3")]
     [InlineData("2026-12-18T15:03:01Z")]
-    public void It_is_read_from_a_time_on(string since, params string[] expected)
+    public void The_journal_is_read_from_a_time_on(string since, params string[] expected)
     {
         EventJournal journal = Open();
         for (int minute = 0; minute <= 3; minute++)

@@ -169,7 +169,7 @@ public sealed class NodeDaemonTests : DaemonTest
     }
 
     [Fact]
-    public async Task Its_settings_are_told_without_secrets_and_its_log_level_can_be_changed()
+    public async Task The_daemons_settings_are_shown_without_secrets_and_its_log_level_can_be_changed()
     {
         await using NodeDaemon daemon = _world.Start();
 

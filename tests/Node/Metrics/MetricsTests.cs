@@ -123,7 +123,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
     [InlineData("GET", "/metrics?name=meshnet_members", HttpStatusCode.BadRequest)]
     [InlineData("POST", "/metrics", HttpStatusCode.MethodNotAllowed)]
     [InlineData("HEAD", "/metrics", HttpStatusCode.OK)]
-    public async Task It_can_be_read_whole_and_nothing_else(string method, string path, HttpStatusCode expected)
+    public async Task The_metrics_can_be_read_whole_and_nothing_else(string method, string path, HttpStatusCode expected)
     {
         using HttpRequestMessage request = new(new HttpMethod(method), new Uri(path, UriKind.Relative));
         using HttpResponseMessage response = await _client.SendAsync(request);

@@ -35,7 +35,7 @@ public sealed class PluginCallsTests : IDisposable
     }
 
     [Fact]
-    public async Task So_does_one_that_is_granted_after_dockerd_was_told_that_it_takes_too_long()
+    public async Task A_pool_that_is_granted_after_the_timeout_goes_back_at_once()
     {
         Task<PoolGranted> call = new PluginCalls(_plugin, TimeSpan.Zero).AskAsync<PoolGranted>(Question, CancellationToken.None);
         PluginException refusal = await Assert.ThrowsAsync<PluginException>(() => call);

@@ -12,7 +12,7 @@ public sealed class TunnelledTraceTests
 {
     [WireGuardTheory]
     [ClassData(typeof(Backends))]
-    public async Task It_works_at_the_tunnels_mtu_and_blames_the_tunnel_once_the_relay_declines(string backend)
+    public async Task A_trace_works_at_the_tunnels_mtu_and_blames_the_tunnel_once_the_relay_declines(string backend)
     {
         using ThreeHosts lab = new(backend);
         using Sandbox web = new(lab.Containers[A]), redis = new(lab.Containers[B]);

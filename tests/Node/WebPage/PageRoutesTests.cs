@@ -19,7 +19,7 @@ public sealed class PageRoutesTests : IAsyncLifetime
     public async Task DisposeAsync() => await _served.DisposeAsync();
 
     [Fact]
-    public async Task It_takes_nothing_from_elsewhere_and_is_sent_once()
+    public async Task The_page_takes_nothing_from_elsewhere_and_is_sent_once()
     {
         using HttpResponseMessage page = await Get("/hosts/one/meshnet/ui");
         Assert.Equal("text/html", page.Content.Headers.ContentType!.MediaType);

@@ -14,7 +14,7 @@ public sealed class LargeAdminClusterTests
     private readonly AdminSupervisor _supervisor = new(new AdminSupervisorOptions(), Self);
 
     [Fact]
-    public void It_forms_sits_out_a_stall_of_a_third_and_forms_again_after_all_restart()
+    public void The_cluster_forms_sits_out_a_stall_of_a_third_and_forms_again_after_all_restart()
     {
         AdminSupervisorMesh mesh = new(seed: 1);
         Enumerable.Range(0, Hosts).Select(_ => mesh.Add()).ToList().ForEach(host => host.Boot());

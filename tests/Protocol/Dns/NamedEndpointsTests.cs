@@ -13,7 +13,7 @@ public sealed class NamedEndpointsTests
     [InlineData("Paused Starting", 1u)]
     [InlineData("Paused", 0u)]
     [InlineData("None/dead", 0u)]
-    public void Those_most_likely_to_answer_are_given(string containers, params uint[] expected)
+    public void The_containers_most_likely_to_answer_are_given(string containers, params uint[] expected)
     {
         NamedEndpoints named = new([.. containers.Split(' ').Select((text, index) => Endpoint((uint)index, text.Split('/')))]);
         Assert.Equal(expected, named.Addresses);

@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Tests.Ipam;
 public sealed class SubnetIndexTests
 {
     [Fact]
-    public void It_finds_what_a_comparison_with_all_finds()
+    public void The_index_finds_what_a_comparison_with_all_finds()
     {
         SplitMix64 random = new(1);
         Block[] subnets = [.. Enumerable.Range(0, 300).Select(_ => Block.Containing(0x0A000000 + (uint)random.Next(1 << 16), (byte)(16 + random.Next(17))))];

@@ -40,10 +40,10 @@ public sealed class KeyWrappingTests
     }
 
     [Fact]
-    public void Its_recipient_opens_it() => Assert.Equal(_secret, KeyWrapping.Open(_news, WrappedKey, _member, _maker.Public));
+    public void The_recipient_unwraps_a_wrapped_key() => Assert.Equal(_secret, KeyWrapping.Open(_news, WrappedKey, _member, _maker.Public));
 
     [Fact]
-    public void Nobody_else_does()
+    public void Nobody_but_the_recipient_unwraps_a_wrapped_key()
     {
         Assert.Null(KeyWrapping.Open(_news, WrappedKey, _stranger, _maker.Public));
         Assert.Null(KeyWrapping.Open(_news, _news.For(Maker)!, _member, _maker.Public));

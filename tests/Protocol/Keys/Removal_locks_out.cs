@@ -8,7 +8,7 @@ public sealed class Removal_locks_out
     private static readonly AdmissionToken Shared = AdmissionToken.OfShared(new(new byte[ClusterSecret.Length]));
 
     [Fact]
-    public void Its_key_and_token_end_within_ten_seconds_and_other_tokens_stay()
+    public void A_removed_hosts_key_and_token_end_within_ten_seconds_and_other_tokens_stay()
     {
         LockoutMesh mesh = new(3);
         (AdmissionToken kept, AdmissionToken stolen) = (mesh.Token(1), mesh.Token(2));

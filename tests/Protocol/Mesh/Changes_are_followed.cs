@@ -12,7 +12,7 @@ public sealed class Changes_are_followed
     }
 
     [Fact]
-    public void It_takes_until_the_last_host_has_the_change()
+    public void Propagation_is_timed_until_the_last_host_has_the_change()
     {
         // Nobody has noticed yet that the third hears nothing.
         _cluster.Cut.Add((_cluster.Nodes[0], _cluster.Nodes[2]));

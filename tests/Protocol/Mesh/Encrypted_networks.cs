@@ -10,7 +10,7 @@ public sealed class Encrypted_networks
     private readonly StateMachineCluster _cluster = new(2);
 
     [Fact]
-    public void They_need_a_host_that_can_encrypt()
+    public void An_encrypted_network_needs_a_host_that_can_encrypt()
     {
         Assert.Contains("does not know yet", Refusal(0), StringComparison.Ordinal);
 
@@ -22,7 +22,7 @@ public sealed class Encrypted_networks
     }
 
     [Fact]
-    public void They_need_members_that_know_of_encryption()
+    public void An_encrypted_network_needs_members_that_know_of_encryption()
     {
         Run(1, ProtocolRevision.HostMac);
         Describe(0);

@@ -16,7 +16,7 @@ public sealed class Equal_networks
     }
 
     [Fact]
-    public void They_are_two_trees_of_blocks()
+    public void Two_equal_networks_are_two_trees_of_blocks()
     {
         Block subnet = Block.Containing(0xAC1E0000, 24);
         EndpointBound one = Assert.IsType<EndpointBound>(_cluster.Run(0, _here, "demo", "one", 0xAC1E0005));

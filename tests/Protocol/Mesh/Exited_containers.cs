@@ -23,7 +23,7 @@ public sealed class Exited_containers
     private EndpointView Web => _cluster.Machine(0).View.Networks[_demo].Endpoints[s_web];
 
     [Fact]
-    public void It_leaves_dns_and_ingress_until_it_is_described_again()
+    public void An_exited_container_leaves_dns_and_ingress_until_it_is_described_again()
     {
         Assert.Equal((1, 1), Offers());
         Exit("container-web");

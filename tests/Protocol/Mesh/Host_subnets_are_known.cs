@@ -66,7 +66,7 @@ public sealed class Host_subnets_are_known
     [Theory]
     [InlineData("fd12:3456:789a:1::/64", "subnet fd12:3456:789a:1::/64 overlaps fd12:3456::/32 of interface wg0 on host2: choose another --subnet")]
     [InlineData("fd00:8::/32", "subnet fd00:8::/32 overlaps fd00:8::/64 of network web (driver bridge) on host2: choose another --subnet")]
-    public void Nor_does_it_get_what_a_host_has_of_ipv6(string subnet, string reason)
+    public void A_network_does_not_get_an_ipv6_subnet_that_a_host_has(string subnet, string reason)
     {
         DescribeIpv6("fd12:3456::/32", "interface wg0", "fd00:8::/64", "network web (driver bridge)");
         PoolGranted pool = _cluster.Ask<PoolGranted>(0, new RequestPool("10.61.0.0/24", "", StateMachineCluster.NoOptions, V6: false));

@@ -10,7 +10,7 @@ public sealed class Ipam_only_networks_share_a_subnet
     private readonly StateMachineCluster _cluster = new(3);
 
     [Fact]
-    public void Their_containers_never_get_one_address_twice_nor_a_hosts()
+    public void Containers_never_get_one_address_twice_nor_a_hosts()
     {
         string[] pools = [Host(0), Host(1), Host(2)];
         Assert.Single(pools.Distinct());

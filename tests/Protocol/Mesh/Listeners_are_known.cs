@@ -15,7 +15,7 @@ public sealed class Listeners_are_known
     }
 
     [Fact]
-    public void They_are_told_and_forgotten_with_the_last_container()
+    public void Multicast_listeners_are_replicated_and_forgotten_with_the_last_container()
     {
         EndpointBound web = Assert.IsType<EndpointBound>(_cluster.Run(0, _demo, "demo", "web"));
         _cluster.Ask<Acknowledged>(0, new DescribeListening(_demo, s_groups));

@@ -37,7 +37,7 @@ public sealed class Networks_in_use_stay
     }
 
     [Fact]
-    public void It_can_be_removed_once_the_containers_are()
+    public void A_network_can_be_removed_once_its_containers_are_removed()
     {
         Report(0);
         _cluster.Pass(TimeSpan.FromSeconds(1));

@@ -33,7 +33,7 @@ public sealed class WireGuard_clients
     }
 
     [Fact]
-    public void A_revocation_waits_for_the_clients_host_and_does_not_hit_a_later_namesake()
+    public void A_revocation_waits_for_the_clients_host_and_spares_a_later_client_of_the_same_name()
     {
         _cluster.Ask<Acknowledged>(1, Client("laptop", 1, "admin"));
         RevokeClients revocation = Assert.Single(Clients(2)).Revocation;
