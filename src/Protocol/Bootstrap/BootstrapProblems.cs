@@ -69,13 +69,13 @@ public static class BootstrapProblems
         "bootstrap-secret-outdated", Severity.Warning,
         "the bootstrap secret is not valid in mesh {mesh}, so no host can join with it: put the mesh's current secret into the secret file, or the token that 'meshnet token' "
             + "prints on a member",
-        Remedy.Fix("meshnet token --json"))
+        Remedy.Inspect("meshnet token --json"))
     {
         MessageHasAdvice = true,
         Help = "A key rotation revokes the secret, and 'meshnet token replace-secret' makes a new one valid. No restart is needed.",
     };
 
-    public static readonly ProblemType<string> SecretUnusable = new("bootstrap-secret-unusable", Severity.Warning, "{error}", Remedy.Fix("meshnet token generate"))
+    public static readonly ProblemType<string> SecretUnusable = new("bootstrap-secret-unusable", Severity.Warning, "{error}", Remedy.Inspect("meshnet config show"))
     {
         MessageHasAdvice = true,
         Help = "The secret file is missing, unreadable or invalid. Give it the same content as on the other hosts; it is read again every few seconds.",
@@ -95,7 +95,7 @@ public static class BootstrapProblems
 
     public static readonly ProblemType<NoValues> Left = new(
         "bootstrap-left", Severity.Critical,
-        "this host left its mesh, so it ignores its seeds: to join again, paste the line that 'meshnet token' prints on a member", Remedy.Fix("meshnet token"))
+        "this host left its mesh, so it ignores its seeds: to join again, paste the line that 'meshnet token' prints on a member", Remedy.Inspect("meshnet join --help"))
     {
         MessageHasAdvice = true,
         Help = "After `meshnet leave`, a host does not rejoin through its seeds. It uses them again after `meshnet reset`.",

@@ -58,7 +58,7 @@ public static class KeyProblems
         Severity.Warning,
         "{host} joined with an old token while the mesh's key was being rotated, and is locked out: run 'meshnet reset --force' there, start the daemon, and join with what "
             + "'meshnet token' prints here",
-        Remedy.Fix("meshnet token"))
+        Remedy.Inspect("meshnet token"))
     {
         MessageHasAdvice = true,
         Help = "See /usr/share/doc/meshnet/docs/operations/recover.md.",

@@ -39,6 +39,11 @@ public sealed class ProblemRegistryTests
     }
 
     [Fact]
+    public void No_command_that_only_prints_is_called_a_fix() => Assert.All(
+        Declarations.Select(field => ((ProblemType)field.GetValue(null)!).Remedy).Where(remedy => !remedy.Inspects),
+        fix => Assert.DoesNotMatch(@"\b(ls|list|inspect|show|status|doctor|logs|journalctl)\b|^meshnet token( --json| generate)?$", fix.Command));
+
+    [Fact]
     public void No_two_types_share_a_code() => Assert.Empty(ProblemRegistry.Types.CountBy(type => type.Code).Where(code => code.Value > 1).Select(code => code.Key));
 
     [Fact]
