@@ -3,7 +3,7 @@ namespace MeshNet.Messages;
 /// <summary>Why a request was refused, for programs. The HTTP API sends it in kebab-case, so the names are stable.</summary>
 public enum RefusalCode
 {
-    /// <summary>The current state does not allow it. It is only the class of the reasons from <see cref="NameTaken"/> on.</summary>
+    /// <summary>The current state does not allow it. This version always gives a more precise reason.</summary>
     Conflict,
 
     /// <summary>The request is wrong in itself.</summary>
