@@ -4,9 +4,10 @@ namespace MeshNet.Lab.Tests;
 public sealed class LabelStartTests(DockerLab lab) : LabTest(lab)
 {
     /// <summary>What the container does first: to tell what it has.</summary>
-    private const string Look = "echo BEGIN; ip -4 -o address; ip route; getent ahostsv4 server; echo END";
+    private const string Look = "echo BEGIN; ip -4 -o address; ip route; own=$(hostname -i); getent ahostsv4 server; "
+        + "for one in $own; do ip -o address | grep -qF \" $one/24\" && echo hostname resolves; done; echo END";
 
-    private static readonly string[] Labelled = ["--network", "none", "--label", "meshnet.network=demo"];
+    private static readonly string[] Labelled = ["--network", "none", "--label", "meshnet.network=demo", "--hostname", "queue"];
 
     private static readonly SortedDictionary<string, Func<LabHost, int, Task<string[]>>> Kinds =
         new(StringComparer.Ordinal) { ["docker restart"] = Restart, ["docker run"] = Run, ["docker start"] = Start };
@@ -85,5 +86,6 @@ public sealed class LabelStartTests(DockerLab lab) : LabTest(lab)
 
     private static bool HasAll(string seen, string server) =>
         seen.Contains("inet 10.66.0.", StringComparison.Ordinal) && seen.Contains("default via", StringComparison.Ordinal)
-        && seen.Contains("dev eth1", StringComparison.Ordinal) && seen.Contains(server, StringComparison.Ordinal);
+        && seen.Contains("dev eth1", StringComparison.Ordinal) && seen.Contains(server, StringComparison.Ordinal)
+        && seen.Contains("hostname resolves", StringComparison.Ordinal);
 }

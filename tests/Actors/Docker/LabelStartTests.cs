@@ -139,12 +139,28 @@ public sealed class LabelStartTests : EngineTestKit
     public void A_search_that_is_given_up_ends()
     {
         Engine.Hold($"process {Web[0]}");
-        Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full", RefusalCode.StepFailed);
         Start();
-
         Do(() => Engine.Begin(Web));
 
+        Do(() => Engine.Emit(EngineEventKind.ContainerDestroyed, containerId: Web));
+
         Assert.True(Assert.Single(Engine.Searches).IsCancellationRequested);
+    }
+
+    /// <summary>Docker 26 starts a container in this order, and then rewrites its hosts file, so only DNS can answer at the first instruction.</summary>
+    [Fact]
+    public void A_hostname_that_is_written_after_the_first_event_is_an_alias_before_it_runs()
+    {
+        Engine.Hold($"process {Web[0]}");
+        Answers[typeof(ServeSandbox)] = _ => null;
+        Start();
+        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, Mesh.EngineId('0'), "null", Web));
+
+        Engine.Hostname = "queue";
+        Do(() => Engine.Release($"process {Web[0]}"));
+
+        Assert.Contains("queue", Assert.Single(Questions<AttachContainer>()).Aliases);
+        Assert.Equal([Web], Engine.StandStill);
     }
 
     [Fact]

@@ -30,10 +30,22 @@ internal sealed class AttachRequestActor(
 
     protected override void PostStop() => process?.Dispose();
 
-    protected override void Begin() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
+    /// <summary>
+    /// Waits for the process first, because the endpoints need the hostname as an alias. Docker 20.10 and 26 write the hostname file after they report the start's
+    /// first event, but before they create the process.
+    /// </summary>
+    protected override void Begin()
+    {
+        _process.PipeTo(NextReply);
+        Await<StartingProcess>("the container's process", _ => CreateEndpoints(), _ => CreateEndpoints());
+    }
+
+    protected override void Fail(string reason) => End(reason);
+
+    private void CreateEndpoints() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
     {
         _view = view;
-        ReadHostname();
+        WithFiles(() => _hostname = processes.ReadHostname(description.RootDirectory, _container.Id));
         if (Misplaced() is { } address)
         {
             Fail($"address {address} of the label {EngineNames.AddressLabel} is in none of its networks {Request.NetworkName}");
@@ -43,8 +55,6 @@ internal sealed class AttachRequestActor(
             Create(0);
         }
     });
-
-    protected override void Fail(string reason) => End(reason);
 
     /// <summary>A failure on one network does not keep the container off the others.</summary>
     private void Create(int index)
@@ -69,10 +79,13 @@ internal sealed class AttachRequestActor(
         {
             Fail(string.Join("; ", _problems));
         }
+        else if (_process is { IsCompletedSuccessfully: true, Result: var found })
+        {
+            OnProcess(found);
+        }
         else
         {
-            _process.PipeTo(NextReply);
-            Await<StartingProcess>("the container's process", OnProcess, _ => Inspect(AttachInspected));
+            Inspect(AttachInspected);
         }
     }
 
@@ -245,19 +258,18 @@ internal sealed class AttachRequestActor(
             });
     }
 
-    /// <summary>Docker lists a container in its own hosts file only if it gave it an address. The domain is known only after the inspection.</summary>
+    /// <summary>
+    /// Docker lists a container in its own hosts file only if it gave it an address. This runs again after the inspection, which reports the domain. By then Docker 26
+    /// and later may have rewritten the file, just before the first instruction; until the line is back, DNS answers for the hostname.
+    /// </summary>
     private void AddOwnHost()
     {
-        ReadHostname();
         HostsEntry entry = new(_created[0].AddressText, _details?.Hostname ?? _hostname, _details?.Domainname ?? "");
         if (_container.IsBare && entry.Hostname.Length > 0)
         {
             WithFiles(() => processes.AddHost(description.RootDirectory, _container.Id, entry));
         }
     }
-
-    /// <summary>Docker 20.10 writes the file only after it has reported the container's endpoint, but before it creates the process.</summary>
-    private void ReadHostname() => WithFiles(() => _hostname = processes.ReadHostname(description.RootDirectory, _container.Id));
 
     private void WithFiles(Action action)
     {
