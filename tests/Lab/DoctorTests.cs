@@ -54,6 +54,24 @@ public sealed class DoctorTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
+    public async Task Without_a_daemon_doctor_gives_a_code_and_does_not_judge_encryption()
+    {
+        Assert.Contains(" encryption: ", (await Node1.MeshNet("doctor")).Stdout);
+        _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon])).Output;
+        try
+        {
+            CommandResult said = await Node1.MeshNet("doctor");
+            Assert.Equal(1, said.ExitCode);
+            Assert.Matches(@"WRONG +daemon: the meshnet daemon is not running .*\[daemon-unavailable\]", said.Stdout);
+            Assert.DoesNotContain(" encryption: ", said.Stdout);
+        }
+        finally
+        {
+            _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
+        }
+    }
+
+    [Fact]
     public async Task Two_doctors_at_once_both_pass()
     {
         CommandResult[] both = await Task.WhenAll(Node1.MeshNet("doctor"), Node1.MeshNet("doctor"));

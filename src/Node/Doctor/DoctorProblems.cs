@@ -166,11 +166,17 @@ public static class DoctorProblems
         "{host} ({address}) does not answer gossip datagrams; its status here is {status}. It answers neither pings nor TCP, so it is off or cut off",
         Remedy.Steps("switch it on and check its network; if it is gone for good, run '{command}'"));
 
+    public static readonly ProblemType<string> DaemonUnavailable = new("daemon-unavailable", Severity.Critical, "{error}", Remedy.Inspect("systemctl status meshnet"))
+    {
+        MessageHasAdvice = true,
+        Help = "Start the daemon if it is stopped. If it is running, read its log with `journalctl -u meshnet`. The checks that need its answer were skipped.",
+    };
+
     /// <summary>Those with a code of their own. The others say more about a problem that the daemon reports too.</summary>
     public static ImmutableArray<ProblemType> All { get; } =
     [
         KernelFeature, TableRefused, NoWireGuard, NoSystemd, NoUnit, UnitDisabled, UnitUnordered, UnitHidesMounts, ClockUnsynchronized, ClockOffset, Networkd,
         StaleObjects, FirewallUntested, PortsUntested, PortClosed, NeedsRelay, GossipTcpBlocked, PeerLate, PingsBlocked, NarrowPath, GossipLostInbound,
-        ClientPortUntested,
+        ClientPortUntested, DaemonUnavailable,
     ];
 }

@@ -38,7 +38,7 @@ internal sealed record MeshFacts(
         }
         catch (CliException silence)
         {
-            return new(IsWhole: false, "no daemon", "", "", [ProblemDetail.OfText(silence.Message)], [], [], [], []);
+            return new(IsWhole: false, "no daemon", "", "", [Unavailable(silence.Message)], [], [], [], []);
         }
 
         if (status.NodeId.Length == 0)
@@ -58,7 +58,7 @@ internal sealed record MeshFacts(
             status.State,
             status.Node,
             status.Address,
-            [.. status.ListProblems(), .. missing.Distinct().Select(ProblemDetail.OfText)],
+            [.. status.ListProblems(), .. missing.Distinct().Select(Unavailable)],
             [.. await nodes.ConfigureAwait(false)],
             [.. await networks.ConfigureAwait(false)],
             [.. await endpoints.ConfigureAwait(false)],
@@ -66,6 +66,8 @@ internal sealed record MeshFacts(
         {
             Pings = [.. await pings.ConfigureAwait(false)],
         };
+
+        static ProblemDetail Unavailable(string error) => ProblemDetail.Of(DoctorProblems.DaemonUnavailable.Raise("", error));
 
         async Task<T[]> RowsAsync<T>(string path, JsonTypeInfo<T[]> type)
         {

@@ -47,6 +47,8 @@ internal static class ProblemExamples
             + "set 'advertise' to a different address on each",
         ["interface-missing"] = "network {demo}: endpoint {web 10.16.1.2}: {}its interface is gone, and its container is not known yet",
         ["route-unavailable"] = "no route to {172.18.0.0/16}, bridge {docker0} of {docker-node2}: another exported bridge overlaps it. Give one of them another subnet",
+        ["daemon-unavailable"] = "the meshnet daemon is not running on this host, or is still starting (nothing is listening on {/run/meshnet/meshnet.sock}): "
+            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root",
         ["ports-untested"] = Ufw + ", and no other host has tested whether {}UDP and TCP {7947} (gossip) and UDP {7948} (VXLAN){} are open",
         ["port-closed"] = Ufw + ", and UDP {7948} arrives from no other host",
         ["client-port-untested"] = Ufw + ", and no client is connected to show that UDP {7950} is open",
