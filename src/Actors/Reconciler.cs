@@ -60,6 +60,9 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     /// <summary>The subject of its events.</summary>
     protected virtual string Subject => _options.Part;
 
+    /// <summary>The fields of its entries in a JSON log.</summary>
+    protected virtual About LogFields => default;
+
     /// <summary>False while the desired state is unknown, so that the kernel is left as it is (I3).</summary>
     protected virtual bool IsReady => View is not null;
 
@@ -167,7 +170,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     {
         foreach (KernelFault fault in result.Faults.Except(Faults))
         {
-            Log.Warning("{0}: {1}", Title, fault.Message);
+            Log.Warning("{0}: {1}", LogFields.Says(Title), fault.Message);
         }
 
         HashSet<(KernelObject, string)> replaced = [.. result.Faults.Select(fault => (fault.Object, fault.Key))];
@@ -176,7 +179,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     }
 
     /// <inheritdoc cref="RepairLog.Add"/>
-    protected void CountRepair(KernelResult repair) => _repairs.Add(Title, Subject, repair);
+    protected void CountRepair(KernelResult repair) => _repairs.Add(Title, Subject, LogFields, repair);
 
     /// <summary>Starts a timer unless it is running.</summary>
     protected void StartOnce(string timer, object message, TimeSpan delay)
@@ -237,7 +240,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
                 }
                 else
                 {
-                    Log.Warning("{0}: kernel state was changed outside meshnet and written again, but packets still do not pass: {1}", Title, repair);
+                    Log.Warning("{0}: kernel state was changed outside meshnet and written again, but packets still do not pass: {1}", LogFields.Says(Title), repair);
                 }
 
                 break;

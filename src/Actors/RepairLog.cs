@@ -21,13 +21,14 @@ public sealed class RepairLog
     /// <summary>Call it only after the effect of the edits was read back from the kernel (I10).</summary>
     /// <param name="title">The part's name in messages.</param>
     /// <param name="subject">The subject of the event.</param>
-    public void Add(string title, string subject, KernelResult repair)
+    /// <param name="about">The fields of the log entry.</param>
+    public void Add(string title, string subject, About about, KernelResult repair)
     {
         _repairs += repair.Count;
         RepairCounters.Of(_system).Add(_part, repair.Count);
         Notice = ReconcilerProblems.Repaired.Raise(title, (part: title, count: _repairs.ToString(CultureInfo.InvariantCulture), repair: repair.ToString()));
         string text = $"{title}: kernel state was changed outside meshnet and repaired: {repair}";
-        _log.Warning("{0}", text);
+        _log.Warning("{0}", about.Says(text));
         _system.EventStream.Publish(new MeshEvent(EventKind.Repaired, subject, text));
     }
 }

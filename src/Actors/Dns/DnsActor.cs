@@ -203,7 +203,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         {
             if (sandbox is { UnverifiedRepair: { } repair, Server.Error: null })
             {
-                _dnsRepairs.Add("DNS", "dns", repair);
+                _dnsRepairs.Add("DNS", "dns", _health.LogFieldsOf(sandbox), repair);
                 sandbox.UnverifiedRepair = null;
             }
         }
@@ -378,7 +378,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
         if (virtualIps.Count > 0)
         {
-            _virtualIpRepairs.Add("virtual IPs", "virtual-ips", virtualIps);
+            _virtualIpRepairs.Add("virtual IPs", "virtual-ips", _health.LogFieldsOf(sandbox), virtualIps);
         }
 
         if (dns.Succeeded && virtualIps.Succeeded)
@@ -405,7 +405,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         sandbox.Server = started.Server;
         sandbox.Failure = null;
         Queue.Succeeded(started.Path);
-        _log.Info("endpoint {0}: DNS server started in {1}", string.Join(", ", sandbox.Endpoints.Keys.Select(id => id.ToShortString())), started.Path);
+        _log.Info("endpoint {0}: DNS server started in {1}", string.Join(", ", sandbox.Endpoints.Keys.Select(id => id.ToShortString())), PathForLog(sandbox));
         EndStart(sandbox);
         Await(started.Server.Ended, () => new Ended(started.Path, started.Server, null), cause => new Ended(started.Path, started.Server, cause));
         // The view may have changed since the start.
@@ -476,7 +476,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
     private void OnGone(Sandbox sandbox, string reason)
     {
-        _log.Info("DNS server stopped in {0}: {1}", sandbox.Place.Path, reason);
+        _log.Info("DNS server stopped in {0}: {1}", PathForLog(sandbox), reason);
         foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
         {
             _saved.Delete(endpoint);
@@ -489,12 +489,13 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
     private void OnFailed(Sandbox sandbox, Exception cause)
     {
-        string path = sandbox.Place.Path;
-        int failures = Queue.Failed(path, Now);
-        _log.Warning("DNS server failed in {0}: {1}; retrying in {2} s", path, cause.Message, Retries.After(failures).TotalSeconds);
+        int failures = Queue.Failed(sandbox.Place.Path, Now);
+        _log.Warning("DNS server failed in {0}: {1}; retrying in {2} s", PathForLog(sandbox), cause.Message, Retries.After(failures).TotalSeconds);
         sandbox.Failure = cause.Message;
         Answer(sandbox.AwaitingServer, new Refused(cause.Message, RefusalCode.StepFailed));
     }
+
+    private IAbout PathForLog(Sandbox sandbox) => _health.LogFieldsOf(sandbox).Says(sandbox.Place.Path);
 
     private static void Answer(List<IActorRef> askers, object answer)
     {

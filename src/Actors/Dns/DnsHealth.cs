@@ -9,6 +9,10 @@ internal sealed class DnsHealth
 
     public void Follow(MeshView view) => _own.Follow(view);
 
+    /// <summary>The log fields for a sandbox: its container's name, once the view has it.</summary>
+    public About LogFieldsOf(Sandbox sandbox) =>
+        new(Container: _own.All.Select(own => own.Endpoint).FirstOrDefault(endpoint => sandbox.Endpoints.ContainsKey(endpoint.Id))?.Name);
+
     public IEnumerable<Problem> Problems(IEnumerable<Sandbox> sandboxes, RunningContainers running)
     {
         ILookup<EndpointId, Sandbox> byEndpoint = sandboxes.SelectMany(sandbox => sandbox.Endpoints.Keys, (sandbox, endpoint) => (sandbox, endpoint))

@@ -250,7 +250,8 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
     {
         foreach (NetworkId network in _children.Keys.Where(network => _children[network].Actor.Equals(terminated.ActorRef)).ToList())
         {
-            Log.Error("network {0}: its actor failed and is restarted at the next reconcile", network.ToShortString());
+            About about = new(Network: View?.Networks.GetValueOrDefault(network)?.Record.Name);
+            Log.Error("network {0}: its actor failed and is restarted at the next reconcile", about.Says(network.ToShortString()));
             Dismiss(network);
         }
     }

@@ -49,6 +49,8 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
 
     protected override string Subject => _replicated?.Record.Name ?? Applied?.Name ?? _network.ToShortString();
 
+    protected override About LogFields => new(Network: Subject);
+
     /// <summary>Without a plan, an overlay that is in use stays as it is.</summary>
     protected override bool IsReady => _plan is not null || !IsUsed;
 
@@ -354,7 +356,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         }
     }
 
-    private IAbout Say(string text) => new About(Network: Subject).Says(text);
+    private IAbout Say(string text) => LogFields.Says(text);
 
     private IAbout Say(EndpointId id) => new About(Network: Subject, Container: _replicated?.Endpoints.GetValueOrDefault(id)?.Name).Says(id.ToShortString());
 

@@ -124,7 +124,7 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
     {
         Publish(View(1, isEncrypted: true));
 
-        Assert.Equal(["the WireGuard tunnel: a kernel operation hangs"], _problemsInFirstCall);
+        Assert.Equal(["the WireGuard tunnel: a kernel operation hangs"], _problemsInFirstCall!);
         Assert.Empty(Problems);
     }
 
