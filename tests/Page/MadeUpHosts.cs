@@ -40,7 +40,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         new(
             "8000/tcp",
             "shop",
-            ["web-1 on docker-node1", "worker-4 on docker-node2", "cron-7 on docker-node3"],
+            ["web-1 on docker-node1", $"worker-4 on docker-node2{(mesh.IsHealthy ? "" : " (host dead)")}", "cron-7 on docker-node3"],
             host == mesh.Deaf && !mesh.IsHealthy ? "is taken by another program" : ""),
     ];
 

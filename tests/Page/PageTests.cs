@@ -136,7 +136,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         {
             Member host = (int)kind % 2 == 0 ? _mesh.Members[0] : _mesh.Deaf;
             _mesh.Happens(host, kind, $"this is {kind}");
-            await Expect(events.First).ToContainTextAsync($"{host.Name}this is {kind}");
+            await Expect(events.First).ToContainTextAsync($"{host.Name}{(kind is EventKind.ProblemEnded or EventKind.ConflictEnded ? "Resolved: " : "")}this is {kind}");
         }
     }
 
@@ -153,7 +153,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
             "8000/tcp",
             "shop",
             "works on 1 host on docker-node2 it cannot be checked, because the host is unreachable on docker-node3 it is taken by another program",
-            "web-1 on docker-node1, worker-4 on docker-node2 and cron-7 on docker-node3");
+            "web-1 on docker-node1, worker-4 on docker-node2 (host unreachable) and cron-7 on docker-node3");
         await Shows("Policy refusals", ["From", "To", "Port", "Packets", "Network", "Host"], 0, "cron-7", "web-1", "tcp/5432", "1,200", "demo", "docker-node1");
         await Expect(page.Locator("#refusal-note")).ToHaveTextAsync("Within the last hour. No answer from docker-node2.");
         await Shows("Networks", ["Network", "Subnets", "State", "Containers"], 0, "backend", "10.1.0.0/24", "open", "8");

@@ -14,6 +14,9 @@ const Kinds = {
   ],
 };
 
+/** These repeat the text with which the problem began. */
+const Resolving = ['conflict-ended', 'problem-ended'];
+
 let source = null;
 let isOfAll = false;
 
@@ -41,7 +44,7 @@ export function listen(canAsk, happened) {
   source.addEventListener('error', happened);
   for (const [tone, kinds] of Object.entries(Kinds)) {
     kinds.forEach(kind => source.addEventListener(kind, event => {
-      list.prepend(row(JSON.parse(event.data), tone));
+      list.prepend(row(JSON.parse(event.data), tone, Resolving.includes(kind)));
       while (list.children.length > ShownMost) {
         list.lastChild.remove();
       }
@@ -51,10 +54,10 @@ export function listen(canAsk, happened) {
   }
 }
 
-function row({ Time, Host, Text }, tone) {
+function row({ Time, Host, Text }, tone, isResolved) {
   const time = new Date(Time);
   const isToday = time.toDateString() === new Date().toDateString();
   const shown = isToday ? time.toLocaleTimeString('en-GB') : time.toLocaleString('en-GB', { weekday: 'short', hour: '2-digit', minute: '2-digit' });
   const stamp = element('time', { datetime: Time, title: time.toLocaleString('en-GB') }, shown);
-  return element('li', { 'data-tone': tone }, element('p', { class: 'aside' }, stamp, ` · ${Host}`), element('span', {}, Text));
+  return element('li', { 'data-tone': tone }, element('p', { class: 'aside' }, stamp, ` · ${Host}`), element('span', {}, isResolved ? `Resolved: ${Text}` : Text));
 }

@@ -59,8 +59,16 @@ export class Networks {
 /** Networks of other drivers have no name in the mesh. */
 const nameOf = network => network.Name || network.Subnet;
 
+/** The API says "dead", as gossip does. This page has one word for such a host. */
+const inPageWords = container => container.replace(/\(host dead\)$/, '(host unreachable)');
+
 const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Working, Failures }) => ({
-  cells: [Port, Service, [`works on ${plural(Working, 'host')}`, ...Failures.map(({ Error, Hosts }) => `on ${names(Hosts)} it ${Error}`)].join('\n'), names(Containers) ?? ''],
+  cells: [
+    Port,
+    Service,
+    [`works on ${plural(Working, 'host')}`, ...Failures.map(({ Error, Hosts }) => `on ${names(Hosts)} it ${Error}`)].join('\n'),
+    names(Containers.map(inPageWords)) ?? '',
+  ],
   broken: Failures.length > 0 ? 2 : -1,
 }));
 
