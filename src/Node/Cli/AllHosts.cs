@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Node.Contracts;
@@ -71,9 +72,7 @@ internal sealed class AllHosts
     {
         TextWriter output = parsed.InvocationConfiguration.Output;
         ImmutableArray<HostReply<T>>.Builder replies = ImmutableArray.CreateBuilder<HostReply<T>>();
-        TimeSpan timeout = HostReplies.ReadTimeout(parsed.GetValue(_timeout)!);
-        using DaemonClient daemon = context.Connect(parsed);
-        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, route, body, type, timeout, cancellation).ConfigureAwait(false))
+        await foreach (HostReply<T> reply in AskAsync(context, parsed, route, body, type, cancellation).ConfigureAwait(false))
         {
             replies.Add(reply);
             if (parsed.GetValue(context.Json))
@@ -91,6 +90,19 @@ internal sealed class AllHosts
         }
 
         return replies.ToImmutable();
+    }
+
+    /// <summary>Queries all hosts as <see cref="ShowAsync"/> does, and prints nothing.</summary>
+    public async IAsyncEnumerable<HostReply<T>> AskAsync<T>(
+        CliContext context, ParseResult parsed, string route, HttpContent? body, JsonTypeInfo<T> type, [EnumeratorCancellation] CancellationToken cancellation)
+        where T : class
+    {
+        TimeSpan timeout = HostReplies.ReadTimeout(parsed.GetValue(_timeout)!);
+        using DaemonClient daemon = context.Connect(parsed);
+        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, route, body, type, timeout, cancellation).ConfigureAwait(false))
+        {
+            yield return reply;
+        }
     }
 
     /// <exception cref="CliException">A host is unreachable or unhealthy, or refused; the message names it.</exception>

@@ -48,6 +48,21 @@ public sealed class TerminalOutputTests : IDisposable
         Assert.Contains("admin:      3 of 3 hosts together", piped);
     }
 
+    [Fact]
+    public async Task The_status_of_all_hosts_begins_with_the_problems_and_the_silent_hosts()
+    {
+        string status = JsonSerializer.Serialize(s_status with { Problems = ["no packet crosses hosts"] }, new ModelJson(new JsonSerializerOptions()).StatusReport);
+        _answers["/meshnet/all/status"] = $$"""
+            {"Host":"home","Node":"1","Status":200,"Answer":{{status}}}
+            {"Host":"office","Node":"2","Error":"office did not respond"}
+
+            """;
+
+        string[] read = await RunAsync(isTerminal: true, "status", "--all");
+
+        Assert.Equal(["problem on home: no packet crosses hosts", "office did not respond", "home: running, with 1 problem"], read.Select(line => line.Split(';')[0]));
+    }
+
     [Theory]
     [InlineData("3 of 3 hosts together", false)]
     [InlineData("2 of 3 hosts together", true)]

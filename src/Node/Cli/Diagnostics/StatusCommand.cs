@@ -15,7 +15,8 @@ public static class StatusCommand
         {
             if (hosts.AreAsked(parsed))
             {
-                await ShowAllAsync(context, hosts, parsed, cancellation).ConfigureAwait(false);
+                bool isForPerson = !parsed.GetValue(context.Json) && context.IsTerminal(parsed.InvocationConfiguration.Output);
+                await (isForPerson ? SummarizeAllAsync(context, hosts, parsed, cancellation) : StreamAllAsync(context, hosts, parsed, cancellation)).ConfigureAwait(false);
                 return;
             }
 
@@ -30,7 +31,30 @@ public static class StatusCommand
         return command;
     }
 
-    private static async Task ShowAllAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
+    /// <summary>Waits for all hosts, so that the problems can come first.</summary>
+    private static async Task SummarizeAllAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
+    {
+        TextWriter output = parsed.InvocationConfiguration.Output;
+        ImmutableArray<HostReply<StatusReport>> replies =
+            [.. await hosts.AskAsync(context, parsed, "status", null, ModelJson.Default.StatusReport, cancellation).ToListAsync(cancellation).ConfigureAwait(false)];
+        PrintProblems(output, replies);
+        foreach (HostReply<StatusReport> reply in replies.OrderBy(reply => reply.Answer is not null).ThenBy(reply => reply.Host, StringComparer.Ordinal))
+        {
+            if (reply.Answer is { } status)
+            {
+                PrintLine(output, reply.Host, WithProblemCount(status));
+            }
+            else
+            {
+                output.WriteLine(reply.Silence);
+            }
+        }
+
+        AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
+    }
+
+    /// <summary>For scripts: each host's line as it arrives, in the order and with the values of earlier versions.</summary>
+    private static async Task StreamAllAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
     {
         ImmutableArray<HostReply<StatusReport>> replies = await hosts.ShowAsync(
             context, parsed, "status", null, ModelJson.Default.StatusReport, PrintLine, cancellation).ConfigureAwait(false);
@@ -80,10 +104,13 @@ public static class StatusCommand
             output.WriteLine();
         }
 
-        string count = problems.Length == 1 ? "1 problem" : $"{problems.Length} problems";
-        bool isQualified = isTerminal && !problems.IsEmpty && status.State == HostState.Ready;
-        PrintFacts(output, isQualified ? status with { State = $"running, with {count}" } : status, isTerminal);
+        PrintFacts(output, isTerminal ? WithProblemCount(status) : status, isTerminal);
     }
+
+    /// <summary>A person would take the state "ready" to mean that nothing is wrong.</summary>
+    private static StatusReport WithProblemCount(StatusReport status) => status.State == HostState.Ready && status.ListProblems().Length is > 0 and int count
+        ? status with { State = count == 1 ? "running, with 1 problem" : $"running, with {count} problems" }
+        : status;
 
     private static void PrintFacts(TextWriter output, StatusReport status, bool isTerminal)
     {
