@@ -18,7 +18,7 @@ public static class FirewallCheck
             : "egress is not tested, because no container's packet left the host";
         string inbound = isOutboundOnly ? "other sites need no inbound port here"
             : tested.Length + tunnels.Length == 0 ? "the ports are not tested, because no other host answers"
-            : "the check of the paths tests the ports";
+            : "the inbound ports have their result in the line 'paths'";
         IEnumerable<Problem> closed = isOutboundOnly ? [] : Input(input, peers.FirstOrDefault()?.Address.Address, tested, tunnels, ports);
         return Diagnosis.Of("firewall", $"{egress}; {inbound}", [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed]);
     }

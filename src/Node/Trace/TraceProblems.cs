@@ -172,7 +172,9 @@ public static class TraceProblems
         Remedy.Fix("systemctl restart meshnet"));
 
     public static readonly ProblemType<(string peer, string host)> TunnelSilent = new(
-        PathProblems.NoPath, "{peer} does not answer {host} inside WireGuard", Remedy.Steps("run 'meshnet doctor' on both hosts, and on their relay if they have one"));
+        PathProblems.NoPath,
+        "{peer} does not answer {host} inside WireGuard",
+        Remedy.Steps("allow WireGuard's UDP port (7949 by default) out of both hosts' sites, and into each open host, their relay included"));
 
     public static readonly ProblemType<(int port, string peer, string host, string command)> WireGuardLost = new(
         DataPathProblems.WireGuardBlocked,

@@ -65,7 +65,7 @@ public static class TraceSearch
             [var pair] => new(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint),
             [] => throw NoPair(view, (from, starts), (to, ends)),
             _ => throw ControlException.Conflict(
-                $"'{from}' and '{to}' match several containers: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address",
+                $"'{from}' and '{to}' match several containers or networks: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address",
                 RefusalCode.Ambiguous),
         };
     }

@@ -16,6 +16,7 @@ public sealed partial class ProblemExamplesTests
 
         Assert.Equal(ProblemRegistry.Types.Count(), entries.Length);
         Assert.Empty(entries.Where(entry => Word().Count(entry.Groups["message"].Value) < WordsMin).Select(entry => entry.Groups["code"].Value));
+        Assert.DoesNotContain(entries, entry => entry.Value.Contains("[…]", StringComparison.Ordinal));
     }
 
     [Fact]
