@@ -33,6 +33,8 @@ measure_packets() {
   tunnels_alone measure_flow "${rows[@]}"
   # shellcheck disable=SC2046 # one word a row
   for _ in 1 2; do tunnels_alone measure_flow $(judged "${rows[@]}"); done
+  # The two WireGuard rows cannot share a second, so their ratio needs more samples.
+  for _ in {1..6}; do for row in $(targets='encrypted|wireguard' judged "${rows[@]}" | shuf); do measure_flow "$row"; done; done
   targets='underlay|meshnet|direct'
   # In a fixed order one row would always meet what the same other has left behind.
   for row in $({ due "${packet_rows[@]}" && judged "${rows[@]}" "${rows[@]}"; } | shuf); do measure_processor "$row"; done
