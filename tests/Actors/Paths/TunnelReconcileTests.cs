@@ -1,3 +1,4 @@
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Paths;
 using MeshNet.Actors.Tests.Driver;
 using MeshNet.Protocol.Paths;
@@ -130,7 +131,7 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
 
     string? ITunnelKernel.FindError()
     {
-        _problemsInFirstCall ??= [.. Problems];
+        _problemsInFirstCall ??= [.. ProblemBoard.Of(Sys).Reported.Select(problem => problem.Message)];
         return _error;
     }
 

@@ -51,6 +51,7 @@ public sealed class TerminalOutputTests : IDisposable
     [Fact]
     public async Task The_status_of_all_hosts_begins_with_the_problems_and_the_silent_hosts()
     {
+        Answer(s_home, s_office);
         string status = JsonSerializer.Serialize(s_status with { Problems = ["no packet crosses hosts"] }, new ModelJson(new JsonSerializerOptions()).StatusReport);
         _answers["/meshnet/all/status"] = $$"""
             {"Host":"home","Node":"1","Status":200,"Answer":{{status}}}
