@@ -20,7 +20,7 @@ internal static class Markdown
         string system = $"{Environment.ProcessorCount} processors and Linux {Environment.OSVersion.Version.ToString(2)}";
         return $"""
             Measured on {DateTime.UtcNow:d MMMM yyyy}, on a machine with {system}, in {samples.Rounds} round{(samples.Rounds == 1 ? "" : "s")}: medians, with the lowest and the
-            highest value in brackets. Between the measurements, the machine's processors were busy with other work for {busy} of the time.{warning}
+            highest value in brackets. While nothing was measured, the machine's processors were busy with other work for {busy} of the time.{warning}
             """;
     }
 

@@ -29,7 +29,7 @@ measure_runs() {
 # measure_bursts ROWS...: one burst varies by a fifth, so MeshNet takes several turns with the driver that does nothing, beside the sample that every row gets.
 measure_bursts() {
   local row count
-  for count in 8 8 8 8 32 32; do
+  for count in 8 8 8 8 8 8 8 8 32 32; do
     for row in $(targets='none|noop|meshnet' judged "$@" | shuf); do choose_hosts "$row" && timed "$row" "run$count" run_at_once "$row" "$count"; done
   done
 }
