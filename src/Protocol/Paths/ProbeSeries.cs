@@ -3,6 +3,10 @@ namespace MeshNet.Protocol.Paths;
 /// <summary>The recent results of the probes on one path. The owner decides how many misses fail the path.</summary>
 internal sealed class ProbeSeries
 {
+    /// <summary>The weight of a round trip after a <see cref="LongPause"/>. With the usual one, an idle path would show its former round trip for minutes.</summary>
+    private const double GainAfterPause = 0.5;
+
+    private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Never = TimeSpan.MinValue / 2;
 
     private TimeSpan _silentSince;
@@ -30,11 +34,12 @@ internal sealed class ProbeSeries
     /// <param name="roundTrip">Null for a probe that tests one direction only.</param>
     public void Answered(TimeSpan now, TimeSpan? roundTrip)
     {
-        (Misses, HasFailed, Answers, AnsweredAt) = (0, false, Math.Min(Answers + 1, byte.MaxValue), now);
         if (roundTrip is { } sample)
         {
-            RoundTrip.Add(sample);
+            RoundTrip.Add(sample, now - AnsweredAt > LongPause ? GainAfterPause : RoundTrip.DefaultGain);
         }
+
+        (Misses, HasFailed, Answers, AnsweredAt) = (0, false, Math.Min(Answers + 1, byte.MaxValue), now);
     }
 
     /// <summary>Fails the path after so many misses and so long a silence. Counting probes keeps a pause of this daemon from failing it.</summary>
