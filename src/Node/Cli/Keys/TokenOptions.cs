@@ -95,12 +95,20 @@ public sealed class TokenOptions
         }
 
         // A wrapped token takes several lines. A terminal sends EOF only on Ctrl-D, so there an empty line ends one that is too short.
-        string text = "";
+        (string text, string uncommented, int lineStart) = ("", "", 0);
         char[] next = new char[1];
         while (text.Length < SecretText.CharactersMax)
         {
             bool isEnd = await input.ReadAsync(next, cancellation).ConfigureAwait(false) == 0;
-            if (isEnd || (next[0] is '\n' or '\r' && (IsComplete(SecretText.Uncommented(text)) || (isTerminal && text.EndsWith('\n')))))
+            if (!isEnd && next[0] is '\n' or '\r')
+            {
+                // Comments are stripped from the new line alone: for the whole text, thousands of empty lines would take a minute.
+                uncommented += SecretText.Uncommented(text[lineStart..]) is { Length: > 0 } line ? $"{line}\n" : "";
+                lineStart = text.Length;
+                isEnd = IsComplete(uncommented) || (isTerminal && text.EndsWith('\n'));
+            }
+
+            if (isEnd)
             {
                 return Find(text) is { Length: > 0 } token
                     ? token
