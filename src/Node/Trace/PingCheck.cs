@@ -16,12 +16,13 @@ internal static class PingCheck
                 half.Own.Name, (peer: half.Peer.Name, container: half.Own.Name, bytes, advice: PathProblems.NarrowPathRemedy("the path's MTU")))),
             _ => (half.Node, null),
         };
-        return TraceStep.Of(node, $"{half.Own.Name} pings {half.Peer.Name}", Describe(half.Probe!), fault);
+        return TraceStep.Of(node, $"{half.Own.Name} pings {half.Peer.Name}", Describe(half.Probe!, half.Container.Mtu), fault);
     }
 
-    private static string Describe(TraceProbe probe) => string.Create(
+    private static string Describe(TraceProbe probe, int containerMtu) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{probe.Small.PacketBytes} bytes in {probe.Small.Milliseconds:0.0} ms, {probe.Full.PacketBytes} bytes in {probe.Full.Milliseconds:0.0} ms");
+        $"{probe.Small.PacketBytes} bytes in {probe.Small.Milliseconds:0.0} ms, {probe.Full.PacketBytes} bytes in {probe.Full.Milliseconds:0.0} ms")
+        + (probe.Full.PacketBytes < containerMtu ? " (the largest packet that fits this path)" : "");
 
     /// <summary>Locates a lost ping from the packet captures at both ends.</summary>
     private static (string Node, Problem Fault) Silence(TraceHalf half, TraceHalf? other)

@@ -56,9 +56,10 @@ public static class TraceCheck
         string path = half.Overlay.IsDirect ? "without VXLAN" : $"VNI {half.Network.Vni}";
         string bridge = !half.Overlay.IsFast ? "over the bridge" : half.Overlay.IsTcpOnly ? "eBPF fast path for established TCP" : "eBPF fast path";
         string flowCache = half.Overlay is { IsFast: true, HasFlowCache: true } ? ", with the flow cache" : "";
+        string tunnel = half.Underlay is { IsTunnelled: true } ? $", the address of {half.Peer.Node} inside the tunnel" : "";
         return half.Underlay is null
             ? half.Peer.Error.Length > 0 ? $"nothing is sent to {half.Peer.Address}" : $"{half.Peer.Address} is on this host, {bridge}"
-            : $"{path}, {bridge}{flowCache}; {half.Peer.Address} has {half.Overlay.Neighbour}, which is behind {half.Overlay.Vtep}";
+            : $"{path}, {bridge}{flowCache}; {half.Peer.Address} has {half.Overlay.Neighbour}, which is behind {half.Overlay.Vtep}{tunnel}";
     }
 
     private static string Describe(TraceContainer container) => string.Create(

@@ -166,6 +166,17 @@ public sealed class TraceCheckTests
         Assert.EndsWith("redis is at 248.0.0.9", First(Tunnelled(Web) with { Overlay = Web.Overlay }, Tunnelled(Redis))!.Fault!.What, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_tunnel_address_and_a_ping_below_the_MTU_are_explained()
+    {
+        TraceHalf web = Tunnelled(Web) with { Probe = new(new(84, 0.3), new(1310, 0.4)) };
+        string[] seen = [.. TraceCheck.Evaluate(new("host1", web), new("host2", Tunnelled(Redis))).Select(step => step.Seen)];
+
+        Assert.Contains(seen, text => text.EndsWith("behind 248.0.0.9, the address of host2 inside the tunnel", StringComparison.Ordinal));
+        Assert.Contains("84 bytes in 0.3 ms, 1310 bytes in 0.4 ms (the largest packet that fits this path)", seen);
+        Assert.Contains("84 bytes in 0.3 ms, 1450 bytes in 0.4 ms", seen);
+    }
+
     [Theory]
     [InlineData("none", "host1 has no path to host2")]
     [InlineData("relayed", "host2 does not answer host1 inside WireGuard")]
