@@ -106,7 +106,10 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
             wait
             """;
         Assert.Equal(["found"], (await machines.First.Shell(Lookups)).Lines.Distinct());
-        Assert.Equal("0", await machines.First.Unit("meshnet.service", "NFileDescriptorStore"));
+
+        // A container's DNS sockets would keep its network namespace alive. Only the Docker API's listener stays in the store.
+        Assert.Equal("1", await machines.First.Unit("meshnet.service", "NFileDescriptorStore"));
+        Assert.Contains("(\"systemd\",pid=1,", (await machines.First.Shell("ss -Hxlp | grep docker-api")).Output, StringComparison.Ordinal);
     }
 
     /// <summary>The machines have no package source, and the other tests need them without systemd-resolved, so its files are unpacked by hand.</summary>
