@@ -26,6 +26,7 @@ public sealed class StageTests : IDisposable
             """, Repository.Root])).Output.Split(',', '\n');
         Assert.Contains("MachineTests", dealt);
         Assert.DoesNotContain("ComposeLabTests", dealt);
+        Assert.DoesNotContain("LimitTests", dealt);
         Assert.DoesNotContain("UpgradeTests", dealt);
         Assert.Contains("DocsTests", dealt);
         Assert.Distinct(dealt);

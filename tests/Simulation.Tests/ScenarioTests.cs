@@ -1,4 +1,5 @@
 using MeshNet.Simulation.Scenarios;
+using MeshNet.Testing;
 
 namespace MeshNet.Simulation.Tests;
 
@@ -13,6 +14,11 @@ public sealed class ScenarioTests
     {
         StringWriter output = new();
         Scenario scenario = Scenario.All.Single(one => one.Name == name);
+        if (name == "newcomer")
+        {
+            scenario = scenario with { Play = (nodes, seed, writer) => Newcomer.Play(Effort.Of(Newcomer.Endpoints), nodes, seed, writer) };
+        }
+
         Assert.True(scenario.Holds(Few(scenario), seed: 1, output), output.ToString());
     }
 

@@ -33,9 +33,9 @@ current_share() {
   echo $((turn % long_shares + 1))
 }
 
-# long_classes SHARE: the classes whose long tests belong to a share, with commas. ComposeLabTests is in none: it compiles the native
-# program twice more, which does not fit into CI's 60 minutes.
+# long_classes SHARE: the classes whose long tests belong to a share, with commas. Two classes do not fit into CI's 60 minutes, and only --long and
+# --release run them: ComposeLabTests compiles the native program twice more, and LimitTests starts 1,900 containers.
 long_classes() {
-  grep -rlE --include='*Tests.cs' --exclude=ComposeLabTests.cs '^\s*\[Long(Fact|Theory)' "$repository/tests" | sed 's#.*/##; s/\.cs$//' | LC_ALL=C sort |
+  grep -rlE --include='*Tests.cs' --exclude={ComposeLab,Limit}Tests.cs '^\s*\[Long(Fact|Theory)' "$repository/tests" | sed 's#.*/##; s/\.cs$//' | LC_ALL=C sort |
     awk -v share="$1" -v shares="$long_shares" -v always=" ${long_always[*]} " '!index(always, " " $0 " ") && dealt++ % shares + 1 == share' | paste -sd ,
 }
