@@ -40,7 +40,7 @@ public sealed class SabotageTests
     /// <summary>Starts where a rare one is known to show. If the histories change, the search goes on from there.</summary>
     private static ulong FirstSeed(string name) => name switch
     {
-        "create-without-reservation" => 8,
+        "create-without-reservation" => 13,
         "leak-pools" => 11,
         "free-vni-at-tombstone" => 93,
         _ => 1,
