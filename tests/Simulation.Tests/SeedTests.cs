@@ -35,6 +35,7 @@ public sealed class SeedTests
     [InlineData(320071815, 3)] // The key is rotated before any member has a record of a joiner.
     [InlineData(320072244, 5)] // A joiner loses power before it has the mesh's state, and the key is rotated meanwhile.
     [InlineData(3620255701, 3, true)] // A network is created again with another subnet while other hosts use the old one.
+    [InlineData(111481718, 3, true)] // Of the two hosts that remain, only one has the other in its admin cluster.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

@@ -266,7 +266,10 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         uint name = _isDivided ? _place.Partition : live[0].Start;
         IEnumerable<NodeId> hosts = _others.Where(other => other.Value.Partition == name).Select(other => other.Key).Append(self);
         bool isWhole = hosts.Order().SequenceEqual(live.Select(member => member.Host).Order());
-        _isDivided = HasHeldFor(ref _dividedSince, !isWhole, _timing.Timeout);
+
+        // Without this, a lone member would take its former name back at once, before the host that it does not know has had time to restart.
+        bool isNameTaken = _isDivided && _others.Any(other => other.Value.Partition == live[0].Start && live.All(member => member.Host != other.Key));
+        _isDivided = HasHeldFor(ref _dividedSince, !isWhole || isNameTaken, _timing.Timeout);
         return _isDivided ? (uint)live.Aggregate(0UL, (hash, member) => hash ^ SplitMix64.Mix(member.Start)) : live[0].Start;
     }
 
