@@ -21,7 +21,11 @@ public sealed class HostProgramTests(BuiltPackages packages) : CloudPair(package
             systemctl start systemd-networkd; {Reconfigure}
             """)).Output;
         await Succeeds(First, "test -z \"$(ip rule show table 77)\"");
-        Assert.DoesNotContain("networkd", (await First.Shell("meshnet doctor")).Stdout, StringComparison.Ordinal);
+
+        // Doctor warns only while something needs routes, such as the ingress port of `far`.
+        await Succeeds(First, "meshnet doctor | grep 'systemd-networkd deletes'");
+        _ = (await Second.Shell("docker rm -f far")).Output;
+        await Succeeds(First, "report=$(meshnet doctor) && ! echo \"$report\" | grep networkd");
         _ = (await Second.Shell(Export)).Output;
 
         await PasteRemedy(First, "systemd-networkd deletes");

@@ -54,7 +54,7 @@ public static class DoctorProblems
 
     public static readonly ProblemType<(string settings, string command)> Networkd = new(
         "networkd-deletes-routes", Severity.Warning,
-        "systemd-networkd deletes MeshNet's routes whenever it configures a link, because it has {settings} on: exported bridges, routed networks and narrow "
+        "systemd-networkd deletes MeshNet's routes whenever it configures a link, because it has {settings} on: ingress, exported bridges, routed networks and narrow "
             + "paths then lose packets until the daemon restores the routes",
         Remedy.Fix("{command}"));
 
