@@ -39,8 +39,10 @@ internal sealed class FakeResolver : IDisposable
         }
 
         _listener.Listen();
-        _ = ServeDatagramsAsync();
-        _ = ServeStreamsAsync();
+
+        // Not on xUnit's few threads: tests block those while they wait for dig, which waits for this server.
+        _ = Task.Run(ServeDatagramsAsync);
+        _ = Task.Run(ServeStreamsAsync);
     }
 
     public IPEndPoint EndPoint { get; }
