@@ -10,6 +10,27 @@ namespace MeshNet.Linux.Tests.Netlink;
 
 public sealed class NetlinkFuzzTests
 {
+    /// <summary>Each gets every input, so that one's refusal does not keep it from the others.</summary>
+    private static readonly Action<NetlinkMessage>[] Decoders =
+    [
+        message => LinkCodec.TryRead(message, out _),
+        message => NeighbourOperations.TryRead(message, 1, out _),
+        message => FdbOperations.TryRead(message, 1, out _),
+        message => AddressOperations.TryRead(message, out _),
+        message => RouteCodec.TryRead(message, out _),
+        message => RouteCodec.TryReadLookup(message, out _),
+        message => RouteEcho.TryRead(message, out _),
+        message => RoutingRule.TryRead(message, out _),
+        message => ClsactHook.TryRead(message, out _),
+        message =>
+        {
+            if (message.Type is NetlinkConstants.NLMSG_ERROR or NetlinkConstants.NLMSG_DONE)
+            {
+                NetlinkAnswer.Parse(message);
+            }
+        },
+    ];
+
     [Fact]
     public void Random_bytes_are_read_or_refused_and_never_read_beyond()
     {
@@ -20,7 +41,7 @@ public sealed class NetlinkFuzzTests
         foreach (Random random in Fuzz.Rounds())
         {
             int length = Mutate(random, datagram);
-            refused += Fuzz.Takes<InvalidDataException>(datagram[..length], bytes => read += ReadAll(bytes)) ? 0 : 1;
+            refused += Decoders.Count(decode => !Fuzz.Takes<InvalidDataException>(datagram[..length], bytes => read += ReadAll(bytes, decode)));
         }
         Assert.True(read > 0, "no message was readable");
         Assert.True(refused > 0, "no datagram was refused");
@@ -94,26 +115,14 @@ public sealed class NetlinkFuzzTests
         return random.Next(4) == 0 ? random.Next(length) : length;
     }
 
-    private static int ReadAll(ReadOnlySpan<byte> datagram)
+    private static int ReadAll(ReadOnlySpan<byte> datagram, Action<NetlinkMessage> decode)
     {
         int messages = 0;
         NetlinkReader reader = new(datagram);
         while (reader.TryRead(out NetlinkMessage message))
         {
             messages++;
-            LinkCodec.TryRead(message, out _);
-            NeighbourOperations.TryRead(message, 1, out _);
-            FdbOperations.TryRead(message, 1, out _);
-            AddressOperations.TryRead(message, out _);
-            RouteCodec.TryRead(message, out _);
-            RouteCodec.TryReadLookup(message, out _);
-            RouteEcho.TryRead(message, out _);
-            RoutingRule.TryRead(message, out _);
-            ClsactHook.TryRead(message, out _);
-            if (message.Type is NetlinkConstants.NLMSG_ERROR or NetlinkConstants.NLMSG_DONE)
-            {
-                NetlinkAnswer.Parse(message);
-            }
+            decode(message);
         }
         return messages;
     }
