@@ -52,14 +52,20 @@ internal sealed class SeedRun
         catch (Violation found)
         {
             violation = found;
-            _trace?.Invoke(Report.Of(_world));
         }
 
-        return new Outcome(
+        Outcome outcome = new(
             _seed, _menu, violation, _world.Now, _world.Loop.Hash, _world.Live.Started, _world.Underlay.Packets, _world.Underlay.InFlightMax)
         {
             Places = _world.Options.Places,
         };
+        if (violation is not null)
+        {
+            // The report asks the actors, and those messages must not change the history's hash.
+            _trace?.Invoke(Report.Of(_world));
+        }
+
+        return outcome;
     }
 
     private void LiveThrough()
