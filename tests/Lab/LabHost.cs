@@ -84,8 +84,18 @@ public sealed class LabHost(DockerLab lab, int number)
     /// <summary>Starts a container that does nothing for a long time, and gives its id.</summary>
     /// <param name="name">The container's name.</param>
     /// <param name="options">Options of `docker run`, for example --network.</param>
-    public async Task<string> RunIdle(string name, params string[] options) =>
-        (await Docker(["run", "-d", "--name", name, .. options, "lab", "sleep", "100000"])).Output;
+    public async Task<string> RunIdle(string name, params string[] options)
+    {
+        CommandResult run = await Docker(["run", "-d", "--name", name, .. options, "lab", "sleep", "100000"]);
+        if (LabTimeout.IsEmulated && run.Stderr.Contains("did not answer", StringComparison.Ordinal))
+        {
+            // On an emulated processor, loading kernel modules and making an overlay can take longer than the plugin waits.
+            await Eventually.Prints($"{name} starts", () => Docker("start", name), _ => true, TimeSpan.FromSeconds(30));
+            return run.Stdout.Trim();
+        }
+
+        return run.Output;
+    }
 
     /// <summary>A container's address on a network, as Docker tells it.</summary>
     public async Task<string> AddressOf(string container, string network) =>

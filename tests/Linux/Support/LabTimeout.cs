@@ -5,5 +5,7 @@ internal static class LabTimeout
 {
     private static readonly int s_factor = int.Parse(Environment.GetEnvironmentVariable("MESHNET_LAB_PATIENCE") ?? "1", CultureInfo.InvariantCulture);
 
+    public static bool IsEmulated => s_factor > 1;
+
     public static TimeSpan With(TimeSpan limit) => limit * s_factor;
 }
