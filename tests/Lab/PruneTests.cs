@@ -11,7 +11,7 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
     public async Task A_prune_elsewhere_leaves_the_network_of_created_stopped_and_restarting_containers()
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.63.0.0/24");
-        await MakeContainersThatDoNotRun();
+        await MakeContainersThatDoNotRun(restarts: 5);
 
         _ = (await Node3.Docker("network", "prune", "-f")).Output;
         Stopwatch clock = Stopwatch.StartNew();
@@ -30,7 +30,10 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
     public async Task A_prune_elsewhere_leaves_a_used_network_while_its_host_s_daemon_is_down(string daemon)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.63.0.0/24");
-        await MakeContainersThatDoNotRun();
+
+        // A dockerd that is killed in the middle of a start leaves a shim behind, for which containerd refuses the container for ever. Its pause
+        // between starts doubles from 100 ms, so the eighth is 12.8 s long.
+        await MakeContainersThatDoNotRun(restarts: daemon == "dockerd" ? 8 : 5);
 
         _ = (await Lab.Script("stop", ["1", daemon, "KILL"])).Output;
         _ = (await Node3.Docker("network", "prune", "-f")).Output;
@@ -83,7 +86,7 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
         await Task.WhenAll(Hosts.Select(host => Eventually.Becomes($"no demo on {host.Name}", host.Networks, networks => networks.Length == 0)));
     }
 
-    private async Task MakeContainersThatDoNotRun()
+    private async Task MakeContainersThatDoNotRun(int restarts)
     {
         _ = (await Node1.Docker("create", "--name", "made", "--network", "demo", "lab", "sleep", "100000")).Output;
         await Node1.RunIdle("ended", "--network", "demo");
@@ -91,13 +94,11 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
         _ = (await Node1.Docker(
             "run", "-d", "--name", "crashing", "--restart", "always", "--network", "demo", "lab", "sh", "-c",
             "test -e /fixed && exec sleep 100000; touch /tried; exit 1")).Output;
-        // With a pause of 3 s before its next start: a dockerd that is killed in the middle of one leaves a shim behind, for which containerd refuses
-        // the container for ever ("task ... already exists").
         await Eventually.Prints(
             "it restarts again and again, and pauses",
             () => Node1.Docker("inspect", "-f", "{{.State.Status}} {{.RestartCount}}", "crashing"),
-            state => state.Split(' ') is ["restarting", var count] && int.Parse(count, CultureInfo.InvariantCulture) >= 5,
-            TimeSpan.FromMinutes(1));
+            state => state.Split(' ') is ["restarting", var count] && int.Parse(count, CultureInfo.InvariantCulture) >= restarts,
+            TimeSpan.FromMinutes(2));
     }
 
     /// <summary>The one that crashed does so for want of a file; with it, its next restart stays.</summary>
