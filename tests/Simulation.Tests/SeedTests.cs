@@ -36,6 +36,7 @@ public sealed class SeedTests
     [InlineData(320072244, 5)] // A joiner loses power before it has the mesh's state, and the key is rotated meanwhile.
     [InlineData(3620255701, 3, true)] // A network is created again with another subnet while other hosts use the old one.
     [InlineData(111481718, 3, true)] // Of the two hosts that remain, only one has the other in its admin cluster.
+    [InlineData(3561215131, 5)] // A host joins through a removed one, and then rotates the key alone.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

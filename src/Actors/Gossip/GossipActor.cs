@@ -76,7 +76,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             received => Process(() => _machine.Receive((KeyNews)received.Message, received.IsRetired, Now)), received => received.Message is KeyNews);
         Receive<Received>(OnReceived);
         Receive<NewerKeyHeard>(heard => Process(() => _machine.OnNewerKeySeen(heard.Key, Now)));
-        Receive<RejectReceived>(_ => Process(() => _machine.Refused(Now)));
+        Receive<RejectReceived>(OnReject);
         Receive<IMeshRequest>(OnRequest);
         Receive<MembershipView>(OnMembership);
         Receive<MembershipEvent.RemovedByOthers>(removed => Process(() => _machine.OnRemovalNotice(removed.ToldBy, Now)));
@@ -225,6 +225,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         _setup.Described = host;
         Process(() => _machine.Redescribe(host.Record, Now));
+    }
+
+    private void OnReject(RejectReceived reject)
+    {
+        NodeId? from = _members?.Members.Values.Where(member => member.Address.Equals(reject.Source)).ToArray() is [var only] ? only.Id : null;
+        Process(() => _machine.Refused(Now, from));
     }
 
     private void OnMembership(MembershipView view)

@@ -276,10 +276,10 @@ public sealed class MeshStateMachine
     }
 
     /// <summary>A peer cannot decrypt this node's messages.</summary>
-    public void Refused(TimeSpan now)
+    public void Refused(TimeSpan now, NodeId? from = null)
     {
         _context.Now = now;
-        _keys.Refused();
+        _keys.Refused(from);
         Finish();
     }
 

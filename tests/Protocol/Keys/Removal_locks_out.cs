@@ -59,10 +59,26 @@ public sealed class Removal_locks_out
         {
             mesh.Pass(11);
             mesh.Cluster.Machine(0).Refused(mesh.Cluster.Now);
+            mesh.Cluster.Machine(0).Refused(mesh.Cluster.Now, mesh.Cluster.Nodes[1]);
         }
 
         Assert.Null(mesh.Report(0).Error);
         Assert.DoesNotContain(KeyProgress.LeftOut, mesh.Report(1).Hosts.Select(host => host.Progress));
+    }
+
+    [Fact]
+    public void A_host_that_a_member_rejects_is_told_so_although_a_removal_is_unfinished()
+    {
+        LockoutMesh mesh = new(3);
+        mesh.Cluster.Stop(2);
+        mesh.Remove(0, 1, assertOff: false);
+        for (int round = 0; round < 3; round++)
+        {
+            mesh.Pass(11);
+            mesh.Cluster.Machine(0).Refused(mesh.Cluster.Now, mesh.Cluster.Nodes[2]);
+        }
+
+        Assert.StartsWith("the mesh's key was rotated without this host", mesh.Report(0).Error?.Message, StringComparison.Ordinal);
     }
 
     [Fact]
