@@ -5,7 +5,7 @@ namespace MeshNet.Lab.Tests;
 /// <summary>Asks a daemon of a host on its unix socket from this process: a curl for each question took a quarter of the tests' processor time.</summary>
 internal static class HostSocket
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = LabTimeout.With(TimeSpan.FromSeconds(5));
 
     /// <param name="socket">The file as this machine sees it.</param>
     /// <param name="path">For example /networks.</param>
