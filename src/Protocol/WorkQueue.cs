@@ -18,10 +18,13 @@ public sealed class WorkQueue(BackOff retry, int runningMax = int.MaxValue)
     public int Failures(string key) => _items.TryGetValue(key, out Item? item) ? item.Failures : 0;
 
     /// <summary>Asks for a step as soon as possible, also if the key is backing off.</summary>
-    public void Add(string key)
+    public void Add(string key) => AddAt(key, TimeSpan.Zero);
+
+    /// <summary>Asks for a step at this time, unless one is due earlier anyway.</summary>
+    public void AddAt(string key, TimeSpan time)
     {
         Item item = ItemOf(key);
-        (item.IsWanted, item.NotBefore) = (true, TimeSpan.Zero);
+        (item.IsWanted, item.NotBefore) = (true, item.IsWanted && item.NotBefore < time ? item.NotBefore : time);
     }
 
     /// <summary>The keys whose step is wanted and may start now, in order.</summary>
@@ -54,25 +57,27 @@ public sealed class WorkQueue(BackOff retry, int runningMax = int.MaxValue)
         (item.IsRunning, item.IsWanted) = (true, false);
     }
 
-    public void Succeeded(string key)
+    /// <param name="pauseUntil">A step that was asked for while this one ran waits at least until then.</param>
+    public void Succeeded(string key, TimeSpan pauseUntil = default)
     {
-        bool isWanted = _items.TryGetValue(key, out Item? item) && item is { IsRunning: true, IsWanted: true };
+        Item? item = _items.GetValueOrDefault(key);
         Remove(key);
-        if (isWanted)
+        if (item is { IsRunning: true, IsWanted: true })
         {
-            Add(key);
+            AddAt(key, item.NotBefore > pauseUntil ? item.NotBefore : pauseUntil);
         }
     }
 
-    /// <summary>Schedules a retry: at once if another step was asked for while this one ran.</summary>
+    /// <summary>Schedules a retry. A step that was asked for while this one ran does not wait for the back-off.</summary>
+    /// <param name="backOff">For a key that does not use the queue's.</param>
     /// <returns>How many steps have now failed in a row.</returns>
-    public int Failed(string key, TimeSpan now)
+    public int Failed(string key, TimeSpan now, BackOff? backOff = null)
     {
         Item item = ItemOf(key);
         _running -= item.IsRunning ? 1 : 0;
         item.Failures++;
-        item.NotBefore = item is { IsRunning: true, IsWanted: true } ? TimeSpan.Zero : now + retry.After(item.Failures);
-        (item.IsRunning, item.IsWanted) = (false, true);
+        (item.IsRunning, item.IsWanted) = (false, item.IsRunning && item.IsWanted);
+        AddAt(key, now + (backOff ?? retry).After(item.Failures));
         return item.Failures;
     }
 
@@ -94,7 +99,7 @@ public sealed class WorkQueue(BackOff retry, int runningMax = int.MaxValue)
         }
     }
 
-    /// <summary>When the next back-off ends; null if no key is backing off.</summary>
+    /// <summary>When the next back-off or delay ends; null if no key waits for one.</summary>
     public TimeSpan? NextRetry(TimeSpan now) => _items.Values.Where(item => !item.IsRunning && item.NotBefore > now).Min(item => (TimeSpan?)item.NotBefore);
 
     private Item ItemOf(string key) => _items.TryGetValue(key, out Item? item) ? item : _items[key] = new();

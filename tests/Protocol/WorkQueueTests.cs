@@ -39,6 +39,32 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
+    public void Delayed_requests_share_one_step_at_the_earliest_of_their_times()
+    {
+        _queue.AddAt("a", 3 * Second);
+        _queue.AddAt("a", 2 * Second);
+        _queue.AddAt("a", 5 * Second);
+
+        Assert.Empty(_queue.StartDue(Second));
+        Assert.Equal<string>(["a"], _queue.StartDue(2 * Second));
+        _queue.Succeeded("a");
+        Assert.Empty(_queue.StartDue(9 * Second));
+    }
+
+    [Theory]
+    [InlineData(0, 2, 2)]
+    [InlineData(3, 2, 3)]
+    public void A_request_during_a_step_waits_for_its_own_time_and_for_the_pause(int requested, int pause, int due)
+    {
+        _queue.Start("a");
+        _queue.AddAt("a", requested * Second);
+
+        _queue.Succeeded("a", pauseUntil: pause * Second);
+
+        Assert.Equal(due * Second, _queue.NextRetry(TimeSpan.Zero));
+    }
+
+    [Fact]
     public void A_new_request_ends_the_back_off_but_keeps_the_count_of_failures()
     {
         _queue.Failed("a", TimeSpan.Zero);

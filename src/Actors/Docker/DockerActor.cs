@@ -8,13 +8,19 @@ using MeshNet.Actors.MeshNode;
 
 namespace MeshNet.Actors.Docker;
 
-/// <summary>Keeps a connection to the local Docker Engine, reconnecting indefinitely, and passes its events and listings to the child actors.</summary>
-public sealed class DockerActor : MatchingActor, IWithTimers
+/// <summary>
+/// Keeps a connection to the local Docker Engine, reconnecting indefinitely, and passes its events, listings and <see cref="ContainerTable"/> to the child actors. The
+/// work queue's keys are the three constants below and the ids of containers to look up.
+/// </summary>
+public sealed class DockerActor : WorkQueueActor
 {
-    private const string ConnectTimer = "connect";
-    private const string ListTimer = "list";
-    private const string SoonTimer = "soon";
-    private const string EndedTimer = "ended";
+    /// <summary>This step lasts until the first listing has succeeded.</summary>
+    private const string ConnectKey = "/connect";
+    private const string ListKey = "/list";
+    private const string EndedKey = "/ended";
+
+    /// <summary>A container run with <c>--rm</c> is gone after this delay and needs no lookup.</summary>
+    private static readonly TimeSpan s_lookupDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly IEngine _engine;
     private readonly MeshActors _mesh;
@@ -22,8 +28,11 @@ public sealed class DockerActor : MatchingActor, IWithTimers
     private readonly ILoggingAdapter _log;
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly ImmutableArray<IActorRef> _children;
+    private readonly IActorRef _labels;
+    private readonly IActorRef _references;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
+    private ContainerTable _containers = ContainerTable.Empty;
     private EngineStream? _stream;
     private MeshView? _view;
     private MirrorReport? _mirrors;
@@ -35,11 +44,9 @@ public sealed class DockerActor : MatchingActor, IWithTimers
     /// <summary>The events with timestamp <see cref="_lastEvent"/> that arrived before the current stream.</summary>
     private ImmutableArray<EngineEvent> _alreadySeen = [];
     private ImmutableArray<EngineEvent> _atLast = [];
-    private int _failures;
-    private bool _listing;
-    private bool _listAgain;
 
     public DockerActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options, IProcessTable? processTable = null)
+        : base(new(options.Again))
     {
         _engine = engine;
         _mesh = mesh;
@@ -48,21 +55,21 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         _children =
         [
             Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
-            Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
+            _labels = Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
             Context.ActorOf(PropsFactory.Create(() => new DescribeActor(engine, processes, mesh, options)), "describe"),
             Context.ActorOf(PropsFactory.Create(() => new ReviveActor(engine, options)), "revive"),
-            Context.ActorOf(PropsFactory.Create(() => new ReferencesActor(engine, mesh)), "references"),
+            _references = Context.ActorOf(PropsFactory.Create(() => new ReferencesActor(engine, mesh, options)), "references"),
             .. processTable is null ? [] : new[] { Context.ActorOf(PropsFactory.Create(() => new ExitWatchActor(processTable, mesh.Mesh)), "exits") },
         ];
-        Receive<Connect>(_ => OnConnect());
         Receive<Happened>(happened => OnHappened(happened.Event), happened => happened.Stream == _stream && !IsRepeated(happened.Event));
         Receive<Happened>(_ => { });
         Receive<StreamEnded>(ended => OnLost(ended.Stream, ended.Reason));
-        Receive<ListNow>(_ => List());
         Receive<ListingWanted>(_ => ListSoon());
         Receive<Listed>(OnListed);
         Receive<ListFailed>(OnListFailed);
-        Receive<EndedLongAgo>(_ => OnEndedLongAgo());
+        Receive<LookupWanted>(wanted => Want(wanted.ContainerId));
+        Receive<LookedUp>(OnLookedUp);
+        Receive<LookupFailed>(OnLookupFailed);
         Receive<MeshView>(OnView);
         Receive<Notice>(OnNotice);
         Receive<MirrorReport>(report => _mirrors = report);
@@ -78,10 +85,6 @@ public sealed class DockerActor : MatchingActor, IWithTimers
     public static FeatureActor Feature(IEngine engine, IContainerProcesses processes) =>
         FeatureActor.Of("docker-events", (setup, parts) => new DockerActor(engine, processes, parts.Actors, setup.Docker, setup.Adapters.ProcessTable));
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
     protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 
     protected override void PreStart()
@@ -89,13 +92,41 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<Notice>(Self);
         _mesh.Mesh.Tell(GetMeshView.Instance);
-        OnConnect();
+        Want(ConnectKey);
     }
 
     protected override void PostStop()
     {
         _stream?.Dispose();
         _problems.Clear();
+    }
+
+    protected override void StartSteps()
+    {
+        foreach (string key in Queue.StartDue(Now))
+        {
+            switch (key)
+            {
+                case ConnectKey:
+                    Connect();
+                    break;
+                case ListKey:
+                    List();
+                    break;
+                case EndedKey:
+                    CheckEnded();
+                    break;
+                default:
+                    LookUp(key);
+                    break;
+            }
+        }
+    }
+
+    private void Want(string key)
+    {
+        Queue.Add(key);
+        StartSteps();
     }
 
     /// <summary>Listing waits for the first view, because there is nothing to compare it with before.</summary>
@@ -106,7 +137,7 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         _own.Follow(view);
         if (first)
         {
-            List();
+            Want(ListKey);
         }
         else if (_cutOff.CanEvaluateMore(view))
         {
@@ -115,7 +146,7 @@ public sealed class DockerActor : MatchingActor, IWithTimers
     }
 
     /// <summary>Subscribes before listing, so that any change in between shows up in at least one of the two.</summary>
-    private void OnConnect()
+    private void Connect()
     {
         IActorRef self = Self;
         _alreadySeen = _atLast;
@@ -125,8 +156,7 @@ public sealed class DockerActor : MatchingActor, IWithTimers
             _lastEvent,
             (stream, happened) => self.Tell(new Happened(stream, happened), ActorRefs.NoSender),
             (stream, reason) => self.Tell(new StreamEnded(stream, reason), ActorRefs.NoSender));
-        _listing = false;
-        List();
+        Want(ListKey);
     }
 
     /// <summary>Docker's <c>since</c> is inclusive, so events with the last timestamp are replayed.</summary>
@@ -144,6 +174,7 @@ public sealed class DockerActor : MatchingActor, IWithTimers
             _atLast = _atLast.Add(happened);
         }
 
+        UpdateContainers(happened);
         Publish(happened);
         if (happened.Kind == EngineEventKind.ContainerDestroyed)
         {
@@ -164,19 +195,65 @@ public sealed class DockerActor : MatchingActor, IWithTimers
 
         // Docker calls the plugin itself; check shortly whether that call was lost.
         _ended = _ended.Add(happened.ContainerId);
-        if (!Timers.IsTimerActive(EndedTimer))
+        Queue.AddAt(EndedKey, Now + _options.ListDelay);
+    }
+
+    private void UpdateContainers(EngineEvent happened)
+    {
+        string id = happened.ContainerId;
+        switch (happened.Kind)
         {
-            Timers.StartSingleTimer(EndedTimer, new EndedLongAgo(), _options.ListDelay);
+            case EngineEventKind.ContainerCreated or EngineEventKind.ContainerRenamed:
+                PublishContainers(_containers.CreatedOrRenamed(id, Now));
+                Want(id);
+                break;
+            case EngineEventKind.ContainerDestroyed:
+                PublishContainers(_containers.Removed(id, Now));
+                Queue.Remove(id);
+                break;
+            case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && id.Length > 0:
+            case EngineEventKind.ContainerDied:
+                Queue.AddAt(id, Now + s_lookupDelay);
+                break;
         }
     }
 
-    private void OnEndedLongAgo()
+    /// <summary>Events lack the labels and networks. The list call has them, and does not wait for the container's lock.</summary>
+    private void LookUp(string id)
     {
+        TimeSpan began = Now;
+        Await(_engine.FindContainerAsync(id, CancellationToken.None), container => new LookedUp(id, container, began), _ => new LookupFailed(id));
+    }
+
+    private void OnLookedUp(LookedUp found)
+    {
+        Queue.Succeeded(found.Id);
+        PublishContainers(_containers.LookedUp(found.Id, found.Container, found.Began));
+        StartSteps();
+    }
+
+    /// <summary>One listing replaces all lookups that failed, and reports the engine's error if that lasts.</summary>
+    private void OnLookupFailed(LookupFailed failed)
+    {
+        Queue.Remove(failed.Id);
+        ListSoon();
+    }
+
+    private void PublishContainers(ContainerTable containers)
+    {
+        _containers = containers;
+        _labels.Tell(containers);
+        _references.Tell(containers);
+    }
+
+    private void CheckEnded()
+    {
+        Queue.Succeeded(EndedKey);
         ImmutableSortedSet<string> ended = _ended;
         _ended = ended.Clear();
         if (_cutOff.Has(ended) || _own.All.Any(own => ended.Contains(own.Endpoint.Record.ContainerId)))
         {
-            List();
+            Want(ListKey);
         }
     }
 
@@ -189,7 +266,8 @@ public sealed class DockerActor : MatchingActor, IWithTimers
 
         _stream.Dispose();
         _stream = null;
-        if (_status.Reachable || _failures == 0)
+        Queue.Remove(ListKey);
+        if (Queue.Failed(ConnectKey, Now, _options.Reconnect) == 1)
         {
             _log.Warning("{0}", reason);
         }
@@ -197,39 +275,25 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         _status = _status with { Reachable = false, Error = reason };
         ReportProblems();
         Publish(new EngineAway());
-        Timers.Cancel(ListTimer);
-        Timers.StartSingleTimer(ConnectTimer, new Connect(), _options.Reconnect.After(++_failures));
     }
 
-    private void ListSoon()
-    {
-        if (!Timers.IsTimerActive(SoonTimer))
-        {
-            Timers.StartSingleTimer(SoonTimer, new ListNow(), _options.ListDelay);
-        }
-    }
+    private void ListSoon() => Queue.AddAt(ListKey, Now + _options.ListDelay);
 
     private void List()
     {
         if (_stream is null || _view is null)
         {
+            // Connecting and the first view each ask for a listing.
+            Queue.Remove(ListKey);
             return;
         }
 
-        _listAgain = _listing;
-        if (_listing)
-        {
-            return;
-        }
-
-        _listing = true;
         (EngineStream stream, MeshView before, TimeSpan began) = (_stream, _view, Now);
         SortedSet<NetworkId> attached = [.. _own.All.Select(own => own.Network.Id)];
-        EngineListing.TakeAsync(_engine, first: !_status.Reachable, id => before.Bindings.TryGetValue(id, out NetworkId bound) && attached.Contains(bound)).PipeTo(
-            Self,
+        Await(
+            EngineListing.TakeAsync(_engine, first: !_status.Reachable, id => before.Bindings.TryGetValue(id, out NetworkId bound) && attached.Contains(bound)),
             success: listing => new Listed(stream, listing, began, before),
             failure: failure => new ListFailed(stream, failure.Message, failure is EngineException { Fault: EngineFault.Unreachable }));
-        Timers.StartSingleTimer(ListTimer, new ListNow(), _options.ListInterval);
     }
 
     private void OnListed(Listed listed)
@@ -239,8 +303,9 @@ public sealed class DockerActor : MatchingActor, IWithTimers
             return;
         }
 
-        _listing = false;
-        _failures = 0;
+        Queue.Succeeded(ConnectKey);
+        Queue.Succeeded(ListKey, pauseUntil: Now + _options.ListDelay);
+        Queue.AddAt(ListKey, Now + _options.ListInterval);
         if (!_status.Reachable)
         {
             _log.Info("connected to Docker, {0}", EngineDescription.Describe(listed.Listing.Engine.Version));
@@ -248,10 +313,11 @@ public sealed class DockerActor : MatchingActor, IWithTimers
 
         _status = _status with { Reachable = true, Error = "", Version = listed.Listing.Engine.Version };
         Reconcile(listed);
-        Publish(new EngineListed(listed.Listing, listed.Began, _view!));
+        _containers = _containers.Listed(listed.Listing.Containers, listed.Began);
+        Publish(new EngineListed(listed.Listing, listed.Began, _view!, _containers));
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
         ReportProblems();
-        if (_listAgain || isOpen)
+        if (isOpen)
         {
             ListSoon();
         }
@@ -264,7 +330,6 @@ public sealed class DockerActor : MatchingActor, IWithTimers
             return;
         }
 
-        _listing = false;
         if (failed.Unreachable)
         {
             OnLost(failed.Stream, failed.Reason);
@@ -272,7 +337,8 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         }
         _status = _status with { Error = $"its containers and networks could not be listed: {failed.Reason}" };
         ReportProblems();
-        Timers.StartSingleTimer(ListTimer, new ListNow(), _options.Again.After(++_failures));
+        Queue.Failed(ListKey, Now);
+        StartSteps();
     }
 
     private void Reconcile(Listed listed)
@@ -330,11 +396,9 @@ public sealed class DockerActor : MatchingActor, IWithTimers
         }
     }
 
-    private sealed record Connect;
+    private sealed record LookedUp(string Id, EngineContainer? Container, TimeSpan Began);
 
-    private sealed record ListNow;
-
-    private sealed record EndedLongAgo;
+    private sealed record LookupFailed(string Id);
 
     private sealed record Happened(EngineStream Stream, EngineEvent Event);
 

@@ -47,7 +47,8 @@ public sealed record EngineListing(
 /// <summary>To the child actors: a complete listing.</summary>
 /// <param name="Began">The kernel's monotonic clock before the listing.</param>
 /// <param name="View">The current view, for a child that has not received one yet.</param>
-internal sealed record EngineListed(EngineListing Listing, TimeSpan Began, MeshView View);
+/// <param name="Containers">The listing's containers, with the changes since it began.</param>
+internal sealed record EngineListed(EngineListing Listing, TimeSpan Began, MeshView View, ContainerTable Containers);
 
 /// <summary>From a child actor: its copy of the engine's state may be stale.</summary>
 internal sealed record ListingWanted;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Docker.Labels;
 
@@ -18,6 +19,11 @@ internal sealed record LabelTarget(string Id, string Name, string NetworkMode, L
 
     /// <summary>Docker's embedded resolver serves containers on user-defined networks.</summary>
     public bool HasEngineResolver => NetworkMode is not (EngineNames.NoneMode or "default" or "bridge");
+
+    /// <summary>Null for a container without a label of ours.</summary>
+    public static LabelTarget? Of(EngineContainer container) => LabelRequest.Read(container.NetworkMode, container.Labels) is { } request
+        ? new(container.Id, container.Name, container.NetworkMode, request) { IsNameGenerated = EndpointNames.IsGenerated(container.Name, container.Labels) }
+        : null;
 }
 
 /// <summary>The endpoint of a labelled container, for which the engine has no id.</summary>

@@ -18,6 +18,7 @@ internal sealed class LabelsActor : WorkQueueActor
     /// </summary>
     private readonly SortedDictionary<string, TimeSpan> _died = new(StringComparer.Ordinal);
     private readonly ProblemReporter _problems = new(Context.System);
+    private ContainerTable _table = ContainerTable.Empty;
     private IDisposable? _watch;
     private EngineDescription _description = new("", "/var/lib/docker");
     private MeshView? _view;
@@ -32,6 +33,7 @@ internal sealed class LabelsActor : WorkQueueActor
         _mesh = mesh;
         _options = options;
         Receive<EngineEvent>(OnEvent);
+        Receive<ContainerTable>(table => _table = table);
         Receive<Starting>(starting => OnStarting(starting.Id));
         Receive<Seen>(OnSeen);
         Receive<Unseen>(OnUnseen);
@@ -83,6 +85,7 @@ internal sealed class LabelsActor : WorkQueueActor
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
+        _table = listed.Containers;
         _description = listed.Listing.Engine;
         if (listed.Listing.First)
         {
@@ -91,7 +94,6 @@ internal sealed class LabelsActor : WorkQueueActor
 
         TimeSpan cutoff = listed.Began - _options.Grace;
         Dictionary<string, EngineContainer> listing = listed.Listing.Containers.ToDictionary(container => container.Id, StringComparer.Ordinal);
-        _starts.ForgetAllBut(listing.ContainsKey);
         foreach (string id in _died.Keys.Where(id => listed.Listing.First || _died[id] < cutoff).ToArray())
         {
             _died.Remove(id);
@@ -99,7 +101,7 @@ internal sealed class LabelsActor : WorkQueueActor
 
         foreach (EngineContainer container in listed.Listing.Containers)
         {
-            if (_starts.Learn(container) is not { } target || _died.ContainsKey(target.Id))
+            if (LabelTarget.Of(container) is not { } target || _died.ContainsKey(target.Id))
             {
                 continue;
             }
@@ -328,11 +330,8 @@ internal sealed class LabelsActor : WorkQueueActor
         string id = happened.ContainerId;
         switch (happened.Kind)
         {
-            case EngineEventKind.ContainerCreated:
-                LookUp(id, StartPhase.None);
-                break;
             case EngineEventKind.ContainerRenamed:
-                _starts.Forget(id);
+                _starts.ResumeProcess(id);
                 break;
             case EngineEventKind.NetworkConnected when happened.Driver == EngineNames.NoneDriver:
                 Recall(id, StartPhase.Connected);
@@ -370,20 +369,19 @@ internal sealed class LabelsActor : WorkQueueActor
         }
     }
 
-    /// <summary>Uses cached labels if there are any, which saves an engine call.</summary>
+    /// <summary>Asks the engine only if the table lacks the container, because a start cannot wait for it.</summary>
     private void Recall(string id, StartPhase phase)
     {
-        if (!_starts.TryGet(id, out LabelTarget? target))
+        if (_table.FindCurrent(id) is not { } container)
         {
             LookUp(id, phase);
         }
-        else if (target is not null)
+        else if (LabelTarget.Of(container) is { } target)
         {
             OnTarget(target, phase);
         }
     }
 
-    /// <summary>Events lack the labels. The list call has them, and does not wait for the container's lock.</summary>
     private void LookUp(string id, StartPhase phase) => Await(
         _engine.FindContainerAsync(id, CancellationToken.None), container => new Seen(id, container, phase), _ => new Unseen(id));
 
@@ -398,9 +396,9 @@ internal sealed class LabelsActor : WorkQueueActor
     {
         if (seen.Container is null)
         {
-            _starts.Forget(seen.Id);
+            _starts.ResumeProcess(seen.Id);
         }
-        else if (_starts.Learn(seen.Container) is { } target && seen.Phase != StartPhase.None)
+        else if (LabelTarget.Of(seen.Container) is { } target)
         {
             OnTarget(target, seen.Phase);
         }

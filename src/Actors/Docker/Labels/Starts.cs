@@ -1,38 +1,9 @@
-using MeshNet.Protocol.Endpoints;
-
 namespace MeshNet.Actors.Docker.Labels;
 
-/// <summary>Caches containers' labels, which are immutable, and tracks the processes of starting containers, so that a start needs no engine call.</summary>
+/// <summary>Tracks the processes of starting containers, so that a start needs no engine call.</summary>
 internal sealed class Starts(IContainerProcesses processes)
 {
-    /// <summary>By id; null for a container that carries no label of ours.</summary>
-    private readonly SortedDictionary<string, LabelTarget?> _known = new(StringComparer.Ordinal);
-
     private readonly SortedDictionary<string, ProcessSearch> _processes = new(StringComparer.Ordinal);
-
-    /// <summary>What the container asks for; null when it asks for nothing.</summary>
-    public LabelTarget? Learn(EngineContainer container) =>
-        _known[container.Id] = LabelRequest.Read(container.NetworkMode, container.Labels) is { } request
-            ? new(container.Id, container.Name, container.NetworkMode, request) { IsNameGenerated = EndpointNames.IsGenerated(container.Name, container.Labels) }
-            : null;
-
-    /// <returns>False on a cache miss.</returns>
-    public bool TryGet(string id, out LabelTarget? target) => _known.TryGetValue(id, out target);
-
-    /// <summary>Call when the container is renamed or removed.</summary>
-    public void Forget(string id)
-    {
-        _known.Remove(id);
-        ResumeProcess(id);
-    }
-
-    public void ForgetAllBut(Predicate<string> isThere)
-    {
-        foreach (string id in _known.Keys.Where(id => !isThere(id)).ToArray())
-        {
-            _known.Remove(id);
-        }
-    }
 
     /// <summary>Starts looking for a starting container's process, which is then held until it is released.</summary>
     public void Begin(string id)
@@ -85,9 +56,6 @@ internal sealed class Starts(IContainerProcesses processes)
 /// <summary>The phases of a container's start.</summary>
 internal enum StartPhase
 {
-    /// <summary>Only created.</summary>
-    None,
-
     /// <summary>containerd or Podman is preparing it.</summary>
     Begun,
 

@@ -4,55 +4,37 @@ namespace MeshNet.Actors.Docker.References;
 
 /// <summary>
 /// Reports to the mesh which networks local containers refer to, running or not, so that no other host removes them (R13), and repairs references left stale by a
-/// recreated network (R14). While the engine is down, the mesh keeps the last report.
+/// recreated network (R14). While the engine is down, the mesh keeps the last report. The work queue's keys are the containers to repair; every listing
+/// ends their back-off.
 /// </summary>
-internal sealed class ReferencesActor : TaskActor, IWithTimers
+internal sealed class ReferencesActor : WorkQueueActor
 {
-    private const string SuspectTimer = "suspects";
-
-    /// <summary>A container run with <c>--rm</c> is gone after this delay and needs no lookup.</summary>
-    private static readonly TimeSpan SuspectDelay = TimeSpan.FromMilliseconds(200);
-
     private readonly IEngine _engine;
     private readonly MeshActors _mesh;
-    private readonly SortedDictionary<string, EngineContainer> _containers = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, EngineNetwork> _networks = new(StringComparer.Ordinal);
-
-    /// <summary>When containers were created or destroyed. A listing that began earlier misses the change.</summary>
-    private readonly SortedDictionary<string, (TimeSpan At, bool Gone)> _recent = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _suspects = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _repairing = new(StringComparer.Ordinal);
-
-    /// <summary>Containers with an unconfirmed repair attempt. They are retried after the next listing.</summary>
-    private readonly SortedSet<string> _tried = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Problem> _problems = new(StringComparer.Ordinal);
     private readonly ProblemReporter _reporter = new(Context.System);
+    private ImmutableSortedDictionary<string, EngineContainer> _containers = ContainerTable.Empty.ById;
     private MeshView? _view;
-
-    /// <summary>When the last listing began; null before the first.</summary>
-    private TimeSpan? _listed;
+    private bool _isListed;
     private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
 
-    public ReferencesActor(IEngine engine, MeshActors mesh)
+    public ReferencesActor(IEngine engine, MeshActors mesh, DockerOptions options)
+        : base(new(new(options.ListInterval, options.ListInterval)))
     {
         _engine = engine;
         _mesh = mesh;
         Receive<EngineListed>(OnListed);
         Receive<EngineAway>(_ => { });
         Receive<EngineEvent>(OnEvent);
-        Receive<Seen>(OnSeen);
+        Receive<ContainerTable>(OnContainers);
         Receive<NetworkSeen>(OnNetworkSeen);
-        Receive<CheckSuspects>(_ => OnSuspects());
         Receive<MeshView>(OnView);
         Receive<Repaired>(OnRepaired);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _reported = null);
         Receive<ListingWanted>(Context.Parent.Tell);
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart()
     {
@@ -65,55 +47,24 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
-        _listed = listed.Began;
+        _isListed = true;
         // Report again after every listing, whatever happened to the last report.
         _reported = null;
-        foreach (string old in _recent.Where(pair => pair.Value.At < listed.Began).Select(pair => pair.Key).ToArray())
-        {
-            _recent.Remove(old);
-        }
-
-        EngineContainer[] since = [.. _containers.Values.Where(container => _recent.ContainsKey(container.Id))];
-        _containers.Clear();
-        IEnumerable<EngineContainer> told = listed.Listing.Containers.Where(container => !_recent.ContainsKey(container.Id));
-        foreach (EngineContainer container in told.Concat(since))
-        {
-            _containers[container.Id] = container;
-        }
-
-        _tried.Clear();
+        _containers = listed.Containers.ById;
+        Queue.RemoveWaiting(_ => true);
         _networks.Clear();
         foreach (EngineNetwork network in listed.Listing.Networks)
         {
             _networks[network.Id] = network;
         }
 
-        Compare();
+        StartSteps();
     }
 
     private void OnEvent(EngineEvent happened)
     {
-        string id = happened.ContainerId;
         switch (happened.Kind)
         {
-            case EngineEventKind.ContainerCreated:
-                _recent[id] = (Now, Gone: false);
-                LookUp(id);
-                break;
-            case EngineEventKind.ContainerDestroyed:
-                _recent[id] = (Now, Gone: true);
-                _containers.Remove(id);
-                Compare();
-                break;
-            case EngineEventKind.ContainerRenamed:
-                LookUp(id);
-                break;
-            case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver:
-                Suspect(id);
-                break;
-            case EngineEventKind.ContainerDied:
-                Suspect(id);
-                break;
             case EngineEventKind.NetworkCreated:
                 Await(
                     _engine.InspectNetworkAsync(happened.NetworkId, CancellationToken.None),
@@ -122,35 +73,18 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
                 break;
             case EngineEventKind.NetworkDestroyed:
                 _networks.Remove(happened.NetworkId);
-                Compare();
+                StartSteps();
                 break;
         }
     }
 
-    private void LookUp(string id)
+    private void OnContainers(ContainerTable table)
     {
-        TimeSpan began = Now;
-        Await(_engine.FindContainerAsync(id, CancellationToken.None), container => new Seen(id, container, began), _ => new ListingWanted());
-    }
-
-    private void OnSeen(Seen seen)
-    {
-        if (seen.Began < _listed)
+        if (!ReferenceEquals(table.ById, _containers))
         {
-            // The listing is newer. This stale result could resurrect a removed container and pin its network until the next listing.
-            return;
+            _containers = table.ById;
+            StartSteps();
         }
-
-        if (seen.Container is null)
-        {
-            _containers.Remove(seen.Id);
-        }
-        else if (!_recent.TryGetValue(seen.Id, out (TimeSpan At, bool Gone) recent) || !recent.Gone)
-        {
-            _containers[seen.Id] = seen.Container;
-        }
-
-        Compare();
     }
 
     private void OnNetworkSeen(NetworkSeen seen)
@@ -158,28 +92,8 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         if (seen.Network is { } network)
         {
             _networks[network.Id] = network;
-            Compare();
+            StartSteps();
         }
-    }
-
-    /// <summary>Schedules a lookup, as its networks or state may have changed. Most such containers were merely started or removed.</summary>
-    private void Suspect(string id)
-    {
-        _suspects.Add(id);
-        if (!Timers.IsTimerActive(SuspectTimer))
-        {
-            Timers.StartSingleTimer(SuspectTimer, new CheckSuspects(), SuspectDelay);
-        }
-    }
-
-    private void OnSuspects()
-    {
-        foreach (string id in _suspects.Where(_containers.ContainsKey))
-        {
-            LookUp(id);
-        }
-
-        _suspects.Clear();
     }
 
     private void OnView(MeshView view)
@@ -188,7 +102,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         _view = view;
         if (changed)
         {
-            Compare();
+            StartSteps();
         }
     }
 
@@ -198,9 +112,9 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         || last.Networks.Count != view.Networks.Count
         || view.Networks.KeysChangedSince(last.Networks, (former, now) => former.Closing == now.Closing && former.NameLoses == now.NameLoses).Count > 0;
 
-    private void Compare()
+    protected override void StartSteps()
     {
-        if (_view is null || _listed is null)
+        if (_view is null || !_isListed)
         {
             return;
         }
@@ -218,9 +132,9 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
             ImmutableArray<(EngineReference, EngineNetwork)> broken = [.. references.Broken(container)];
             if (broken.IsEmpty)
             {
-                _tried.Remove(container.Id);
+                Queue.Remove(container.Id);
             }
-            else if (_tried.Add(container.Id))
+            else if (Queue.TryStart(container.Id, Now))
             {
                 Repair(container, broken);
             }
@@ -239,11 +153,10 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
     /// <summary>Reconnecting a running or restarting container would give it a second endpoint.</summary>
     private bool IsIdle(EngineContainer container) =>
-        !container.Running && !container.Restarting && !_repairing.Contains(container.Id);
+        !container.Running && !container.Restarting && !Queue.IsRunning(container.Id);
 
     private void Repair(EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
     {
-        _repairing.Add(container.Id);
         string names = string.Join(", ", broken.Select(one => one.Present.Name));
         Await(
             RepairAsync(container, broken),
@@ -288,7 +201,8 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
     private void OnRepaired(Repaired repaired)
     {
-        _repairing.Remove(repaired.Id);
+        // An attempt counts as failed until the table shows the new reference.
+        Queue.Failed(repaired.Id, Now);
         if (!_containers.ContainsKey(repaired.Id))
         {
             return;
@@ -297,7 +211,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
         if (repaired.Notice is { } notice)
         {
             Context.Parent.Tell(new Notice(notice));
-            LookUp(repaired.Id);
+            Context.Parent.Tell(new LookupWanted(repaired.Id));
         }
         else if (repaired.Failure is { } failure)
         {
@@ -308,11 +222,7 @@ internal sealed class ReferencesActor : TaskActor, IWithTimers
 
     private void ReportProblems() => _reporter.Report(_problems.Values);
 
-    private sealed record Seen(string Id, EngineContainer? Container, TimeSpan Began);
-
     private sealed record NetworkSeen(EngineNetwork? Network);
 
     private sealed record Repaired(string Id, Problem? Notice, Problem? Failure);
-
-    private sealed record CheckSuspects;
 }
