@@ -9,7 +9,6 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
     /// <summary>For a host that was removed to hear of it, when all cuts have ended.</summary>
     private static readonly TimeSpan Healed = TimeSpan.FromMinutes(2);
 
-    private readonly HashSet<int> _removed = [];
     private readonly SortedDictionary<string, int> _done = new(StringComparer.Ordinal);
 
     /// <summary>How often each kind of action was done.</summary>
@@ -45,7 +44,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
             await Do(new Restart(host.Number, LabHost.MeshNetDaemon));
             await Do(new Restart(host.Number, LabHost.DockerDaemon));
         }));
-        foreach (int host in _removed.ToArray())
+        foreach (int host in troubles.Removed)
         {
             // It hears of its removal when it can be reached again.
             await Eventually.Becomes($"host {host} is in the mesh again", () => JoinAgain(host), joined => joined, Healed);
@@ -63,7 +62,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
             journal.Write($"{by.Name}: {(removal.Ok ? removal.Stdout : removal.Stderr).Trim()}");
             if (removal.Ok)
             {
-                _removed.Add(target);
+                troubles.Remove(target);
                 return;
             }
         }
@@ -75,7 +74,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
     {
         LabHost host = lab.Hosts[number - 1];
         CommandResult status = await host.MeshNet("status");
-        if (!_removed.Contains(number))
+        if (!troubles.Removed.Contains(number))
         {
             return true;
         }
@@ -87,7 +86,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
             return false;
         }
 
-        foreach (LabHost through in lab.Hosts.Where(other => other != host && !_removed.Contains(other.Number) && !troubles.IsIn(other.Number)))
+        foreach (LabHost through in lab.Hosts.Where(other => other != host && !troubles.Removed.Contains(other.Number) && !troubles.IsIn(other.Number)))
         {
             // The token that founded the lab ends with its host's removal.
             string line = (await through.MeshNet("token")).Stdout;
@@ -102,6 +101,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
                     journal.Write($"{host.Name}: restarted {running.Length} containers {restarted.Stderr.Trim()}");
                 }
 
+                troubles.Rejoin(number, journal.Now);
                 return true;
             }
         }
@@ -150,11 +150,8 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, ChaosJourn
                 await RemoveHost(host);
                 break;
             case Rejoin(var host):
-                if (await JoinAgain(host))
-                {
-                    _removed.Remove(host);
-                }
-
+                // If it cannot join yet, it stays removed until all faults are undone.
+                await JoinAgain(host);
                 troubles.End(host, journal.Now);
                 break;
             case Kill(var host, var daemon):

@@ -6,10 +6,40 @@ public sealed class HostTroubles(int hosts, TimeSpan grace)
     /// <summary>For the number of each host, and 0 for what is between hosts: the last trouble's end; none yet, or it goes on.</summary>
     private readonly Dictionary<int, TimeSpan> _ends = Enumerable.Range(0, hosts + 1).ToDictionary(host => host, _ => TimeSpan.MinValue);
 
+    private readonly HashSet<int> _removed = [];
     private readonly Lock _lock = new();
 
     /// <summary>Between hosts.</summary>
     public const int Everywhere = 0;
+
+    /// <summary>The hosts that were removed from the mesh and have not joined again. That outlasts their other troubles.</summary>
+    public IReadOnlyList<int> Removed
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _removed];
+            }
+        }
+    }
+
+    public void Remove(int host)
+    {
+        lock (_lock)
+        {
+            _removed.Add(host);
+        }
+    }
+
+    public void Rejoin(int host, TimeSpan now)
+    {
+        lock (_lock)
+        {
+            _removed.Remove(host);
+            _ends[host] = now;
+        }
+    }
 
     public void Begin(int host)
     {
@@ -40,7 +70,7 @@ public sealed class HostTroubles(int hosts, TimeSpan grace)
     {
         lock (_lock)
         {
-            return _ends[host] > TimeSpan.MinValue && _ends[host] >= since - grace;
+            return _removed.Contains(host) || (_ends[host] > TimeSpan.MinValue && _ends[host] >= since - grace);
         }
     }
 

@@ -46,4 +46,19 @@ public sealed class RefusalsTests
         Assert.Equal(["run this: what now?", "run that: what now?"], refusals.Senseless);
         Assert.Equal(2, refusals.Counts["what now?"]);
     }
+
+    [Fact]
+    public void A_removed_host_may_refuse_commands_until_it_has_joined_again()
+    {
+        HostTroubles troubles = new(2, TimeSpan.FromSeconds(5));
+        Refusals refusals = new(troubles);
+        troubles.Remove(1);
+        troubles.End(1, TimeSpan.FromSeconds(10));
+
+        refusals.Take(1, "before", TimeSpan.FromSeconds(60), "this host was removed");
+        troubles.Rejoin(1, TimeSpan.FromSeconds(70));
+        refusals.Take(1, "after", TimeSpan.FromSeconds(80), "this host was removed");
+
+        Assert.Equal(["after: this host was removed"], refusals.Senseless);
+    }
 }
