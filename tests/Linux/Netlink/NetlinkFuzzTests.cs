@@ -37,14 +37,17 @@ public sealed class NetlinkFuzzTests
         // Whatever a message holds, a reader gives values or an InvalidDataException. The bytes lie at the end of their
         // array, so that a step too far throws another exception and fails the test.
         byte[] datagram = new byte[512];
-        int read = 0, refused = 0;
+        int[] read = new int[Decoders.Length], refused = new int[Decoders.Length];
         foreach (Random random in Fuzz.Rounds())
         {
             int length = Mutate(random, datagram);
-            refused += Decoders.Count(decode => !Fuzz.Takes<InvalidDataException>(datagram[..length], bytes => read += ReadAll(bytes, decode)));
+            foreach ((int index, Action<NetlinkMessage> decode) in Decoders.Index())
+            {
+                refused[index] += Fuzz.Takes<InvalidDataException>(datagram[..length], bytes => read[index] += ReadAll(bytes, decode)) ? 0 : 1;
+            }
         }
-        Assert.True(read > 0, "no message was readable");
-        Assert.True(refused > 0, "no datagram was refused");
+        Assert.All(read, count => Assert.True(count > 0, "this decoder read no message"));
+        Assert.All(refused, count => Assert.True(count > 0, "this decoder refused no datagram"));
     }
 
     [Fact]
