@@ -32,7 +32,8 @@ internal sealed record ContainerTable
     public ContainerTable Listed(IEnumerable<EngineContainer> containers, TimeSpan began)
     {
         ImmutableSortedDictionary<string, Change> missed = Changes.RemoveRange(Changes.Keys.Where(id => Changes[id].At < began));
-        IEnumerable<EngineContainer> rows = containers.Where(row => !missed.ContainsKey(row.Id)).Concat(ById.Values.Where(row => missed.ContainsKey(row.Id)));
+        IEnumerable<EngineContainer> rows = containers.Where(row => missed.GetValueOrDefault(row.Id) is null or { State: ChangeState.AwaitsLookup })
+            .Concat(ById.Values.Where(row => missed.ContainsKey(row.Id)));
         return new() { ById = Empty.ById.SetItems(rows.Select(row => KeyValuePair.Create(row.Id, row))), Changes = missed, ListingBegan = began };
     }
 

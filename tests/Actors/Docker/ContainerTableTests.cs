@@ -37,5 +37,9 @@ public sealed class ContainerTableTests
         Assert.Same(renamed, table.Listed([renamed], At(3)).FindCurrent(Web.Id));
     }
 
+    [Fact]
+    public void A_container_that_is_renamed_during_the_first_listing_is_in_the_table() =>
+        Assert.Single(ContainerTable.Empty.CreatedOrRenamed(Web.Id, At(2)).Listed([Web], At(1)).ById);
+
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -17,6 +17,7 @@ internal sealed class ReferencesActor : WorkQueueActor
     private ImmutableSortedDictionary<string, EngineContainer> _containers = ContainerTable.Empty.ById;
     private MeshView? _view;
     private bool _isListed;
+    private bool _isAway;
     private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
 
     public ReferencesActor(IEngine engine, MeshActors mesh, DockerOptions options)
@@ -25,7 +26,7 @@ internal sealed class ReferencesActor : WorkQueueActor
         _engine = engine;
         _mesh = mesh;
         Receive<EngineListed>(OnListed);
-        Receive<EngineAway>(_ => { });
+        Receive<EngineAway>(_ => { _isAway = true; });
         Receive<EngineEvent>(OnEvent);
         Receive<ContainerTable>(OnContainers);
         Receive<NetworkSeen>(OnNetworkSeen);
@@ -47,7 +48,7 @@ internal sealed class ReferencesActor : WorkQueueActor
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
-        _isListed = true;
+        (_isListed, _isAway) = (true, false);
         // Report again after every listing, whatever happened to the last report.
         _reported = null;
         _containers = listed.Containers.ById;
@@ -134,7 +135,7 @@ internal sealed class ReferencesActor : WorkQueueActor
             {
                 Queue.Remove(container.Id);
             }
-            else if (Queue.TryStart(container.Id, Now))
+            else if (!_isAway && Queue.TryStart(container.Id, Now))
             {
                 Repair(container, broken);
             }
