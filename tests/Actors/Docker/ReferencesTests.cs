@@ -239,6 +239,31 @@ public sealed class ReferencesTests : EngineTestKit
         Assert.Empty(Notices);
     }
 
+    [Fact]
+    public void A_stale_reference_is_not_repaired_while_Docker_is_away()
+    {
+        Break("");
+        Start();
+        Do(Engine.Die);
+        Engine.Calls.Clear();
+
+        Advance(TimeSpan.FromMinutes(2));
+
+        Assert.DoesNotContain("inspect a", Engine.Calls);
+    }
+
+    [Fact]
+    public void A_new_container_costs_one_lookup_for_all_actors()
+    {
+        Start();
+        Engine.Containers.Add(Stopped('a', "web", "demo", ""));
+
+        Do(() => Engine.Emit(EngineEventKind.ContainerCreated, containerId: Mesh.EngineId('a')));
+        RunUntilIdle();
+
+        Assert.Single(Engine.Calls, $"find {Mesh.EngineId('a')}");
+    }
+
     private void Break(string refusal)
     {
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
