@@ -39,6 +39,12 @@ internal static class Converge
     private static void Start(Stage stage)
     {
         Acquaintance.Describe(stage.World);
+        foreach (Host host in stage.Hosts)
+        {
+            // Every host that has run before has this record. If it were news, each host would plan its paths again once for every other host.
+            Acquaintance.Write(host, (RecordKey.Tunnel, new TunnelRecord(null, host.Network.Tunnel.Port, "").Encode()));
+        }
+
         Acquaintance.Introduce(stage.World.Hosts);
         foreach (Host host in stage.Hosts)
         {
