@@ -26,8 +26,9 @@ public sealed class RepairLog
     {
         _repairs += repair.Count;
         RepairCounters.Of(_system).Add(_part, repair.Count);
-        Notice = ReconcilerProblems.Repaired.Raise(title, (part: title, count: _repairs.ToString(CultureInfo.InvariantCulture), repair: repair.ToString()));
-        string text = $"{title}: kernel state was changed outside meshnet and repaired: {repair}";
+        string edits = about.Container is { Length: > 0 } container ? $"{repair} (container {container})" : repair.ToString();
+        Notice = ReconcilerProblems.Repaired.Raise(title, (part: title, count: _repairs.ToString(CultureInfo.InvariantCulture), repair: edits));
+        string text = $"{title}: kernel state was changed outside meshnet and repaired: {edits}";
         _log.Warning("{0}", about.Says(text));
         _system.EventStream.Publish(new MeshEvent(EventKind.Repaired, subject, text));
     }
