@@ -52,7 +52,7 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
 
     private void Find() => Await(FindAsync(), found => found, exception => new Failed(KernelObject.Engine, exception.Message));
 
-    private async Task<Found> FindAsync() => new(await _engine.FindAsync(), new(await _engine.ListPoolsAsync(), _settings.AutomaticPool));
+    private async Task<Found> FindAsync() => new(await _engine.FindAsync(), new(await _engine.ListPoolsAsync(holdsStart: false), _settings.AutomaticPool));
 
     private void OnFound(EngineGateway? gateway, GatewayPools pools)
     {

@@ -6,7 +6,8 @@ public interface IEngineGateway
     Task<EngineGateway?> FindAsync();
 
     /// <summary>The IPv4 entries of <c>default-address-pools</c>; empty if the operator has set none.</summary>
-    Task<ImmutableArray<AddressPool>> ListPoolsAsync();
+    /// <param name="holdsStart">A container's start waits for the result. A starting dockerd answers only after that start, so its configuration may be read instead.</param>
+    Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart);
 
     /// <summary>Makes it: no traffic between its containers, masquerade to the outside.</summary>
     /// <param name="ipv6">Its IPv6 subnet; null: it carries only IPv4.</param>

@@ -101,7 +101,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         if (_subnet is null && _settings.OwnSubnet is null)
         {
             // Asked each time the bridge is created, because dockerd may have restarted with other pools. If it does not answer, the last ones apply.
-            Await(_engine.ListPoolsAsync(), pools => new PoolsListed(pools, request, isBeside, asker), _ => new PoolsListed(null, request, isBeside, asker));
+            Await(
+                _engine.ListPoolsAsync(holdsStart: true), pools => new PoolsListed(pools, request, isBeside, asker), _ => new PoolsListed(null, request, isBeside, asker));
             return;
         }
 

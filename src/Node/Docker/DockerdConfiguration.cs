@@ -1,12 +1,17 @@
 using System.Text.Json;
+using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Node.Docker;
 
-/// <summary>The options of dockerd that its API does not report, from its command line and its configuration file.</summary>
+/// <summary>The options of dockerd that its API does not report, or not yet, from its command line and its configuration file.</summary>
 internal sealed class DockerdConfiguration(string[] arguments, string configuration)
 {
     public const string PidFile = "/var/run/docker.pid";
     public const string ConfigFile = "/etc/docker/daemon.json";
+
+    /// <summary>The IPv4 entries of <c>default-address-pools</c>. The flag's name is in the singular.</summary>
+    public ImmutableArray<AddressPool> AddressPools =>
+        [.. ValuesOf(arguments, "--default-address-pool").Concat(Configured("default-address-pools")).Select(ReadPool).OfType<AddressPool>()];
 
     /// <returns>Null if no dockerd runs under that pid file.</returns>
     public static DockerdConfiguration? Find() => ArgumentsOf(PidFile).Length > 1 ? Read(PidFile, ConfigFile) : null;
@@ -26,6 +31,19 @@ internal sealed class DockerdConfiguration(string[] arguments, string configurat
 
     /// <summary>The value of a switch that is on by default.</summary>
     public bool IsOn(string option) => !List(option).Any(IsFalse);
+
+    /// <param name="text">Such as <c>base=10.200.0.0/16,size=24</c>.</param>
+    private static AddressPool? ReadPool(string text)
+    {
+        return Block.TryParse(AddressText.Subnet(Field("base=")), out Block whole) && int.TryParse(Field("size="), CultureInfo.InvariantCulture, out int size)
+            ? new(whole, size)
+            : null;
+
+        string Field(string prefix) => text.Split(',').LastOrDefault(field => field.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))?[prefix.Length..] ?? "";
+    }
+
+    private static string AsFlagValue(JsonElement item) =>
+        item.ValueKind == JsonValueKind.Object ? string.Join(',', item.EnumerateObject().Select(field => $"{field.Name}={field.Value}")) : item.GetString() ?? "";
 
     private static string[] ArgumentsOf(string pidFile) =>
         int.TryParse(TextOf(pidFile), CultureInfo.InvariantCulture, out int process) ? TextOf($"/proc/{process}/cmdline").Split('\0') : [];
@@ -47,7 +65,7 @@ internal sealed class DockerdConfiguration(string[] arguments, string configurat
         {
             using JsonDocument document = JsonDocument.Parse(configuration);
             return !document.RootElement.TryGetProperty(option, out JsonElement value) ? []
-                : value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(item => item.GetString() ?? "")]
+                : value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(AsFlagValue)]
                 : [value.GetRawText()];
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentException)

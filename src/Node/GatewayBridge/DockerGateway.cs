@@ -16,6 +16,10 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
     /// <summary>Marks the network as created by MeshNet, for repair and for <c>meshnet reset</c>.</summary>
     public const string OwnerLabel = "meshnet.gateway";
 
+    private static readonly TimeSpan s_startTimeout = TimeSpan.FromMilliseconds(500);
+
+    private ImmutableArray<AddressPool> _lastPools = [];
+
     public async Task<EngineGateway?> FindAsync()
     {
         if (await engine.InspectNetworkAsync(Name, CancellationToken.None).ConfigureAwait(false) is { } network)
@@ -27,7 +31,19 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
         return isUnsupportedByEngine ? new(null, true, true, false, 0) { IsUnsupportedByEngine = true } : null;
     }
 
-    public async Task<ImmutableArray<AddressPool>> ListPoolsAsync() => (await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)).AddressPools;
+    public async Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart)
+    {
+        using CancellationTokenSource limit = new(holdsStart ? s_startTimeout : Timeout.InfiniteTimeSpan);
+        try
+        {
+            return _lastPools = (await engine.DescribeAsync(limit.Token).ConfigureAwait(false)).AddressPools;
+        }
+        catch (Exception silent) when (holdsStart && silent is OperationCanceledException or EngineException)
+        {
+            // No pools may also mean that this process cannot see dockerd's files.
+            return DockerdConfiguration.Find()?.AddressPools is { IsEmpty: false } configured ? configured : _lastPools;
+        }
+    }
 
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6) => engine.CreateNetworkAsync(
         new NetworksCreateParameters

@@ -26,7 +26,7 @@ internal sealed class FakeEngineGateway : IEngineGateway
 
     public List<AddressPool> Pools { get; } = [];
 
-    public Task<ImmutableArray<AddressPool>> ListPoolsAsync() => IsAbsent
+    public Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart) => IsAbsent
         ? Task.FromException<ImmutableArray<AddressPool>>(new InvalidOperationException("no daemon answers on /run/docker.sock"))
         : Task.FromResult(Pools.ToImmutableArray());
 

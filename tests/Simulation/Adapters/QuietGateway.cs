@@ -27,7 +27,7 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public Task<EngineGateway?> FindAsync() => Task.FromResult(_gateway);
 
-    public Task<ImmutableArray<AddressPool>> ListPoolsAsync() => Task.FromResult(ImmutableArray<AddressPool>.Empty);
+    public Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart) => Task.FromResult(ImmutableArray<AddressPool>.Empty);
 
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6)
     {
