@@ -96,7 +96,7 @@ public sealed class NetlinkFuzzTests
         ];
         using (writer.Message(types[random.Next(types.Length)], random.Next(ushort.MaxValue)))
         {
-            writer.Structure(new LinkHeader { Family = (byte)random.Next(11), Index = random.Next(3) });
+            WriteHeader(writer, random);
             writer.Attribute((ushort)random.Next(40), random.Next());
             using (writer.Nested(LinkConstants.IFLA_LINKINFO))
             {
@@ -116,6 +116,28 @@ public sealed class NetlinkFuzzTests
         }
 
         return random.Next(4) == 0 ? random.Next(length) : length;
+    }
+
+    /// <summary>The headers differ in size, and a decoder finds attributes only behind one of its own size.</summary>
+    private static void WriteHeader(NetlinkWriter writer, Random random)
+    {
+        (byte family, int index) = ((byte)random.Next(11), random.Next(3));
+        switch (random.Next(4))
+        {
+            case 0:
+                writer.Structure(new AddressHeader { Family = family, LinkIndex = index });
+                break;
+            case 1:
+                // Routes and rules have a header of this size too.
+                writer.Structure(new NeighbourHeader { Family = family, LinkIndex = index });
+                break;
+            case 2:
+                writer.Structure(new TrafficHeader { Family = family, LinkIndex = index });
+                break;
+            default:
+                writer.Structure(new LinkHeader { Family = family, Index = index });
+                break;
+        }
     }
 
     private static int ReadAll(ReadOnlySpan<byte> datagram, Action<NetlinkMessage> decode)
