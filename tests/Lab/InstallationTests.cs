@@ -57,4 +57,21 @@ public sealed class InstallationTests : IAsyncLifetime
         _ = (await snap.Docker("rm", "-f", "boxed")).Output;
         await Eventually.Prints("and nothing else", () => snap.MeshNet("status"), text => !text.Contains("problem:", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task A_labelled_container_that_restarts_at_boot_is_attached_in_time_and_keeps_to_the_address_pools()
+    {
+        const string pools = """{"default-address-pools": [{"base": "10.200.0.0/16", "size": 24}]}""";
+        LabHost host = _lab.Hosts[1];
+        _ = (await host.CreateNetwork("demo")).Output;
+        await host.RunIdle("lasting", "--network", "none", "--label", "meshnet.network=demo", "--restart", "always");
+        _ = (await host.Exec("sh", "-ec", $"echo '{pools}' >/etc/docker/daemon.json")).Output;
+
+        _ = (await _lab.Script("crash", ["2"])).Output;
+        _ = (await _lab.Script("boot", ["2"])).Output;
+
+        await Eventually.Prints(
+            "eth1 is in the pool", () => host.In("lasting", "ip", "address", "show", "eth1"), text => text.Contains("inet 10.200.255.2/24", StringComparison.Ordinal));
+        Assert.DoesNotContain("took longer than driver.start-timeout", await host.Status(), StringComparison.Ordinal);
+    }
 }

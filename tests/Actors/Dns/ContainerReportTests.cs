@@ -56,6 +56,18 @@ public sealed class ContainerReportTests : ActorTestKit
     }
 
     [Fact]
+    public void The_event_of_a_repair_in_a_sandbox_names_the_container()
+    {
+        Served().Missing = new(new(), new KernelResult().Edited("restored"));
+        ExpectMsg<Acknowledged>();
+        Sys.EventStream.Subscribe(TestActor, typeof(MeshEvent));
+
+        Do(_servers.Drift);
+
+        Assert.Contains("restored (container web)", ExpectMsg<MeshEvent>().Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Each_fault_of_a_server_has_its_code_and_names_the_container()
     {
         FakeNameServer server = Served();

@@ -7,6 +7,7 @@ namespace MeshNet.Node.Tests.Docker;
 public sealed class DockerdConfigurationFuzzTests
 {
     private const string Sound = """{ "ip6tables": true, "iptables": false, "log-opts": { "userland-proxy": false } }""";
+    private const string Pools = """{ "default-address-pools": [{ "base": "10.200.0.1/16", "size": 24 }, { "base": "fd00::/48", "size": 64 }] }""";
 
     [Theory]
     [InlineData("dockerd", "", true)]
@@ -23,6 +24,24 @@ public sealed class DockerdConfigurationFuzzTests
         {
             string text = Encoding.UTF8.GetString(Fuzz.Damage(random, Encoding.UTF8.GetBytes(Sound)));
             Assert.True(new DockerdConfiguration([], text).IsOn("iptables") || text.Contains("\"iptables\"", StringComparison.Ordinal));
+        }
+    }
+
+    [Theory]
+    [InlineData("dockerd", Sound, "")]
+    [InlineData("dockerd", Pools, "10.200.0.0/16 24")]
+    [InlineData("dockerd", """{"default-address-pools":[{"Size":26,"Base":"10.9.0.0/16"}]}""", "10.9.0.0/16 26")]
+    [InlineData("dockerd --default-address-pool base=10.1.0.0/16,size=24 --default-address-pool=size=25,base=10.2.0.0/16", "", "10.1.0.0/16 24, 10.2.0.0/16 25")]
+    public void The_IPv4_address_pools_are_read_from_flags_and_from_the_file(string command, string file, string pools) =>
+        Assert.Equal(pools, string.Join(", ", new DockerdConfiguration(command.Split(' '), file).AddressPools.Select(pool => $"{pool.Base} {pool.Size}")));
+
+    [Fact]
+    public void A_damaged_file_gives_only_address_pools_that_contain_their_subnets()
+    {
+        foreach (Random random in Fuzz.Rounds())
+        {
+            string text = Encoding.UTF8.GetString(Fuzz.Damage(random, Encoding.UTF8.GetBytes(Pools)));
+            Assert.All(new DockerdConfiguration([], text).AddressPools, pool => Assert.True(pool.Base.Contains(pool.Subnets(fromEnd: true).First())));
         }
     }
 }
