@@ -22,7 +22,7 @@ internal sealed record ContainerTable
 
     private TimeSpan ListingBegan { get; init; }
 
-    /// <summary>Null if the container is unknown, or its new name is.</summary>
+    /// <summary>Null for an unknown container, and for a renamed one until its new name has been looked up.</summary>
     public EngineContainer? FindCurrent(string id) => Changes.GetValueOrDefault(id) is { State: ChangeState.AwaitsLookup } ? null : ById.GetValueOrDefault(id);
 
     public ContainerTable CreatedOrRenamed(string id, TimeSpan now) => this with { Changes = Changes.SetItem(id, new(now, ChangeState.AwaitsLookup)) };

@@ -100,7 +100,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         IActorRef asker = Sender;
         if (_subnet is null && _settings.OwnSubnet is null)
         {
-            // Asked each time the bridge is created, because dockerd may have restarted with other pools. If it does not answer, the last ones apply.
+            // Asked each time the bridge is created, because dockerd may have restarted with other pools. If the call fails, the last ones apply.
             Await(
                 _engine.ListPoolsAsync(holdsStart: true), pools => new PoolsListed(pools, request, isBeside, asker), _ => new PoolsListed(null, request, isBeside, asker));
             return;

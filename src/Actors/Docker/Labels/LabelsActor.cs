@@ -369,7 +369,7 @@ internal sealed class LabelsActor : WorkQueueActor
         }
     }
 
-    /// <summary>Asks the engine only if the table lacks the container, because a start cannot wait for it.</summary>
+    /// <summary>Reads the labels from the table. If that lacks the container, asks the engine at once, because the start goes on meanwhile.</summary>
     private void Recall(string id, StartPhase phase)
     {
         if (_table.FindCurrent(id) is not { } container)
