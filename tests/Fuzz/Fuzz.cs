@@ -12,8 +12,11 @@ internal static class Fuzz
     /// <summary>However slow the machine, so many inputs are tried.</summary>
     private const int RoundsMin = 256;
 
-    /// <summary>What an exception with its sentence, or a decoder's first use, costs beside the bytes.</summary>
+    /// <summary>What an exception with its sentence costs beside the bytes.</summary>
     private const long AllocatedAtLeast = 96 * 1024;
+
+    /// <summary>What is allocated once in a process, such as JSON metadata or a cache of the runtime. Which input pays depends on the other tests.</summary>
+    private const long AllocatedAtFirstUse = 4 * 1024 * 1024;
 
     /// <summary>Objects for one byte of input: a list of the smallest items there are.</summary>
     private const long AllocatedPerByte = 64;
@@ -57,13 +60,22 @@ internal static class Fuzz
     private static Exception? Measure(byte[] input, Action<byte[]> decode, long allowance)
     {
         Stopwatch watch = Stopwatch.StartNew();
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        Exception? thrown = Record.Exception(() => decode(input));
-        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.True(
-            allocated <= allowance + (AllocatedPerByte * input.Length), $"{Show(input)}, {input.Length} bytes, took {allocated} bytes of memory");
+        long allowed = allowance + (AllocatedPerByte * input.Length);
+        (Exception? thrown, long allocated) = Decode();
+        if (allocated > allowed && allocated <= allowed + AllocatedAtFirstUse)
+        {
+            allocated = Decode().Allocated;
+        }
+
+        Assert.True(allocated <= allowed, $"{Show(input)}, {input.Length} bytes, took {allocated} bytes of memory");
         Assert.True(watch.Elapsed < Limit, $"{Show(input)} took {watch.Elapsed}");
         return thrown;
+
+        (Exception? Thrown, long Allocated) Decode()
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            return (Record.Exception(() => decode(input)), GC.GetAllocatedBytesForCurrentThread() - before);
+        }
     }
 
     public static byte[] Noise(Random random, int lengthMax)
