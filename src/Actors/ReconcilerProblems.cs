@@ -20,7 +20,7 @@ public static class ReconcilerProblems
     };
 
     public static readonly ProblemType<(string part, string count, string repair)> Repaired = new(
-        "drift-repaired", Severity.Notice, "{part}: {count} kernel objects were changed externally and repaired; the last repair: {repair}", Remedy.None)
+        "drift-repaired", Severity.Notice, "{part}: kernel objects were changed externally and repaired ({count} so far); the last repair: {repair}", Remedy.None)
     {
         HasOwnEvent = true,
         Help = "Another program or a person changed what the daemon had set up. If it recurs, look for a firewall script or a network manager.",

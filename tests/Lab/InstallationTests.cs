@@ -72,6 +72,8 @@ public sealed class InstallationTests : IAsyncLifetime
 
         await Eventually.Prints(
             "eth1 is in the pool", () => host.In("lasting", "ip", "address", "show", "eth1"), text => text.Contains("inet 10.200.255.2/24", StringComparison.Ordinal));
-        Assert.DoesNotContain("took longer than driver.start-timeout", await host.Status(), StringComparison.Ordinal);
+        string status = await host.Status();
+        Assert.DoesNotContain("took longer than driver.start-timeout", status, StringComparison.Ordinal);
+        Assert.DoesNotContain("network demo: kernel objects were changed externally", status, StringComparison.Ordinal);
     }
 }

@@ -9,6 +9,7 @@ internal sealed class LocalEndpoints
     private ImmutableSortedSet<EndpointId> _replicated = [];
     private ImmutableSortedDictionary<EndpointId, OverlayLink> _claimed = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
     private ImmutableSortedSet<EndpointId> _ended = [];
+    private ImmutableSortedSet<EndpointId> _hadPort = [];
     private ImmutableSortedSet<string> _obsolete = [];
     private ImmutableSortedSet<string> _idle = [];
 
@@ -23,6 +24,9 @@ internal sealed class LocalEndpoints
 
     /// <summary>Ports that are to be removed and may still exist.</summary>
     public ImmutableSortedSet<string> Obsolete => _obsolete;
+
+    /// <summary>False if the endpoint's veth has been absent since the daemon started, as after a boot.</summary>
+    public bool HadPort(EndpointId endpoint) => _hadPort.Contains(endpoint);
 
     /// <summary>Takes the replica's endpoints, and marks the ports of those that it dropped for removal.</summary>
     public void Replicate(ImmutableSortedSet<EndpointId> endpoints)
@@ -47,6 +51,7 @@ internal sealed class LocalEndpoints
     {
         EndpointId endpoint = link.Endpoint;
         _ended = _ended.Remove(endpoint);
+        _hadPort = _hadPort.Add(endpoint);
         _obsolete = _obsolete.Remove(OverlayLinks.NameOf(endpoint));
         _idle = _idle.Remove(OverlayLinks.NameOf(endpoint));
         if (!_replicated.Contains(endpoint))
@@ -91,6 +96,7 @@ internal sealed class LocalEndpoints
         }
 
         _obsolete = _obsolete.Intersect(present);
+        _hadPort = _hadPort.Intersect(Current).Union(replicated.Where(pair => present.Contains(pair.Key)).Select(pair => pair.Value));
         return new(
             [.. replicated.Where(pair => !present.Contains(pair.Key)).Select(pair => pair.Value)],
             _obsolete,

@@ -235,7 +235,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
             (_programmed, _missing) = (_programmed.Add(endpoint), _missing.Remove(endpoint));
             if (result.Count > 0)
             {
-                Log.Info("endpoint {0}: its link {1} is on the overlay", Say(endpoint), link.Name);
+                LogLink(link);
             }
 
             if (_isReviewDue)
@@ -303,7 +303,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         }
     }
 
-    /// <summary>Recreates a veth that was deleted externally.</summary>
+    /// <summary>Recreates the missing veth of a running container. After a boot nobody has deleted it, so that is not a repair.</summary>
     private void Reattach(SandboxFound found)
     {
         if (!_missing.ContainsKey(found.Endpoint) || LinkOf(found.Endpoint) is not { } link || Applied is not { } plan)
@@ -321,9 +321,13 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         if (result.Succeeded && Inspect() && _state.Ports.Any(port => port.Name == link.Name))
         {
             (_programmed, _missing) = (_programmed.Add(found.Endpoint), _missing.Remove(found.Endpoint));
-            if (result.Count > 0)
+            if (result.Count > 0 && _locals.HadPort(found.Endpoint))
             {
                 CountRepair(result);
+            }
+            else if (result.Count > 0)
+            {
+                LogLink(link);
             }
         }
     }
@@ -359,6 +363,8 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
     private IAbout Say(string text) => LogFields.Says(text);
 
     private IAbout Say(EndpointId id) => new About(Network: Subject, Container: _replicated?.Endpoints.GetValueOrDefault(id)?.Name).Says(id.ToShortString());
+
+    private void LogLink(OverlayLink link) => Log.Info("endpoint {0}: its link {1} is on the overlay", Say(link.Endpoint), link.Name);
 
     /// <summary>Logs the same endpoint id as the endpoint's own host, so that the logs can be correlated.</summary>
     private void LogChange(OverlayPlan plan, OverlayChange change)

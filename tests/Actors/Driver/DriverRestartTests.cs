@@ -43,6 +43,21 @@ public sealed class DriverRestartTests : DriverTestKit
     }
 
     [Fact]
+    public void A_veth_that_is_created_after_a_boot_is_not_a_repair_but_its_later_loss_is()
+    {
+        _sandboxes.Processes[$"{2:d64}"] = 100;
+        Publish(WithLocal);
+        Advance(Settings.ReconcileInterval * 2);
+        Assert.Equal(100, _kernel.Demo.Ports[Link2]);
+        Assert.Equal(0, Repairs("networks").Count);
+
+        _kernel.LosePort(Mesh.Demo, Mesh.Endpoint(2));
+        Advance(Settings.LinkEventDelay + Settings.MissingLinkDelay);
+
+        Assert.Equal(1, Repairs("networks").Count);
+    }
+
+    [Fact]
     public void What_a_container_holds_is_kept_after_a_restart_though_the_replica_does_not_know_it()
     {
         Run(WithLocal);
