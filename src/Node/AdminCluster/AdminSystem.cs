@@ -21,7 +21,7 @@ public sealed class AdminSystem : IAsyncDisposable
     /// <summary>Timeout of the first lookup of a host's admin system; it doubles on each retry.</summary>
     private static readonly TimeSpan FirstTry = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>After so many lookups without an answer, two seconds in all, the links with the host are reset.</summary>
+    /// <summary>After so many lookups without an answer, two seconds in all, the links with the host are reset. Each further reset takes one more.</summary>
     private const int LookupsBeforeReset = 3;
 
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
@@ -88,8 +88,7 @@ public sealed class AdminSystem : IAsyncDisposable
     public async Task<HostAnswer> AskAsync(NodeId host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
-        ActorSystem system = await _supervisor.Ask<ActorSystem>(new GetAdminSystem(), timeout, cancellation).ConfigureAwait(false);
-        IActorRef there = await FindAsync(system, host, Left(timeout, began), cancellation).ConfigureAwait(false);
+        IActorRef there = await FindAsync(host, timeout, cancellation).ConfigureAwait(false);
         return await there.Ask<HostAnswer>(question, Left(timeout, began), cancellation).ConfigureAwait(false);
     }
 
@@ -97,12 +96,14 @@ public sealed class AdminSystem : IAsyncDisposable
     private static TimeSpan Left(TimeSpan timeout, long began) => TimeSpan.FromTicks(Math.Max((timeout - Stopwatch.GetElapsedTime(began)).Ticks, 1));
 
     /// <summary>Resolves the remote actor first: a request may have side effects, so it is sent only once, and messages to a host that has just restarted are lost.</summary>
-    private async Task<IActorRef> FindAsync(ActorSystem system, NodeId host, TimeSpan timeout, CancellationToken cancellation)
+    private async Task<IActorRef> FindAsync(NodeId host, TimeSpan timeout, CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
-        ActorSelection there = system.ActorSelection(new RootActorPath(AdminAddress.Of(host)) / "user" / HostActor.Name);
-        for (int attempt = 1; ; attempt++)
+        for (int attempt = 1, resets = 0; ; attempt++)
         {
+            // This host's own admin system may have restarted since the last attempt.
+            ActorSystem system = await _supervisor.Ask<ActorSystem>(new GetAdminSystem(), Left(timeout, began), cancellation).ConfigureAwait(false);
+            ActorSelection there = system.ActorSelection(new RootActorPath(AdminAddress.Of(host)) / "user" / HostActor.Name);
             TimeSpan wait = new BackOff(FirstTry, timeout).After(attempt);
             TimeSpan left = Left(timeout, began);
             Task next = Task.Delay(wait, cancellation);
@@ -114,9 +115,11 @@ public sealed class AdminSystem : IAsyncDisposable
             {
                 // The lookup can fail at once if the actor does not exist yet, so wait before retrying.
                 await next.ConfigureAwait(false);
-                if (attempt >= LookupsBeforeReset)
+                if (attempt >= LookupsBeforeReset + resets)
                 {
+                    // Akka drops what is sent just after a link has ended, so the lookups start again with the shortest timeout.
                     _links.Reset(host);
+                    (attempt, resets) = (0, resets + 1);
                 }
             }
         }

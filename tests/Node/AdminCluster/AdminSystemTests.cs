@@ -90,6 +90,22 @@ public sealed class AdminSystemTests : IAsyncLifetime
         Assert.Contains("\"ready\"", await AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status")), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_question_is_answered_although_the_asking_admin_system_restarts_during_the_lookup()
+    {
+        AdminHost asking = await StartAsync(First);
+        TaskCompletionSource lookedUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _wires.Tap = (_, _) => lookedUp.TrySetResult();
+        Task<string> answer = AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status"));
+        await lookedUp.Task.WaitAsync(Timeout);
+
+        await asking.Admin.RestartAsync(Timeout, default);
+        await asking.ShowsAsync("1 of 1 hosts together");
+        await StartAsync(Second);
+
+        Assert.Contains("\"ready\"", await answer, StringComparison.Ordinal);
+    }
+
     /// <summary>The timeouts lie so close together that some of them end while a retry of the lookup is due.</summary>
     [Fact]
     public async Task A_question_to_a_silent_host_ends_whenever_its_timeout_falls()
