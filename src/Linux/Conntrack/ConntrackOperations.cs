@@ -26,8 +26,9 @@ public sealed class ConntrackOperations : IDisposable
 
     /// <summary>The connections of one address family that match a protocol and port. The table may hold hundreds of thousands; the rest cost no memory.</summary>
     /// <param name="isWanted">Receives the protocol number, and the port or 0 if the protocol has none.</param>
+    /// <param name="bySourcePort">Match the port that the first packet came from, instead of the one that it went to.</param>
     /// <exception cref="NetlinkException">The kernel refused, or does not track connections.</exception>
-    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork)
+    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork, bool bySourcePort = false)
     {
         ArgumentNullException.ThrowIfNull(isWanted);
         NetlinkWriter request = new();
@@ -39,7 +40,7 @@ public sealed class ConntrackOperations : IDisposable
         return _socket.Dump(
             request,
             "list tracked connections",
-            (in NetlinkMessage message, [MaybeNullWhen(false)] out ConntrackEntry entry) => TryRead(message, isWanted, out entry));
+            (in NetlinkMessage message, [MaybeNullWhen(false)] out ConntrackEntry entry) => TryRead(message, isWanted, bySourcePort, out entry));
     }
 
     /// <summary>Removes entries; those that have ended meanwhile are skipped.</summary>
@@ -71,10 +72,11 @@ public sealed class ConntrackOperations : IDisposable
     }
 
     private static bool TryRead(
-        in NetlinkMessage message, Func<byte, ushort, bool> isWanted, [MaybeNullWhen(false)] out ConntrackEntry entry)
+        in NetlinkMessage message, Func<byte, ushort, bool> isWanted, bool bySourcePort, [MaybeNullWhen(false)] out ConntrackEntry entry)
     {
         entry = null;
-        if (message.Type != IPCTNL_MSG_CT_NEW || !TryReadTuple(message, CTA_TUPLE_ORIG, out Tuple asked) || !isWanted(asked.Protocol, asked.Port))
+        if (message.Type != IPCTNL_MSG_CT_NEW || !TryReadTuple(message, CTA_TUPLE_ORIG, out Tuple asked)
+            || !isWanted(asked.Protocol, bySourcePort ? asked.SourcePort : asked.Port))
         {
             return false;
         }
@@ -97,7 +99,7 @@ public sealed class ConntrackOperations : IDisposable
             return false;
         }
 
-        entry = new(asked.Protocol, new(asked.Destination), asked.Port, tuple, id, zone) { Responder = new(reply.Source) };
+        entry = new(asked.Protocol, new(asked.Destination), asked.Port, tuple, id, zone) { Source = new(asked.Source), Responder = new(reply.Source) };
         return true;
     }
 
@@ -129,6 +131,9 @@ public sealed class ConntrackOperations : IDisposable
                         case (CTA_TUPLE_PROTO, CTA_PROTO_NUM):
                             tuple.Protocol = field.As<byte>();
                             break;
+                        case (CTA_TUPLE_PROTO, CTA_PROTO_SRC_PORT):
+                            tuple.SourcePort = field.AsUInt16BigEndian();
+                            break;
                         case (CTA_TUPLE_PROTO, CTA_PROTO_DST_PORT):
                             tuple.Port = field.AsUInt16BigEndian();
                             break;
@@ -146,6 +151,7 @@ public sealed class ConntrackOperations : IDisposable
         public ReadOnlySpan<byte> Source;
         public ReadOnlySpan<byte> Destination;
         public byte Protocol;
+        public ushort SourcePort;
         public ushort Port;
     }
 }
@@ -157,6 +163,9 @@ public sealed class ConntrackOperations : IDisposable
 public sealed record ConntrackEntry(
     byte Protocol, IPAddress Destination, ushort Port, ImmutableArray<byte> Tuple, ImmutableArray<byte> Id, ImmutableArray<byte> Zone)
 {
+    /// <summary>The first packet's source, before NAT.</summary>
+    public IPAddress Source { get; init; } = IPAddress.None;
+
     /// <summary>The source of replies, which differs from the destination after DNAT.</summary>
     public IPAddress Responder { get; init; } = Destination;
 

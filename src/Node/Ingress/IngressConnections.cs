@@ -1,5 +1,5 @@
 using MeshNet.Linux.Conntrack;
-using MeshNet.Linux.Namespaces;
+using MeshNet.Node.GatewayBridge;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
@@ -8,11 +8,15 @@ namespace MeshNet.Node.Ingress;
 /// Deletes the conntrack entries of UDP flows whose target container or host no longer serves the port. A client that keeps sending is one flow, and would
 /// otherwise never reach another target.
 /// </summary>
-internal sealed class IngressConnections(NetworkNamespace host)
+internal sealed class IngressConnections(GatewayHost host)
 {
     private const byte Udp = 17;
 
+    /// <summary>Resyncs are 5 s apart, so these cover the two minutes after which the proxy forgets an idle client.</summary>
+    private const int RechecksPerChange = 24;
+
     private ImmutableArray<IngressRoute> _known = [];
+    private int _rechecks;
 
     /// <summary>Call after the rules are in place, or a deleted flow would be recreated under the old rules.</summary>
     public void Follow(ImmutableArray<IngressRoute> routes)
@@ -20,6 +24,12 @@ internal sealed class IngressConnections(NetworkNamespace host)
         ImmutableArray<IngressRoute> present = [.. routes.Where(route => route.Protocol == "udp")];
         if (present.SequenceEqual(_known))
         {
+            if (_rechecks > 0)
+            {
+                _rechecks--;
+                DeleteProxyReplies();
+            }
+
             return;
         }
 
@@ -30,6 +40,22 @@ internal sealed class IngressConnections(NetworkNamespace host)
         }
 
         _known = present;
+        _rechecks = present.Any(IsForwardedOverIpv6) ? RechecksPerChange : 0;
+    }
+
+    private static bool IsForwardedOverIpv6(IngressRoute route) => route is { Exclusion: null, Ipv6Targets.IsEmpty: false };
+
+    /// <summary>
+    /// If the proxy replies just after a flow's entry was deleted, the kernel tracks a new flow from the port to the client. The client's datagrams then count as
+    /// replies, which skip DNAT, and the client would stay with the proxy.
+    /// </summary>
+    private void DeleteProxyReplies()
+    {
+        HashSet<ushort> ports = [.. _known.Where(IsForwardedOverIpv6).Select(route => route.Port)];
+        HashSet<IPAddress> own = [.. host.Netlink.Addresses.List().Select(address => address.Address)];
+        using ConntrackOperations connections = ConntrackOperations.Open(host.Namespace);
+        connections.Delete(connections.List((protocol, port) => protocol == Udp && ports.Contains(port), AddressFamily.InterNetworkV6, bySourcePort: true)
+            .Where(entry => own.Contains(entry.Source)));
     }
 
     private void Delete(ImmutableArray<IngressRoute> present, AddressFamily family, Func<IngressRoute, IEnumerable<IngressTarget>> targetsOf)
@@ -37,7 +63,7 @@ internal sealed class IngressConnections(NetworkNamespace host)
         Dictionary<ushort, HashSet<IPAddress>> targets = _known.Concat(present).Select(route => route.Port).Distinct().ToDictionary(
             port => port,
             port => present.Where(route => route.Port == port).SelectMany(targetsOf).Select(target => target.Address).ToHashSet());
-        using ConntrackOperations connections = ConntrackOperations.Open(host);
+        using ConntrackOperations connections = ConntrackOperations.Open(host.Namespace);
         connections.Delete(connections.List((protocol, port) => protocol == Udp && targets.ContainsKey(port), family)
             .Where(entry => !targets[entry.Port].Contains(entry.Responder)));
     }

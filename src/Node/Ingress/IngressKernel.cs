@@ -19,7 +19,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
 {
     private readonly ForwardRules _forward = new(host, IngressRules.Chain);
     private readonly Ipv6Ports _ipv6 = new(host, addresses);
-    private readonly IngressConnections _connections = new(host.Namespace);
+    private readonly IngressConnections _connections = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly SortedDictionary<string, List<ProxyListener>> _listeners = new(StringComparer.Ordinal);
     private ImmutableArray<string> _forwarded = [];

@@ -108,6 +108,42 @@ public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sit
     }
 
     [LongFact]
+    public async Task A_late_reply_of_the_proxy_does_not_keep_a_udp_client_from_being_forwarded()
+    {
+        await _prepare();
+        Afterwards(() => Nat[Home].Docker("rm", "-f", "late"));
+        await Nat[Home].RunIdle("late", [.. Labelled, "--label", "meshnet.ingress=8012:9000/udp"]);
+        using Socket proxied = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf("late"), AddressFamily.InterNetwork);
+        using Socket forwarded = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf("late"), AddressFamily.InterNetworkV6);
+        using Socket early = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace, AddressFamily.InterNetworkV6);
+        using Socket later = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace, AddressFamily.InterNetworkV6);
+        IPEndPoint entry = new(IPAddress.Parse(AddressOf(Edge)), 8012);
+        proxied.Bind(new IPEndPoint(IPAddress.Any, 9000));
+        IPEndPoint proxy = await Arrives("the first client is proxied", early, entry, proxied);
+
+        forwarded.DualMode = false;
+        forwarded.Bind(new IPEndPoint(IPAddress.IPv6Any, 9000));
+        await Arrives("a new client is forwarded", later, entry, forwarded);
+        await Arrives("the proxy passes on a late reply", proxied, proxy, early);
+
+        Assert.Equal(Outside, (await Arrives("the first client is forwarded", early, entry, forwarded)).Address.ToString());
+
+        // Each step has datagrams of another length, so that it ignores those of an earlier one.
+        static async Task<IPEndPoint> Arrives(string what, Socket sender, IPEndPoint to, Socket receiver)
+        {
+            (IPEndPoint? seen, _) = await Eventually.Becomes(what, Try, source => source is not null, NatLab.Timeout);
+            return seen!;
+
+            async Task<IPEndPoint?> Try()
+            {
+                await sender.SendToAsync(new byte[what.Length], to);
+                return receiver.Poll(0, SelectMode.SelectRead) && await receiver.ReceiveFromAsync(new byte[100], receiver.LocalEndPoint!) is var got
+                    && got.ReceivedBytes == what.Length ? (IPEndPoint)got.RemoteEndPoint : null;
+            }
+        }
+    }
+
+    [LongFact]
     public async Task What_the_kernel_cannot_forward_is_proxied()
     {
         await Serve(Neighbour, "old", 8003, "0.0.0.0:80");
