@@ -15,7 +15,7 @@ public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
         await Hears();
         await using (PingStream pings = await PingStream.Start(Node1, "c1", await Node2.AddressOf("c2", "secret")))
         {
-            _ = (await Node1.MeshNet("key", "rotate")).Output;
+            await Node1.RotateKey();
             await Eventually.Prints(
                 "all hosts use the new key", () => Node1.MeshNet("key", "status"), text => Hosts.All(host => text.Contains(host.Name, StringComparison.Ordinal))
                     && !text.Contains("lacks it", StringComparison.Ordinal) && !text.Contains("has it", StringComparison.Ordinal), Timeout);

@@ -20,7 +20,7 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
             try
             {
                 Task<string>[] starts = [Node1.RunIdle("third", "--network", "demo"), Node2.RunIdle("fourth", "--network", "demo")];
-                Assert.Contains(Node3.Name, (await Node1.MeshNet("key", "rotate")).Output);
+                Assert.Contains(Node3.Name, await Node1.RotateKey());
                 await Task.WhenAll(starts);
                 await KeyIs(Node2, "uses it", Node1, Node2);
                 await KeyIs(Node2, "lacks it", Node3);
@@ -56,7 +56,7 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("crash", ["3"])).Output;
         try
         {
-            _ = (await Node1.MeshNet("key", "rotate")).Output;
+            await Node1.RotateKey();
             await KeyIs(Node2, "uses it", Node1, Node2);
         }
         finally
@@ -68,8 +68,8 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("cut", ["1"])).Output;
         try
         {
-            await Eventually.Prints("one side has a new key", () => Node1.MeshNet("key", "rotate"), _ => true, Timeout);
-            await Eventually.Prints("and the other", () => Node2.MeshNet("key", "rotate"), _ => true, Timeout);
+            await Node1.RotateKey();
+            await Node2.RotateKey();
             await KeyIs(Node1, "uses it", Node1);
             await KeyIs(Node3, "uses it", Node2, Node3);
         }

@@ -52,6 +52,9 @@ public sealed class LabHost(DockerLab lab, int number)
     /// <summary>The meshnet command line on this host.</summary>
     public Task<CommandResult> MeshNet(params string[] arguments) => Exec(["meshnet", .. arguments]);
 
+    /// <summary>Rotates the mesh's key as soon as an earlier rotation, perhaps another test's, has ended.</summary>
+    public Task<string> RotateKey() => Eventually.Prints($"{Name} rotates the key", () => MeshNet("key", "rotate"), _ => true, TimeSpan.FromMinutes(1));
+
     /// <summary>What its daemon has logged.</summary>
     public string Log => lab.LogOf(number);
 

@@ -181,7 +181,7 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
         await using PingStream ping = await Nat.Ping(Office, Mobile);
         string before = (await Nat[Mobile].MeshNet("token")).Output;
 
-        _ = (await Nat[Home].MeshNet("key", "rotate")).Output;
+        await Nat[Home].RotateKey();
         await Eventually.Prints("the token changes", () => Nat[Mobile].MeshNet("token"), token => token != before, NatLab.Timeout);
         await Eventually.Prints(
             "all use the new key", () => Nat[Mobile].MeshNet("key", "status"),
