@@ -356,7 +356,7 @@ public sealed class DockerActor : WorkQueueActor
             ListSoon();
         }
 
-        _mesh.Mesh.Tell(request with { Endpoints = request.Endpoints.Union(spared) });
+        _mesh.Mesh.Tell(request with { Endpoints = request.Endpoints.Union(spared), Unrecorded = [.. EngineComparison.Unrecorded(listed.Before, listed.Listing)] });
         foreach ((NetworkView network, EndpointView endpoint) in dead)
         {
             EndpointRecord record = endpoint.Record;

@@ -36,6 +36,23 @@ internal static class EngineComparison
         where endpoint.Owner == before.Self && !listing.Endpoints.Contains(endpoint.Id) && endpoint.IsContainer
         select (network, endpoint);
 
+    /// <summary>The addresses of running containers whose endpoints Docker listed but the mesh did not have before the listing.</summary>
+    public static IEnumerable<(string EngineNetworkId, uint Address)> Unrecorded(MeshView before, EngineListing listing)
+    {
+        HashSet<string> running = [.. listing.Containers.Where(container => container.Running).Select(container => container.Id)];
+        foreach (EngineNetwork network in listing.Ours)
+        {
+            NetworkView? known = before.Networks.GetValueOrDefault(before.Bindings.GetValueOrDefault(network.Id));
+            foreach (EngineAttachment attachment in network.Attachments.Where(attachment => running.Contains(attachment.ContainerId)))
+            {
+                if (known?.Endpoints.ContainsKey(EndpointId.Parse(attachment.EndpointId)) != true && Ipv4.TryParse(attachment.Address, out uint address))
+                {
+                    yield return (network.Id, address);
+                }
+            }
+        }
+    }
+
     /// <summary>Includes the gateway, which is reserved; it defaults to the subnet's first address.</summary>
     private static IEnumerable<uint> AddressesOf(EngineNetwork network)
     {

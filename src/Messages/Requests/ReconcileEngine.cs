@@ -17,6 +17,9 @@ public sealed record ReconcileEngine(
 {
     /// <summary>The ids of all containers, those that do not run included; null when they were not listed.</summary>
     public ImmutableSortedSet<string>? Containers { get; init; }
+
+    /// <summary>The IPv4 addresses of running containers on our driver's networks whose endpoints the mesh does not know.</summary>
+    public ImmutableArray<(string EngineNetworkId, uint Address)> Unrecorded { get; init; } = [];
 }
 
 /// <summary>The complete set of networks that this engine's containers refer to, running or not. Answer: <see cref="Acknowledged"/>.</summary>

@@ -254,10 +254,15 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             }
         }
 
-        RetainIpamOnly(listing);
-        HashSet<uint> inUse = [.. listing.Addresses];
-        foreach ((_, AddressAllocator allocator) in context.Allocators.All)
+        ILookup<NetworkId?, uint> unrecorded = listing.Unrecorded.ToLookup(used => networks.Find(used.EngineNetworkId)?.Network, used => used.Address);
+        foreach (NetworkView network in context.Table.Networks.Where(network => network.IsIpamOnly ? networks.IsBound(network.Id) : unrecorded.Contains(network.Id)))
         {
+            Retain(network, network.IsIpamOnly ? listing.Addresses : unrecorded[network.Id], listing.ListedAt);
+        }
+
+        foreach ((NetworkId network, AddressAllocator allocator) in context.Allocators.All)
+        {
+            HashSet<uint> inUse = [.. listing.Addresses, .. unrecorded[network]];
             uint[] expired =
             [
                 .. allocator.States
@@ -276,20 +281,17 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
     }
 
-    /// <summary>Reserves addresses that other drivers' containers use but this host has no record of, because its store was lost or the reservation expired.</summary>
-    private void RetainIpamOnly(ReconcileEngine listing)
+    /// <summary>Reserves addresses that containers use but this host has no record of, because its store was lost or rolled back, or the reservation expired.</summary>
+    private void Retain(NetworkView network, IEnumerable<uint> used, TimeSpan listedAt)
     {
-        foreach (NetworkView ipamOnlyNetwork in context.Table.Networks.Where(network => network.IsIpamOnly && networks.IsBound(network.Id)))
+        AddressAllocator allocator = context.Allocators.Open(network.Id, network.Record, context.Now);
+        foreach (uint address in used.Where(allocator.IsVacant))
         {
-            AddressAllocator allocator = context.Allocators.Open(ipamOnlyNetwork.Id, ipamOnlyNetwork.Record, context.Now);
-            foreach (uint address in listing.Addresses.Where(allocator.IsVacant))
+            AddressState? state = allocator.State(address);
+            bool isReleasedSince = state is { Phase: AddressPhase.Held } && state.Until > listedAt + context.Settings.HoldTime;
+            if (!isReleasedSince)
             {
-                AddressState? state = allocator.State(address);
-                bool isReleasedSince = state is { Phase: AddressPhase.Held } && state.Until > listing.ListedAt + context.Settings.HoldTime;
-                if (!isReleasedSince)
-                {
-                    allocator.Reserve(address, context.Now, state?.Container ?? "");
-                }
+                allocator.Reserve(address, context.Now, state?.Container ?? "");
             }
         }
     }

@@ -33,6 +33,9 @@ public static class Buckets
     /// <summary>Why this node is in quarantine, across restarts (R9).</summary>
     public const string Quarantine = "quarantine";
 
+    /// <summary>This node's id → the log versions that its starts have skipped (R9).</summary>
+    public const string Skipped = "skipped";
+
     /// <summary>The mesh's secrets, this host's private key, and the newest wrapped keys.</summary>
     public const string Keyring = "keyring";
 

@@ -65,7 +65,8 @@ public sealed class MeshStateMachine
             Requester = new BlockRequester(settings, epoch, now, ledger, owners, replicas, Outbox, table.NameOf),
             Now = now,
         };
-        _replicator = new Replicator(settings, epoch, replicas, new PushTree(settings, random, Outbox), random, Outbox, _context.Lag, now);
+        SkippedVersions skipped = new(own, epoch, rows.Read, Outbox);
+        _replicator = new Replicator(settings, skipped, replicas, new PushTree(settings, random, Outbox), random, Outbox, _context.Lag, now);
         _echo = new EchoGuard(_context);
         _replicator.OwnLogAhead += _echo.OnOwnLogAhead;
         _replicator.DigestReceived += _context.Acknowledgements.Hear;

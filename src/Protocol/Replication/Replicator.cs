@@ -2,7 +2,7 @@ namespace MeshNet.Protocol.Replication;
 
 /// <summary>Keeps replicas in sync: pushes each change, and runs cheap anti-entropy with one random peer per interval.</summary>
 public sealed class Replicator(
-    MeshSettings settings, uint epoch, ReplicaSet replicas, PushTree pushTree, IRandomSource random, Outbox outbox, Lag lag, TimeSpan now)
+    MeshSettings settings, SkippedVersions skipped, ReplicaSet replicas, PushTree pushTree, IRandomSource random, Outbox outbox, Lag lag, TimeSpan now)
 {
     /// <summary>Deltas are cut to pieces of about this size, which travel as streams.</summary>
     private const int DeltaBytesMax = 256 * 1024;
@@ -17,6 +17,9 @@ public sealed class Replicator(
 
     private static readonly TimeSpan RoutineDelay = TimeSpan.FromSeconds(1);
 
+    /// <summary>An owner's digest that its own push has overtaken looks like a loss, so the owner must report the same version for this long.</summary>
+    private static readonly TimeSpan LossConfirmation = TimeSpan.FromSeconds(5);
+
     /// <summary>The watermark of this node's own log at start.</summary>
     private readonly LogVersion _ownAtStart = replicas.Own.Watermark;
 
@@ -24,7 +27,7 @@ public sealed class Replicator(
     private readonly TimeSpan _newUntil = now + TimeSpan.FromSeconds(30);
 
     /// <summary>Nodes that hold less of their own log than we do: their disk was rolled back, so they cannot repair the rest.</summary>
-    private readonly SortedSet<NodeId> _lostByOwner = [];
+    private readonly SortedDictionary<NodeId, (LogVersion Reported, TimeSpan Since, bool IsConfirmed)> _lostByOwner = [];
 
     private TimeSpan _now = now;
     private TimeSpan _nextRound;
@@ -315,7 +318,7 @@ public sealed class Replicator(
 
         if (from == theirs.Owner)
         {
-            NoteLoss(from, ours > theirs.Watermark);
+            NoteLoss(from, theirs.Watermark, ours);
         }
 
         return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash ? Settle(from, theirs, log) : behind;
@@ -342,11 +345,12 @@ public sealed class Replicator(
         theirs.Owner == replicas.Own.Owner
         || (replicas.Log(theirs.Owner) is { } log && (log.Watermark > theirs.Watermark || log.State == theirs));
 
-    private void NoteLoss(NodeId owner, bool isLost)
+    private void NoteLoss(NodeId owner, LogVersion reported, LogVersion ours)
     {
-        if (isLost)
+        if (reported < ours)
         {
-            _lostByOwner.Add(owner);
+            TimeSpan since = _lostByOwner.TryGetValue(owner, out (LogVersion Reported, TimeSpan Since, bool) known) && known.Reported == reported ? known.Since : _now;
+            _lostByOwner[owner] = (reported, since, _now - since >= LossConfirmation);
         }
         else
         {
@@ -356,7 +360,7 @@ public sealed class Replicator(
 
     /// <summary>At equal versions the owner's content wins; if the owner has lost it, the larger hash wins, so that all agree.</summary>
     private bool TheirsWins(NodeId from, LogState theirs, NodeLog ours) =>
-        from == theirs.Owner || (_lostByOwner.Contains(theirs.Owner) && theirs.ContentHash > ours.Hash);
+        from == theirs.Owner || (_lostByOwner.GetValueOrDefault(theirs.Owner).IsConfirmed && theirs.ContentHash > ours.Hash);
 
     /// <summary>Sends the logs that are missing from the peer's digest.</summary>
     private void SendUnknown(NodeId from, Digest digest)
@@ -403,8 +407,7 @@ public sealed class Replicator(
 
     private void NoticeOwn(NodeId from, LogVersion theirs)
     {
-        bool isOfEarlierStart = theirs.Epoch < epoch && theirs > _ownAtStart;
-        if (theirs > replicas.Own.Watermark || isOfEarlierStart)
+        if (theirs > replicas.Own.Watermark || skipped.Contains(theirs))
         {
             OwnLogAhead?.Invoke(from, theirs);
         }

@@ -42,6 +42,64 @@ public sealed class Rollbacks_are_noticed
     }
 
     [Fact]
+    public void A_rollback_is_detected_after_several_starts_without_a_peer()
+    {
+        StateMachineCluster cluster = new(2, new MeshSettings { EchoTimeout = TimeSpan.Zero });
+        NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        MemoryStore old = cluster.Copy(0);
+        Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "lost"));
+        cluster.CutBetween([0], [1]);
+
+        cluster.StartFrom(cluster.Nodes[0], old);
+        for (int start = 0; start < 3; start++)
+        {
+            Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", $"new{start}"));
+            cluster.Start(cluster.Nodes[0]);
+        }
+
+        Assert.Null(cluster.Machine(0).Quarantine);
+        cluster.Heal();
+        cluster.Pass(TimeSpan.FromSeconds(3));
+
+        Assert.Contains("quarantine", cluster.Machine(0).Quarantine, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_address_of_a_running_container_that_the_store_has_lost_stays_taken_until_it_stops()
+    {
+        StateMachineCluster cluster = new(1);
+        NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        MemoryStore old = cluster.Copy(0);
+        EndpointBound lost = Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "lost"));
+        cluster.StartFrom(cluster.Nodes[0], old);
+
+        // The second listing comes after a reservation's timeout.
+        for (int listing = 0; listing < 2; listing++)
+        {
+            cluster.Ask<Acknowledged>(0, new ReconcileEngine(["engine-0-demo"], [lost.Endpoint], [], cluster.Now) { Unrecorded = [("engine-0-demo", lost.Address)] });
+            Assert.IsType<Refused>(cluster.Run(0, id, "demo", "new", lost.Address));
+            cluster.Pass(TimeSpan.FromMinutes(2));
+        }
+
+        cluster.Ask<Acknowledged>(0, new ReleaseAddress(id.ToString(), lost.Address));
+        Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "new", lost.Address));
+    }
+
+    [Fact]
+    public void A_late_digest_of_the_owner_does_not_let_a_damaged_replica_replace_a_sound_one()
+    {
+        StateMachineCluster cluster = new(3);
+        LogState late = cluster.Machine(0).Replicas.Own.State;
+        cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        LogState damaged = cluster.Machine(0).Replicas.Own.State with { ContentHash = ulong.MaxValue };
+
+        cluster.Machine(1).Receive(cluster.Nodes[0], new Digest(0, Reply: true, [late]), cluster.Now);
+        cluster.Machine(1).Receive(cluster.Nodes[2], new Digest(0, Reply: true, [damaged]), cluster.Now);
+
+        Assert.Equal(cluster.Nodes[0], Assert.Single(cluster.Machine(1).Outbox.Effects.OfType<Effect.Send>()).To);
+    }
+
+    [Fact]
     public void Replicas_that_differ_become_alike_when_their_owner_has_lost_what_they_hold()
     {
         StateMachineCluster cluster = new(3);
