@@ -37,6 +37,10 @@ public sealed class SeedTests
     [InlineData(3620255701, 3, true)] // A network is created again with another subnet while other hosts use the old one.
     [InlineData(111481718, 3, true)] // Of the two hosts that remain, only one has the other in its admin cluster.
     [InlineData(3561215131, 5)] // A host joins through a removed one, and then rotates the key alone.
+    [InlineData(960907635, 3)] // A slow redefinition of a network ends after the old one is back and in use.
+    [InlineData(960907907, 5)] // The power fails in a commit that follows an unsynced write.
+    [InlineData(3457539469, 3, true)] // A host restarts twice from a restored store before it reaches a peer.
+    [InlineData(3457539674, 3, true)] // A store is restored under a running container that no peer has heard of.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

@@ -39,14 +39,7 @@ internal sealed class Disk : IDurableStore
     /// <summary>The rows of a bucket in the order of their keys, as they are now.</summary>
     public IEnumerable<KeyValuePair<byte[], byte[]>> Rows(string bucket) => Bucket(bucket).Values.Select(row => KeyValuePair.Create(row.Key, row.Value));
 
-    public void Commit(IReadOnlyCollection<StoreWrite> writes)
-    {
-        Take(writes, isSynced: !Lies);
-        if (!Lies && !_isCut)
-        {
-            _unsynced.Clear();
-        }
-    }
+    public void Commit(IReadOnlyCollection<StoreWrite> writes) => Take(writes, isSynced: !Lies);
 
     public void Write(IReadOnlyCollection<StoreWrite> writes) => Take(writes, isSynced: false);
 
@@ -128,6 +121,12 @@ internal sealed class Disk : IDurableStore
 
     private void Apply(IEnumerable<StoreWrite> writes, bool isSynced)
     {
+        if (isSynced)
+        {
+            // SQLite's write-ahead log is sequential: a commit that survives a power cut has all earlier writes before it.
+            Sync();
+        }
+
         foreach (StoreWrite write in writes.Where(write => write.Bucket != ForgottenBucket))
         {
             if (!isSynced)

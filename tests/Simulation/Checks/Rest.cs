@@ -211,7 +211,10 @@ internal sealed class Rest(World world)
             EngineNetwork[] named = [.. host.Engine.Networks.Values.Where(engine => engine.Name == network.Record.Name)];
             bool isMirrored = named.Any(engine => view.Bindings.GetValueOrDefault(engine.Id) == network.Id);
             bool isInTheWay = named.Any(engine => !engine.Attachments.IsEmpty) || IsRedefined(host, network.Record.Name);
-            bool isSurplus = named.Length > 1 && named.Any(engine => engine.Attachments.IsEmpty);
+
+            // A reported redefinition takes no containers, and stays beside an old copy that has some.
+            bool isSurplus = named.Length > 1
+                && named.Any(engine => engine.Attachments.IsEmpty && (view.Bindings.ContainsKey(engine.Id) || !IsRedefined(host, engine.Name)));
             if (isSurplus || (!isMirrored && !isInTheWay))
             {
                 DockerStatus told = host.Ask<DockerStatus>(host.Parts!.Of<DockerActor>(), new GetDockerStatus());

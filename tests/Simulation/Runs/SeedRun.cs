@@ -137,6 +137,7 @@ internal sealed class SeedRun
             Look();
             rest.TakeAwayRemoved();
             keys.Help();
+            workload.RestartLostContainers();
             foreach (Host host in _world.Members)
             {
                 host.JoinIfAlone();

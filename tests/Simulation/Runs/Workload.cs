@@ -1,5 +1,7 @@
 using Akka.Actor;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.Health;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
 using MeshNet.Simulation.Checks;
@@ -93,6 +95,19 @@ internal sealed class Workload(World world, SplitMix64 random)
         foreach (LiveContainer live in world.Live.Containers.Values.Where(live => losers.Any(network => network.Id == live.Network)).ToArray())
         {
             Begin(world.Hosts.First(host => host.Name == live.Host).Engine.RemoveAsync(live.Container));
+        }
+    }
+
+    /// <summary>What the status asks people to do after a rollback that no peer could detect: containers that the store has lost are restarted.</summary>
+    public void RestartLostContainers()
+    {
+        foreach (Host host in world.Members.Where(host => host is { WasRolledBack: true, Parts: not null } && Scenarios.Stage.Status(host).Quarantine is null))
+        {
+            string[] links = [.. ProblemBoard.Of(host.System!).Reported.Where(problem => problem.Type.Code == DriverProblems.UnknownLink.Code).Select(problem => problem.Subject)];
+            foreach (LiveContainer live in world.Live.Containers.Values.Where(live => links.Contains(live.Link.Name) && !live.Container.IsLocked).ToArray())
+            {
+                Restart(host.Engine, live.Container);
+            }
         }
     }
 
