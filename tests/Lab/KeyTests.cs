@@ -68,8 +68,8 @@ public sealed class KeyTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("cut", ["1"])).Output;
         try
         {
-            await Node1.RotateKey();
-            await Node2.RotateKey();
+            await Eventually.Prints("one side has a new key", () => Node1.MeshNet("key", "rotate"), _ => true, Timeout);
+            await Eventually.Prints("and the other", () => Node2.MeshNet("key", "rotate"), _ => true, Timeout);
             await KeyIs(Node1, "uses it", Node1);
             await KeyIs(Node3, "uses it", Node2, Node3);
         }

@@ -53,7 +53,15 @@ public sealed class LabHost(DockerLab lab, int number)
     public Task<CommandResult> MeshNet(params string[] arguments) => Exec(["meshnet", .. arguments]);
 
     /// <summary>Rotates the mesh's key as soon as an earlier rotation, perhaps another test's, has ended.</summary>
-    public Task<string> RotateKey() => Eventually.Prints($"{Name} rotates the key", () => MeshNet("key", "rotate"), _ => true, TimeSpan.FromMinutes(1));
+    public async Task<string> RotateKey()
+    {
+        (CommandResult result, _) = await Eventually.Becomes(
+            "the earlier rotation has ended",
+            () => MeshNet("key", "rotate"),
+            attempt => !attempt.Stderr.Contains("already being rotated", StringComparison.Ordinal),
+            TimeSpan.FromMinutes(1));
+        return result.Output;
+    }
 
     /// <summary>What its daemon has logged.</summary>
     public string Log => lab.LogOf(number);
