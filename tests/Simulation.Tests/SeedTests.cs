@@ -41,6 +41,7 @@ public sealed class SeedTests
     [InlineData(960907907, 5)] // The power fails in a commit that follows an unsynced write.
     [InlineData(3457539469, 3, true)] // A host restarts twice from a restored store before it reaches a peer.
     [InlineData(3457539674, 3, true)] // A store is restored under a running container that no peer has heard of.
+    [InlineData(4281196874, 9)] // Gossip turns downed members of the admin cluster into joining ones again.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

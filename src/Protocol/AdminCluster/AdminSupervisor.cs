@@ -107,8 +107,8 @@ public sealed class AdminSupervisor(AdminSupervisorOptions options, NodeId self)
         _arrivals = new(members.ToDictionary(
             member => (member.Host, member.Start), member => _arrivals.GetValueOrDefault((member.Host, member.Start), Now)));
 
-        // Gossip can bring a removed member back, and it must then be downed again.
-        _downed.IntersectWith(_arrivals.Keys);
+        // Gossip can bring a downed member back, even before this host has seen it removed, and it must then be downed again.
+        _downed.IntersectWith(members.Where(member => member.Status != AdminMemberStatus.Down).Select(member => (member.Host, member.Start)));
     });
 
     /// <summary>The admin system terminated because others downed it, or a member reported its eviction.</summary>

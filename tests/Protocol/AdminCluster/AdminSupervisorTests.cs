@@ -92,6 +92,23 @@ public sealed class AdminSupervisorTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_downed_member_that_gossip_brings_back_is_downed_again()
+    {
+        (NodeId self, NodeId gone) = (new(1), new(2));
+        AdminSupervisor supervisor = new(new AdminSupervisorOptions(), self);
+        supervisor.Started(TimeSpan.Zero, start: 7);
+
+        Assert.True(Downs(AdminMemberStatus.Joining));
+        Assert.False(Downs(AdminMemberStatus.Joining));
+        Assert.False(Downs(AdminMemberStatus.Down));
+        Assert.True(Downs(AdminMemberStatus.Joining));
+
+        bool Downs(AdminMemberStatus status) => supervisor
+            .See(TimeSpan.Zero, [new(self, 7, AdminMemberStatus.Up), new(gone, 9, status)], hasConverged: false)
+            .Contains(new AdminSupervisorEffect.Down(gone));
+    }
+
+    [Fact]
     public void A_host_that_leaves_ends_its_admin_system_once_and_for_all()
     {
         AdminSupervisor supervisor = new(new AdminSupervisorOptions(), new NodeId(1));
