@@ -57,6 +57,8 @@ public static class ProblemRegistry
     [
         new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending]),
+        // Their remedy is to restart a container, which then gets no address and stays down.
+        new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut]),
         new(MeshProblems.StoreUnwritable, RefusedByMesh),
         new(KeyProblems.LeftOut, [MemberProblems.Unreachable, MemberProblems.NoOpenHost]),

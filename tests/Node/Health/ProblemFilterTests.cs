@@ -23,6 +23,10 @@ public sealed class ProblemFilterTests : IDisposable
         Assert.Equal(["host-quarantined "], Shown(DockerProblems.NetworkRefused.Raise("demo", (network: "demo", error: "no")), MeshProblems.Quarantined.Raise("", "a clone")));
 
     [Fact]
+    public void A_quarantined_host_does_not_advise_a_restart_that_would_leave_the_container_down() =>
+        Assert.Equal(["host-quarantined "], Shown(DockerProblems.CutOff.Raise("web", (container: "web", network: "demo")), MeshProblems.Quarantined.Raise("", "a clone")));
+
+    [Fact]
     public void A_cause_about_one_host_hides_nothing_about_another() =>
         Assert.Equal(["host-unreachable b", "removal-pending a"], Shown(Unreachable("a"), Unreachable("b"), EpochProblems.RemovalPending.Raise("a", "waits")));
 
