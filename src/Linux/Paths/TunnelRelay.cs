@@ -12,7 +12,10 @@ internal sealed class TunnelRelay(NetworkNamespace inside, string device)
     private const string Settings = "/proc/sys/net/ipv4";
     private const string Forwarding = "ip_forward";
 
-    /// <summary>The receiver accepts from this host's peer entry only this host's address, so that becomes the source.</summary>
+    /// <summary>
+    /// The receiver accepts from this host's peer entry only this host's address, so that becomes the source. This host's own pings into the inner tunnel keep theirs,
+    /// or their answers would find no way back.
+    /// </summary>
     public static string Body(string device, IPAddress source) => $$"""
         chain forward {
             type filter hook forward priority filter; policy drop;
@@ -21,7 +24,7 @@ internal sealed class TunnelRelay(NetworkNamespace inside, string device)
         }
         chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;
-            ip saddr != {{source}} ip daddr {{TunnelAddresses.Destinations}} snat to {{source}}
+            oifname "{{device}}" ip saddr != {{source}} ip daddr {{TunnelAddresses.Destinations}} snat to {{source}}
         }
 
         """;

@@ -33,6 +33,25 @@ public sealed class RelayTests
         }
     }
 
+    /// <summary>An open host needs a relay itself if it shares no address family with its peer.</summary>
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
+    public void A_host_that_relays_for_others_gets_answers_through_its_own_inner_tunnel(string backend)
+    {
+        using ThreeHosts lab = new(backend);
+        int mtu = InnerTunnelPlan.MtuInside(1420);
+        foreach (int host in new[] { B, A })
+        {
+            InnerPeer far = new(lab.Keys[1 - host], AddressesOf(1 - host), InnerPort(1 - host)) { RelayedMtu = mtu };
+            Assert.Empty(lab.Connect(host, lab.Tunnel(host) with { Relays = host == A, Inner = new(InnerPort(host), mtu, [far]) }).Faults);
+        }
+
+        Assert.True(Eventually.Holds(() => lab.Reaches(A, B)));
+        Assert.True(Answers(lab, AddressesOf(B).Destination, from: AddressesOf(A).Destination), "the ping through the inner tunnel has no answer");
+
+        static ushort InnerPort(int host) => (ushort)(InnerTunnelPlan.Ports.First + host);
+    }
+
     [WireGuardTheory]
     [ClassData(typeof(Backends))]
     public void An_encrypted_network_has_both_devices_in_the_tunnel(string backend)
@@ -217,13 +236,13 @@ public sealed class RelayTests
 
     private static WireGuardPeer PeerOf(ThreeHosts lab, int host, int peer) => lab.Overlays[host].Tunnel.Read()!.Peers.Single(known => known.Key.Equals(lab.Keys[peer]));
 
-    private static bool Answers(ThreeHosts lab, IPAddress to)
+    private static bool Answers(ThreeHosts lab, IPAddress to, IPAddress? from = null)
     {
         const uint Number = 0x8000_0007;
         ConcurrentBag<uint> answered = [];
         TunnelPings pings = lab.Overlays[A].Tunnel.Pings;
         pings.Answered += answered.Add;
-        bool isAnswered = Eventually.Holds(() => pings.Send(AddressesOf(A).Source, to, Number) && answered.Contains(Number));
+        bool isAnswered = Eventually.Holds(() => pings.Send(from ?? AddressesOf(A).Source, to, Number) && answered.Contains(Number));
         pings.Answered -= answered.Add;
         return isAnswered;
     }
