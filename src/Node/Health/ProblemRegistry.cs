@@ -1,6 +1,7 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Paths;
@@ -56,7 +57,7 @@ public static class ProblemRegistry
     public static ImmutableArray<ProblemCause> Causes { get; } =
     [
         new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
-        new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending]),
+        new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
         // Their remedy is to restart a container, which then gets no address and stays down.
         new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut]),

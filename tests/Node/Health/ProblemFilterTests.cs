@@ -1,5 +1,6 @@
 using Akka.Actor;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Health;
 using MeshNet.Node.Health;
 using MeshNet.Protocol.Epochs;
@@ -25,6 +26,10 @@ public sealed class ProblemFilterTests : IDisposable
     [Fact]
     public void A_quarantined_host_does_not_advise_a_restart_that_would_leave_the_container_down() =>
         Assert.Equal(["host-quarantined "], Shown(DockerProblems.CutOff.Raise("web", (container: "web", network: "demo")), MeshProblems.Quarantined.Raise("", "a clone")));
+
+    [Fact]
+    public void The_reason_for_a_quarantine_is_shown_once() =>
+        Assert.Equal(["host-quarantined "], Shown(ContainerProblems.NotUpdated.Raise("", "a clone"), MeshProblems.Quarantined.Raise("", "a clone")));
 
     [Fact]
     public void A_cause_about_one_host_hides_nothing_about_another() =>
