@@ -6,6 +6,7 @@ namespace MeshNet.Node.Doctor;
 public static class NatCheck
 {
     private const string BothFamilies = "for a direct path, give this host an address of the other family, and join again";
+    private const string SharedFamily = "one end uses IPv4 and the other IPv6: for a direct path, give the other host an address of this host's family, and join it again";
 
     /// <returns>Nothing in a mesh whose hosts are all open.</returns>
     public static IEnumerable<Diagnosis> Evaluate(ImmutableArray<NodeRow> nodes, Ports ports)
@@ -20,15 +21,18 @@ public static class NatCheck
         string seen = hasOtherFamily
             ? $"this host uses {(IsIpv6(self) ? "IPv6" : "IPv4")} and an open host advertises {(IsIpv6(self) ? "IPv4" : "IPv6")}, so hosts that have both families relay for it"
             : Describe(self);
-        string[] relayed =
+        NodeRow[] relayed =
         [
             .. nodes.Where(node => node.Path == PathSummary.Relayed || (node is { Path: PathSummary.None, Status: "alive" } && node.IsOutboundOnly() && self.IsOutboundOnly()))
-                .Select(node => node.Name).Order(StringComparer.Ordinal),
+                .OrderBy(node => node.Name, StringComparer.Ordinal),
         ];
         string shared = self.Inbound == "translated" && nodes.Any(node => node.IsOutboundOnly() && node.Path == "lan")
             ? "; hosts behind one router each need their own meshnet.overlay.wireguard-port"
             : "";
-        Problem note = DoctorProblems.NeedsRelay.Raise("", (nat: seen, hosts: string.Join(", ", relayed), advice: hasOtherFamily ? BothFamilies : Repair(self, ports) + shared));
+        string advice = hasOtherFamily ? BothFamilies
+            : relayed.All(node => IsIpv6(node) != IsIpv6(self)) ? SharedFamily
+            : Repair(self, ports) + shared;
+        Problem note = DoctorProblems.NeedsRelay.Raise("", (nat: seen, hosts: string.Join(", ", relayed.Select(node => node.Name)), advice));
         return [Diagnosis.Of("NAT", seen, relayed.Length == 0 ? [] : [note])];
     }
 

@@ -65,12 +65,13 @@ internal sealed class PathEncryptor(MeshPresence presence)
             orderby same.Key
             select $"{(same.Key ? "clear" : "WireGuard")} to {Printable.List([.. same])}";
 
-        // A path on the LAN is found only some seconds after the join.
+        // A path on the LAN is found only some seconds after the join, and never between IPv4 and IPv6: a VXLAN device has one family.
         LocalUnderlay local = presence.Mesh().Underlay.Local;
         string[] near =
         [
             .. from host in view.Nodes
                where host.Key != view.Self && !paths.IsPlain(view.Self, host.Key) && !local.ClearText.EncryptsAll
+               where host.Value.Vtep.AddressFamily == view.Nodes.GetValueOrDefault(view.Self)?.Vtep.AddressFamily
                where paths.RecordOf(host.Key).Addresses.Append(host.Value.Vtep).Any(address => LocalUnderlay.IsPrivate(address) && local.IsOnLink(address))
                select host.Value.Name,
         ];

@@ -27,6 +27,15 @@ public sealed class NatCheckTests
     }
 
     [Fact]
+    public void Doctor_blames_no_firewall_for_a_relay_between_ipv4_and_ipv6()
+    {
+        Diagnosis diagnosis = Assert.Single(NatCheck.Evaluate(
+            [.. Nodes.Select(node => node.Self ? node with { Inbound = "open" } : node.Name == "office" ? node with { Address = "[2001:db8::7]:7947" } : node)], Ports));
+
+        Assert.Contains("one end uses IPv4 and the other IPv6", Assert.Single(diagnosis.Findings).Repair, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Without_a_relayed_pair_it_advises_nothing_and_among_open_hosts_it_is_silent()
     {
         Assert.Empty(Assert.Single(NatCheck.Evaluate([.. Nodes.Where(node => node.Name != "office")], Ports)).Findings);
