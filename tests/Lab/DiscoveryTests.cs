@@ -7,8 +7,8 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
 {
     private const string Directory = "/run/meshnet/docker-api";
 
-    /// <summary>Answers with its host name, and serves on for two seconds after the stop signal.</summary>
-    private const string Serve = "hostname >/tmp/index.html; touch /tmp/well; httpd -p 80 -h /tmp; trap 'sleep 2; exit 0' TERM; sleep 100000 & wait";
+    /// <summary>Answers with its host name, and serves on after the stop signal, for long enough that Traefik follows on a busy machine too.</summary>
+    private const string Serve = "hostname >/tmp/index.html; touch /tmp/well; httpd -p 80 -h /tmp; trap 'sleep 5; exit 0' TERM; sleep 100000 & wait";
 
     private const string Scrape = """
         scrape_configs:
