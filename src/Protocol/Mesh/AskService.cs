@@ -10,6 +10,12 @@ internal sealed class AskService(MeshContext context, AddressService addresses)
 
     public void Receive(NodeId from, BlockAsk ask)
     {
+        if (!context.Table.Nodes.ContainsKey(from))
+        {
+            // If its log never arrived, no operator could remove it, and the block would be lost. It asks again.
+            return;
+        }
+
         string self = context.Table.NameOf(context.Self);
         _donor.Nodes = Math.Max(1, context.Table.Nodes.Count);
         if (ask.Space == SpaceId.AutomaticPool)

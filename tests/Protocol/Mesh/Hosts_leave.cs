@@ -120,7 +120,9 @@ public sealed class Hosts_leave
         StateMachineCluster cluster = new(1);
         NodeId leaver = new(99);
         MeshStateMachine machine = cluster.Machine(0);
-        machine.Receive(leaver, new BlockAsk(SpaceId.AutomaticPool, AskId: 1, Wanted: null, PrefixLength: 24, Known: LogVersion.Zero), cluster.Now);
+        // A store of 0.2.0 can hold a grant to a host without a log.
+        machine.Ledger.Grant(SpaceId.AutomaticPool, new MeshSettings().AutomaticPool.Upper, leaver, 1);
+        cluster.Pass(TimeSpan.FromMilliseconds(100));
         Assert.Single(machine.Replicas.Own.OfKind(RecordKind.Grant));
 
         LogVersion end = new(1, 5);

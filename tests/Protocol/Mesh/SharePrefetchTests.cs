@@ -20,5 +20,20 @@ public sealed class SharePrefetchTests
         Assert.True(HasShare(mesh, idle));
     }
 
+    [Fact]
+    public void A_joiner_gets_a_share_only_once_the_donor_has_its_log()
+    {
+        StateMachineCluster mesh = new(1);
+        int joiner = mesh.Join();
+        mesh.CutBetween([0], [joiner]);
+
+        mesh.Machine(0).Receive(mesh.Nodes[joiner], new BlockAsk(SpaceId.Vni, AskId: 1, Wanted: null, PrefixLength: 32, Known: LogVersion.Zero), mesh.Now);
+        Assert.Empty(mesh.Machine(0).Replicas.Own.OfKind(RecordKind.Grant));
+
+        mesh.Heal();
+        mesh.Pass(TimeSpan.FromSeconds(3));
+        Assert.True(HasShare(mesh, joiner));
+    }
+
     private static bool HasShare(StateMachineCluster mesh, int host) => mesh.Machine(host).Ledger.Space(SpaceId.Vni).FindFree(32) is not null;
 }
