@@ -23,6 +23,13 @@ internal sealed class KeyOperator(World world, Workload workload)
             }
             else if (advice.Contains("meshnet key rotate", StringComparison.Ordinal) && world.Now >= _rotatedAt + Timeout && KnownToAll() is { } known)
             {
+                if (_rotatedAt >= TimeSpan.Zero && LockedOutGroup(host) is { } group)
+                {
+                    // A rotation has not helped. Status says to reset one of them (key-locks-host-out), and docs/operations/rotate-keys.md says to reset all.
+                    Array.ForEach(group, workload.RemoveForGood);
+                    return;
+                }
+
                 _rotatedAt = world.Now;
                 workload.RotateKey(known);
             }
@@ -33,6 +40,14 @@ internal sealed class KeyOperator(World world, Workload workload)
     private static bool NeverGotState(Host host) => host.Ask<EpochReport>(host.Parts!.Mesh, GetEpoch.Instance).Voters.IsEmpty;
 
     private static KeyReport Report(Host host) => host.Ask<KeyReport>(host.Parts!.Mesh, GetKeyReport.Instance);
+
+    /// <summary>A locked-out host and those that it still reaches, which cannot tell their lockout from a partition. A host that is alone must report it itself.</summary>
+    private Host[]? LockedOutGroup(Host seenBy) => world.Members
+        .Where(host => host.Parts is not null && Report(seenBy).Hosts.Any(row => row.Node == host.Id && row.Progress == KeyProgress.LeftOut))
+        .Select(ReachedBy)
+        .FirstOrDefault(group => group.Length > 1 && !group.Intersect(ReachedBy(seenBy)).Any());
+
+    private Host[] ReachedBy(Host host) => [.. world.Members.IntersectBy(Report(host).Hosts.Where(row => row.Reachable).Select(row => row.Node), other => other.Id)];
 
     private Host? KnownToAll() => world.Members.FirstOrDefault(host => host.Parts is not null
         && world.Members.All(other => other == host || other.Disk.Rows(Buckets.Watermark).Any(row => LogRows.Owner(row.Key) == host.Id)));
