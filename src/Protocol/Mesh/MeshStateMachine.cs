@@ -257,6 +257,10 @@ public sealed class MeshStateMachine
         }
 
         Finish();
+        foreach (BlockAsk deferred in _asks.TakeDeferred(from))
+        {
+            Receive(from, deferred, now);
+        }
     }
 
     /// <summary>Handles a key announcement, which is accepted even under a retired key.</summary>

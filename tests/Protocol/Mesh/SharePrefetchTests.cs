@@ -24,8 +24,8 @@ public sealed class SharePrefetchTests
     public void A_joiner_gets_a_share_only_once_the_donor_has_its_log()
     {
         StateMachineCluster mesh = new(1);
+        mesh.Cut.Add((new NodeId(2), mesh.Nodes[0]));
         int joiner = mesh.Join();
-        mesh.CutBetween([0], [joiner]);
 
         mesh.Machine(0).Receive(mesh.Nodes[joiner], new BlockAsk(SpaceId.Vni, AskId: 1, Wanted: null, PrefixLength: 32, Known: LogVersion.Zero), mesh.Now);
         Assert.Empty(mesh.Machine(0).Replicas.Own.OfKind(RecordKind.Grant));
