@@ -16,8 +16,12 @@ public sealed class State_at_size
 
     private readonly SplitMix64 _random = new(1);
 
+    /// <summary>The median of five: the whole heap is measured, and a collection may also free buffers that earlier tests left in a pool.</summary>
     [Fact]
-    public void A_record_takes_few_bytes_of_memory()
+    public void A_record_takes_few_bytes_of_memory() =>
+        Assert.InRange(Enumerable.Range(0, 5).Select(_ => BytesPerRecord()).Order().ElementAt(2), 200, BytesPerRecordMax);
+
+    private double BytesPerRecord()
     {
         byte[][] messages = [.. Enumerable.Range(0, Hosts).Select(host => MessageCodec.Encode(LogOf(host)))];
         MeshStateMachine machine = new(new NodeId(1), 1, new MeshSettings(), _random, _ => [], new ClusterSecret(new byte[ClusterSecret.Length]), Now);
@@ -32,7 +36,8 @@ public sealed class State_at_size
         Assert.Equal(Hosts * EndpointsPerHost, machine.View.Networks.Values.Sum(network => network.Endpoints.Count));
         double bytesPerRecord = (GC.GetTotalMemory(forceFullCollection: true) - before) / (double)(Hosts * EndpointsPerHost);
         GC.KeepAlive(machine);
-        Assert.InRange(bytesPerRecord, 200, BytesPerRecordMax);
+        GC.KeepAlive(messages);
+        return bytesPerRecord;
     }
 
     /// <summary>Bytes stand for work: whatever goes through all containers keeps something of each for a moment.</summary>
