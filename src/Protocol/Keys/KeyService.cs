@@ -173,6 +173,7 @@ public sealed class KeyService
         else if (news.Key > _ring.Newest.Id && TryOpen(news, isRetired) is { } secret)
         {
             _error.End();
+            _refusedSince = null;
             Install(new HeldKey(news.Key, secret), news);
         }
         else if (news.Key > _ring.Newest.Id)
@@ -233,7 +234,11 @@ public sealed class KeyService
 
         _withdrawal.Tick();
         _broadcaster.Tick(_ring, _news);
-        _refusedSince = _members.Reachable.Count > 0 ? null : _refusedSince;
+        if (_members.Reachable.Count > 0)
+        {
+            ForgetRejects();
+        }
+
         if (_context.Now >= _nextAge)
         {
             _nextAge = _context.Now + AgeInterval;
@@ -271,6 +276,18 @@ public sealed class KeyService
         }
 
         FollowAdmissions();
+    }
+
+    /// <summary>The rejects came from a concurrent rotation that has been resolved. An operator must not be left with the advice to reset a working host.</summary>
+    private void ForgetRejects()
+    {
+        if (IsLeftOut && _context.Now >= _refusedSince + RejectTimeout)
+        {
+            _error.End();
+            _context.Outbox.Tell("a member of the mesh accepts this host's key again, so this host needs no reset");
+        }
+
+        _refusedSince = null;
     }
 
     private void FollowAdmissions()

@@ -120,6 +120,37 @@ public sealed class Keys_change
         Assert.All([0, 1, 2], i => Assert.True(cluster.Keys(i) is { IsSettled: true, Primary.Stamp: 1 }));
     }
 
+    [Fact]
+    public void The_advice_to_reset_ends_when_a_member_is_reachable_again()
+    {
+        StateMachineCluster cluster = new(2);
+        cluster.SetPeers(0);
+        cluster.Machine(0).Refused(cluster.Now);
+        cluster.Pass(Soon);
+        cluster.Machine(0).Refused(cluster.Now);
+        Assert.True(cluster.Machine(0).IsLeftOut);
+
+        cluster.SetPeers(0, 1);
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.Null(cluster.Ask<KeyReport>(0, GetKeyReport.Instance).Error);
+        Assert.Single(cluster.Told, told => told.Text.Contains("needs no reset", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Rejects_from_before_a_host_got_the_new_key_do_not_count_against_it()
+    {
+        StateMachineCluster cluster = new(2);
+        cluster.SetPeers(0);
+        cluster.Machine(0).Refused(cluster.Now);
+        cluster.Pass(Soon);
+        Rotate(cluster, 1);
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal(cluster.Keys(1).Newest.Id, cluster.Keys(0).Newest.Id);
+
+        cluster.Machine(0).Refused(cluster.Now);
+        Assert.Null(cluster.Ask<KeyReport>(0, GetKeyReport.Instance).Error);
+    }
+
     /// <summary>It was off when it was removed and the key changed: nobody opens what it sends, and nobody has a letter for it.</summary>
     [Fact]
     public void Who_reaches_nobody_and_is_refused_is_told_why()
