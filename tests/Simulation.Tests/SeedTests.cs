@@ -44,6 +44,7 @@ public sealed class SeedTests
     [InlineData(4281196874, 9)] // Gossip turns downed members of the admin cluster into joining ones again.
     [InlineData(1869521460, 9)] // Two hosts join with a token that a rotation has just ended, and make a key of their own.
     [InlineData(982638916, 3)] // Two hosts rotate the key at once, and reject each other for ten seconds.
+    [InlineData(982639278, 5)] // A removed host grants a block to a joiner that the mesh never hears of, and withdraws late.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

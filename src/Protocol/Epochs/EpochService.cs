@@ -90,6 +90,9 @@ public sealed class EpochService
 
     public void OnRemovalNotice(NodeId by) => _withdrawal.Told(by);
 
+    /// <inheritdoc cref="OrphanService.OnLateWithdrawal"/>
+    public void OnLateWithdrawal(Removal removal, ImmutableArray<NodeId> grantees) => _orphans.OnLateWithdrawal(removal, grantees);
+
     /// <summary>Applies a changed record of any log.</summary>
     public void Apply(RecordChange change)
     {

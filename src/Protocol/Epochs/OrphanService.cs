@@ -6,6 +6,7 @@ namespace MeshNet.Protocol.Epochs;
 /// <summary>A removed node's blocks pass to its successor in two steps (R20): all members acknowledge with their claims, then it takes the rest.</summary>
 public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalAcknowledgements acknowledgements, NetworkService networks)
 {
+    private readonly SortedDictionary<NodeId, NodeId[]> _unknownGrantees = [];
     private bool _due = true;
 
     /// <summary>Schedules a check: something changed that a handover may be waiting for.</summary>
@@ -42,6 +43,23 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         context.Replicas.Log(removed)?.Value(RecordKey.Withdrawn) is not null
         || context.Replicas.Logs.Any(log => log.Value(RecordKey.AssertedOff(removed)) is not null);
 
+    /// <summary>
+    /// Records a locked-out node's withdrawal, in the form that every version takes as the end of its claims. It does not count while a grantee is unknown here:
+    /// nobody would wait for that host's claims, and its blocks would get a second owner.
+    /// </summary>
+    public void OnLateWithdrawal(Removal removal, ImmutableArray<NodeId> grantees)
+    {
+        NodeId[] unknown = [.. grantees.Where(host => context.Replicas.Log(host)?.Entry(RecordKey.Node) is null && !context.Epochs.IsRemoved(host))];
+        if (unknown.Length > 0)
+        {
+            _unknownGrantees[removal.Node] = unknown;
+        }
+        else
+        {
+            context.Journal.Put(RecordKey.AssertedOff(removal.Node), new AssertedOff(removal.Name).Encode());
+        }
+    }
+
     /// <summary>What the successor still waits for before it can take over, as phrases.</summary>
     public IEnumerable<string> WaitsFor(Removal removal)
     {
@@ -49,7 +67,11 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         {
             if (MayStillAct(other.Node, removal) && !IsOut(other.Node))
             {
-                yield return $"the withdrawal of {other.Name} ('meshnet node rm {other.Node.ToShortString()} --assert-off' if it is off for good)";
+                string command = $"'meshnet node rm {other.Node.ToShortString()} --assert-off'";
+                yield return _unknownGrantees.TryGetValue(other.Node, out NodeId[]? unknown)
+                    ? $"the reset of {string.Join(" and ", unknown.Select(host => host.ToShortString()))}, which got addresses from {other.Name} and never reached this host "
+                        + $"(see 'meshnet node ls --all' on {other.Name}; after the reset, run {command} here)"
+                    : $"the withdrawal of {other.Name} ({command} if it is off for good)";
             }
         }
 

@@ -68,7 +68,7 @@ public sealed class KeyService
 
         _deadlines = new KeyDeadlines(context);
         _lockout = new Lockout(context, _members);
-        _withdrawal = new LateWithdrawal(context, _members.Known, _own);
+        _withdrawal = new LateWithdrawal(context, epochs, _members.Known, _own);
         Tokens = new TokenService(context, this, _own);
         Use();
     }

@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using MeshNet.Protocol.Epochs;
 
 namespace MeshNet.Protocol.Keys;
 
 /// <summary>The withdrawal (R20) of a host that learns of its removal only after it was locked out.</summary>
-internal sealed class LateWithdrawal(MeshContext context, KnownKeys known, KeyPair own)
+internal sealed class LateWithdrawal(MeshContext context, EpochService epochs, KnownKeys known, KeyPair own)
 {
     private const int Tries = 10;
 
@@ -22,27 +23,41 @@ internal sealed class LateWithdrawal(MeshContext context, KnownKeys known, KeyPa
         if (context.Now >= _nextAt && _triesLeft > 0 && context.Journal.Value(RecordKey.Withdrawn) is not null && known.Of(_to) is { } key)
         {
             (_triesLeft, _nextAt) = (_triesLeft - 1, context.Now + Interval);
-            context.Outbox.Effects.Add(new Effect.Send(_to, new Withdrawal(Proof(key, context.Self))));
+            ImmutableArray<NodeId> grantees = Grantees();
+            context.Outbox.Effects.Add(new Effect.Send(_to, new Withdrawal(Proof(key, context.Self, grantees), grantees)));
         }
     }
 
-    /// <summary>Records the withdrawal in this host's log, in the form that every version takes as the end of the removed host's claims.</summary>
     public void Receive(NodeId from, Withdrawal withdrawal)
     {
         if (context.Epochs.Removals.TryGetValue(from, out Removal? removal) && context.Journal.Value(RecordKey.Node) is not null
-            && context.Journal.Value(RecordKey.AssertedOff(from)) is null && known.Of(from) is { } key && withdrawal.Proof == Proof(key, from))
+            && context.Journal.Value(RecordKey.AssertedOff(from)) is null && known.Of(from) is { } key && withdrawal.Proof == Proof(key, from, withdrawal.Grantees))
         {
-            context.Journal.Put(RecordKey.AssertedOff(from), new AssertedOff(removal.Name).Encode());
+            epochs.OnLateWithdrawal(removal, withdrawal.Grantees);
         }
     }
 
-    private UInt128 Proof(PublicKey other, NodeId removed)
+    /// <summary>The mesh cannot see this host's last grants in its log. Hosts that are not voters come first, because the mesh may not know them at all.</summary>
+    private ImmutableArray<NodeId> Grantees() =>
+    [
+        .. context.Journal.Log.OfKind(RecordKind.Grant).Select(entry => entry.Key.NodeId)
+            .Union(context.Replicas.Logs.Where(log => log.Value(RecordKey.GrantTaken(context.Self)) is not null).Select(log => log.Owner))
+            .OrderBy(context.Epochs.IsVoter)
+            .Take(Withdrawal.GranteesMax),
+    ];
+
+    private UInt128 Proof(PublicKey other, NodeId removed, ImmutableArray<NodeId> grantees)
     {
         using ECDiffieHellman mine = own.Agreement();
         using ECDiffieHellman theirs = KeyPair.Import(other);
         WireWriter statement = new();
         statement.Raw("meshnet withdrawal 1"u8);
         statement.Node(removed);
+        foreach (NodeId grantee in grantees)
+        {
+            statement.Node(grantee);
+        }
+
         return BinaryPrimitives.ReadUInt128BigEndian(HMACSHA256.HashData(mine.DeriveRawSecretAgreement(theirs.PublicKey), statement.Written));
     }
 }

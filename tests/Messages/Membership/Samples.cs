@@ -77,7 +77,7 @@ internal static class Samples
         new BlockAnswer(SpaceId.Vni, 3, "", Delta),
         new KeyNews(new KeyId(3, 4), Alice, new PublicKey(new byte[PublicKey.Length]), [WrappedFor(Alice), WrappedFor(Bob)]),
         new LockoutNotice(Alice),
-        new Withdrawal(UInt128.MaxValue - 7),
+        new Withdrawal(UInt128.MaxValue - 7, [new NodeId(1), new NodeId(2)]),
         new PathAsk(5, PathStage.Offer, 100) { Path = ProbePath.WireGuard },
         new PathAnswer(5, PathStage.Report, DatagramHeard: true, VxlanHeard: false, 0, DateTimeOffset.UnixEpoch),
         new ClusterFrame(6, ClusterFrameKind.Data, new byte[] { 1, 2, 3 }),

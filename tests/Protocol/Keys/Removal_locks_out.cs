@@ -88,7 +88,7 @@ public sealed class Removal_locks_out
         mesh.Cluster.Stop(2);
         mesh.Remove(0, 2, assertOff: false);
         mesh.Pass(15);
-        mesh.Cluster.Machine(0).Receive(mesh.Cluster.Nodes[2], new Withdrawal(7), mesh.Cluster.Now);
+        mesh.Cluster.Machine(0).Receive(mesh.Cluster.Nodes[2], new Withdrawal(7, []), mesh.Cluster.Now);
         mesh.Pass(5);
         Assert.False(mesh.Cluster.Ask<EpochReport>(0, GetEpoch.Instance).Removals.Single().Settled);
 
@@ -97,6 +97,41 @@ public sealed class Removal_locks_out
         Assert.True(mesh.Cluster.Machine(2).IsRemoved);
         Assert.True(mesh.Cluster.Ask<EpochReport>(0, GetEpoch.Instance).Removals.Single().Settled);
         Assert.False(mesh.ListensTo(0, 2));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_late_withdrawal_counts_only_if_the_mesh_knows_the_hosts_that_got_addresses(bool isKnown)
+    {
+        LockoutMesh mesh = new(3);
+        NetworkId network = mesh.Cluster.MakeNetwork(2, "web", "172.30.0.0/24");
+        AdmissionToken token = mesh.Token(2);
+        if (!isKnown)
+        {
+            mesh.Cluster.CutBetween([0, 1], [2]);
+        }
+
+        int joiner = mesh.Join(2, token);
+        mesh.Cluster.Mirror(joiner, "web", network);
+        Assert.IsNotType<Refused>(mesh.Cluster.Run(joiner, network, "web", "app"));
+        mesh.Cluster.CutBetween([0, 1, joiner], [2]);
+        mesh.Remove(0, 2, assertOff: false);
+        mesh.Pass(15);
+
+        mesh.Cluster.Heal();
+        mesh.Pass(15);
+        Assert.True(mesh.Cluster.Machine(2).IsRemoved);
+        Assert.Equal(isKnown, Removal(0).Settled);
+        string reset = $"the reset of {mesh.Cluster.Nodes[joiner].ToShortString()}";
+        Assert.Equal(!isKnown, Removal(0).WaitsFor.Concat(Removal(1).WaitsFor).Any(phrase => phrase.StartsWith(reset, StringComparison.Ordinal)));
+
+        mesh.Cluster.Stop(joiner);
+        mesh.Remove(0, 2);
+        mesh.Pass(5);
+        Assert.True(Removal(0).Settled);
+
+        RemovalReport Removal(int host) => mesh.Cluster.Ask<EpochReport>(host, GetEpoch.Instance).Removals.Single();
     }
 
     [Fact]

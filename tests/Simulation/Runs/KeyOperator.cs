@@ -13,6 +13,7 @@ internal sealed class KeyOperator(World world, Workload workload)
 
     public void Help()
     {
+        ResetUnknownGrantees();
         foreach (Host host in world.Members.Where(host => host.Parts is not null).ToArray())
         {
             string advice = Report(host).Error?.Message ?? "";
@@ -34,6 +35,20 @@ internal sealed class KeyOperator(World world, Workload workload)
                 workload.RotateKey(known);
             }
         }
+    }
+
+    /// <summary>A removal names hosts that got addresses from the removed host and never reached the mesh. They are reset before it is asserted off (R20).</summary>
+    private void ResetUnknownGrantees()
+    {
+        string[] advice =
+        [
+            .. world.Members.Where(host => host.Parts is not null).ToArray()
+                .SelectMany(host => host.Ask<EpochReport>(host.Parts!.Mesh, GetEpoch.Instance).Removals)
+                .SelectMany(removal => removal.WaitsFor)
+                .Where(phrase => phrase.StartsWith("the reset of", StringComparison.Ordinal)),
+        ];
+        Host[] named = [.. world.Members.Where(host => advice.Any(phrase => phrase.Contains(host.Id.ToShortString(), StringComparison.Ordinal)))];
+        Array.ForEach(named, workload.RemoveForGood);
     }
 
     /// <summary>A real daemon undoes a join that ends before the mesh's state has arrived. A simulated host keeps its id, and is set up anew here.</summary>
