@@ -72,13 +72,19 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             return;
         }
 
-        if (context.Journal.Value(RecordKey.Leaving) is { } leaving)
+        if (context.Journal.Value(RecordKey.Leaving) is { } leaving && !IsLastHost())
         {
             // Blocks gained since, from an in-flight grant or as another node's successor, are handed over too.
             NodeId successor = LeavingRecord.Decode(leaving).Successor;
             if (context.Replicas.HasLeft(successor) || context.Epochs.IsRemoved(successor))
             {
                 NameSuccessor();
+                return;
+            }
+
+            if (IsInCycle() && SuccessorToEndCycle() is var better && better != successor)
+            {
+                Name(better);
                 return;
             }
 
@@ -116,7 +122,8 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
     private bool IsKnownTo(IReadOnlySet<NodeId> holders)
     {
         NodeId[] others = [.. context.Table.Nodes.Keys.Where(node => node != context.Self && !context.Epochs.IsRemoved(node))];
-        return others.Length == 0 || others.Any(holders.Contains);
+        // A host that leaves too may be gone before it has passed the news on, or before it has answered.
+        return others.Any(Stays) ? others.Where(Stays).Any(holders.Contains) : others.Intersect(context.Requester.Peers).All(holders.Contains);
     }
 
     private void Answer()
@@ -170,12 +177,43 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
     private static bool Outlives(RecordKind kind) => kind is RecordKind.Head or RecordKind.GrantTaken or RecordKind.Leaving or RecordKind.Admission;
 
     /// <summary>Names the reachable node with the smallest id that stays; if none stays, the smallest of all.</summary>
-    private void NameSuccessor()
+    private void NameSuccessor() => Name(SmallestPeer(Stays) ?? SmallestPeer(_ => true));
+
+    /// <summary>Nodes that leave at the same time may name each other, and would pass their blocks round for ever.</summary>
+    private bool IsInCycle()
     {
-        NodeId[] remaining = [.. context.Requester.Peers.Where(peer => !context.Replicas.HasLeft(peer) && !context.Epochs.IsRemoved(peer)).Order()];
-        if (remaining.Length > 0)
+        HashSet<NodeId> seen = [];
+        NodeId next = context.Self;
+        while (seen.Add(next) && !context.Replicas.HasLeft(next) && context.Replicas.Log(next)?.Value(RecordKey.Leaving) is { } value)
         {
-            NodeId successor = remaining.FirstOrDefault(peer => !context.Replicas.IsLeaving(peer), remaining[0]);
+            next = LeavingRecord.Decode(value).Successor;
+            if (next == context.Self)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>A node that stays. If all leave, one collects the blocks and goes last: the voter that the epochs keep, or else the node with the smallest id.</summary>
+    /// <returns>Null if this node must keep its blocks for now.</returns>
+    private NodeId? SuccessorToEndCycle() => SmallestPeer(Stays)
+        ?? (context.Epochs.IsVoter(context.Self) ? null : SmallestPeer(context.Epochs.IsVoter) ?? SmallestPeer(peer => peer.CompareTo(context.Self) < 0));
+
+    /// <summary>The mesh ends with this node, so it needs no successor.</summary>
+    private bool IsLastHost() =>
+        context.Epochs.Current is { } epoch && epoch.Voters.Concat(context.Table.Nodes.Keys).All(node => node == context.Self || context.Replicas.HasLeft(node));
+
+    private bool Stays(NodeId peer) => !context.Replicas.IsLeaving(peer);
+
+    private NodeId? SmallestPeer(Func<NodeId, bool> qualifies) =>
+        context.Requester.Peers.Where(peer => !context.Replicas.HasLeft(peer) && !context.Epochs.IsRemoved(peer) && qualifies(peer)).Min(peer => (NodeId?)peer);
+
+    private void Name(NodeId? chosen)
+    {
+        if (chosen is { } successor)
+        {
             context.Journal.Put(RecordKey.Leaving, new LeavingRecord(successor, LogVersion.Zero).Encode());
             HandOver(successor);
         }
