@@ -70,6 +70,15 @@ public sealed class ProblemBoard
         }
     }
 
+    /// <summary>For a host that is out of its mesh: the notices were about that mesh, and their advice would be wrong in the next one.</summary>
+    public void ClearNotices()
+    {
+        lock (_lock)
+        {
+            _notices.Clear();
+        }
+    }
+
     internal void Replace(ProblemReporter reporter, ImmutableArray<Problem> problems)
     {
         lock (_lock)

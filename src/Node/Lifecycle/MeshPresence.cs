@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.Plugin;
 using MeshNet.Node.ActorRuntime;
@@ -152,10 +153,11 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
         }
     }
 
-    private ValueTask StopAsync()
+    private async ValueTask StopAsync()
     {
         plugin.Tell(MeshAbsent.Instance);
-        return DisposeAsync();
+        await DisposeAsync().ConfigureAwait(false);
+        ProblemBoard.Of(context.System).ClearNotices();
     }
 
     private sealed class Watched(IActorRef watch) : IDisposable

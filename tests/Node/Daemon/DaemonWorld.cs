@@ -8,6 +8,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
@@ -41,6 +42,8 @@ internal sealed class DaemonWorld : IDisposable
     private readonly ActorSystem _system = ActorSystem.Create("rim");
 
     public FakeDisk Disk { get; } = new();
+
+    public ProblemBoard Problems => ProblemBoard.Of(_system);
 
     public FakeEdges Adapters { get; } = new();
 

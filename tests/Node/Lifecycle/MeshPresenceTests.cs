@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Lifecycle;
@@ -101,6 +102,23 @@ public sealed class MeshPresenceTests : DaemonTest
         _world.Adapters.RefusesWatch = false;
         await ProblemAsync(daemon, problem => problem.Length == 0);
         await daemon.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_notices_of_one_mesh_are_not_shown_in_the_next()
+    {
+        NodeDaemon daemon = _world.Start();
+        await daemon.InitAsync(new(), default);
+        _world.Problems.Announce(DockerProblems.RemovalRefused.Raise("", "this host has left the mesh"));
+        Assert.Contains((await daemon.StatusAsync(default)).Notices, IsAboutLeaving);
+
+        await daemon.LeaveAsync(default);
+        await daemon.InitAsync(new(), default);
+
+        Assert.DoesNotContain((await daemon.StatusAsync(default)).Notices, IsAboutLeaving);
+        await daemon.DisposeAsync();
+
+        static bool IsAboutLeaving(string notice) => notice.Contains("has left the mesh", StringComparison.Ordinal);
     }
 
     [Fact]
