@@ -46,6 +46,7 @@ public sealed class SeedTests
     [InlineData(982638916, 3)] // Two hosts rotate the key at once, and reject each other for ten seconds.
     [InlineData(982639278, 5)] // A removed host grants a block to a joiner that the mesh never hears of, and withdraws late.
     [InlineData(781466607, 5)] // Two hosts leave at once, and name each other as successor.
+    [InlineData(1891775881, 9)] // Four hosts join through a removed one, and reach only each other.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

@@ -20,6 +20,11 @@ internal sealed class KeyMembers(MeshContext context)
     /// <summary>Those that can be reached, without this host.</summary>
     public IReadOnlyList<NodeId> Reachable => context.Requester.Peers;
 
+    /// <summary>Whether the mesh accepts this host's key. Hosts that joined with an old key reach each other, so one that is not a voter yet must reach a voter.</summary>
+    public bool IsConnected => context.Epochs.Current is null || context.Epochs.IsVoter(context.Self)
+        ? Reachable.Count > 0
+        : Reachable.Any(peer => context.Epochs.IsVoter(peer) && context.Replicas.Log(peer)?.Value(RecordKey.Withdrawn) is null);
+
     public KeyRecord? Record(NodeId node) => context.Replicas.Log(node)?.Value(RecordKey.Key) is { } value ? KeyRecord.Decode(value) : null;
 
     public void Apply(RecordChange change)

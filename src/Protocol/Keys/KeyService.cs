@@ -191,14 +191,14 @@ public sealed class KeyService
         }
     }
 
-    /// <summary>A peer cannot decrypt this host's messages. The reject is unauthenticated, so it counts only while no member is reachable, and affects only the status.</summary>
+    /// <summary>A peer cannot decrypt this host's messages. The reject is unauthenticated, so it counts only while this host is cut off, and affects only the status.</summary>
     /// <param name="from">The host that has the reject's source address; null if that is not known.</param>
     public void Refused(NodeId? from)
     {
         // A host that this daemon has locked out is still probed, and rejects the new key.
         bool hasLockedOut = _installedAt > _started && (_epochs.HasUnsettled || _context.Admissions.AwaitingRemoval.Any());
         bool isFromMember = from is { } sender && _members.All.Contains(sender);
-        if ((hasLockedOut && !isFromMember) || _members.Reachable.Count > 0 || !_members.All.Any(member => member != _context.Self))
+        if ((hasLockedOut && !isFromMember) || _members.IsConnected || !_members.All.Any(member => member != _context.Self))
         {
             return;
         }
@@ -234,7 +234,7 @@ public sealed class KeyService
 
         _withdrawal.Tick();
         _broadcaster.Tick(_ring, _news);
-        if (_members.Reachable.Count > 0)
+        if (_refusedSince is not null && _members.IsConnected)
         {
             ForgetRejects();
         }

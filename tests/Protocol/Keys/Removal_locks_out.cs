@@ -135,6 +135,33 @@ public sealed class Removal_locks_out
     }
 
     [Fact]
+    public void Hosts_that_joined_through_a_removed_host_are_told_that_they_are_locked_out_although_they_reach_each_other()
+    {
+        LockoutMesh mesh = new(3);
+        AdmissionToken token = mesh.Token(2);
+        mesh.Cluster.CutBetween([0, 1], [2]);
+        mesh.Remove(0, 2, assertOff: false);
+        int[] joiners = [mesh.Join(2, token), mesh.Join(2, token)];
+        RejectTwice();
+        Assert.All(joiners, joiner => Assert.False(mesh.Cluster.Machine(joiner).IsLeftOut));
+
+        // The removed host hears of its removal and withdraws, so reaching it no longer counts.
+        mesh.Cluster.Heal();
+        mesh.Cluster.CutBetween([0, 1], joiners);
+        RejectTwice();
+        Assert.All(joiners, joiner => Assert.True(mesh.Cluster.Machine(joiner).IsLeftOut));
+
+        void RejectTwice()
+        {
+            for (int round = 0; round < 2; round++)
+            {
+                mesh.Pass(15);
+                Array.ForEach(joiners, joiner => mesh.Cluster.Machine(joiner).Refused(mesh.Cluster.Now, mesh.Cluster.Nodes[0]));
+            }
+        }
+    }
+
+    [Fact]
     public void A_host_that_was_off_returns_after_any_number_of_removals()
     {
         LockoutMesh mesh = new(3);
