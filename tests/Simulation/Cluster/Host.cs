@@ -33,7 +33,7 @@ internal sealed class Host
     private int _starts;
     private uint _lastEpoch;
     private ClusterSecret? _pasted;
-    private (IReadOnlyDictionary<string, KeyValuePair<byte[], byte[]>[]> Disk, uint Epoch)? _snapshot;
+    private (IReadOnlyDictionary<string, KeyValuePair<byte[], byte[]>[]> Disk, uint Epoch, RecordKey[] Blocks)? _snapshot;
 
     public Host(World world, int index, SplitMix64 random, Placement? place = null)
     {
@@ -226,11 +226,16 @@ internal sealed class Host
         Disk.Restore(original.Disk.Snapshot());
     }
 
+    /// <summary>A block of the snapshot has since been given away, split or merged.</summary>
+    public bool SnapshotHasStaleBlocks => _snapshot is { } snapshot && snapshot.Blocks.Except(StoredBlocks).Any();
+
+    private IEnumerable<RecordKey> StoredBlocks => Checks.Disks.Log(this, RecordKind.Block).Select(entry => entry.Key);
+
     public void TakeSnapshot()
     {
         if (IsUp)
         {
-            _snapshot = (Disk.Snapshot(), Witness.Epoch);
+            _snapshot = (Disk.Snapshot(), Witness.Epoch, [.. StoredBlocks]);
         }
     }
 

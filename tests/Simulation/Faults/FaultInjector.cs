@@ -221,7 +221,10 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
     private void RollBack(Host host)
     {
         host.Crash();
-        if (host.RestoreSnapshot())
+
+        // A host that is down may have missed a grant. If the restored host then reaches only that one, it grants the block again, which R9 does not rule out.
+        bool mayGoUnnoticed = host.SnapshotHasStaleBlocks && world.Members.Any(other => other != host && !other.IsUp);
+        if (!mayGoUnnoticed && host.RestoreSnapshot())
         {
             _rolledBack++;
         }
