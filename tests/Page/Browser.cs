@@ -5,6 +5,9 @@ namespace MeshNet.Page.Tests;
 /// <summary>Debian's Chromium without a window, for all tests of a class.</summary>
 public sealed class Browser : IAsyncLifetime
 {
+    /// <summary>As long as Playwright waits for an action. Its 5 s for an assertion would test the machine's speed.</summary>
+    private const int AssertionTimeoutMilliseconds = 30_000;
+
     private IPlaywright? _playwright;
     private IBrowser? _chromium;
 
@@ -17,6 +20,7 @@ public sealed class Browser : IAsyncLifetime
     {
         if (Program is not null)
         {
+            Assertions.SetDefaultExpectTimeout(AssertionTimeoutMilliseconds);
             _playwright = await Playwright.CreateAsync();
             _chromium = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program });
         }

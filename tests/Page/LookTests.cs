@@ -34,10 +34,11 @@ public sealed class LookTests(Browser browser) : IClassFixture<Browser>
     {
         await using MadeUpMesh mesh = await starting;
         IPage page = await browser.OpenAsync(mesh);
-        await page.Locator("#host-list button").First.ClickAsync();
-        await page.Locator("#network-list button").First.ClickAsync();
+        // By keyboard: probe results keep arriving, and can move a row between the press and the release of a mouse button.
+        await page.Locator("#host-list button").First.PressAsync("Enter");
+        await page.Locator("#network-list button").First.PressAsync("Enter");
         await Assertions.Expect(page.Locator("#network-details")).ToBeVisibleAsync();
-        await page.Locator("#container-list button").First.ClickAsync();
+        await page.Locator("#container-list button").First.PressAsync("Enter");
         // A hidden page stops refreshing, and no longer competes with axe.
         await page.EvaluateAsync("void Object.defineProperty(document, 'hidden', { value: true })");
         await page.EvaluateAsync(new BundledAxeScriptProvider().GetScript());
