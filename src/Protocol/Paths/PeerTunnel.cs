@@ -62,7 +62,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     /// <summary>Of the whole way through <see cref="Relay"/>.</summary>
     public ProbeSeries Relayed { get; private set; } = new();
 
-    /// <summary>Of the inner tunnel on that way. It moves no traffic, because its answers take the peer's relay, which may be the one that has failed.</summary>
+    /// <summary>Of the inner tunnel on the path in use. It replaces no relay, because its answers take the peer's relay, which may be the one that has failed.</summary>
     public ProbeSeries Inner { get; private set; } = new();
 
     public ProbeSeries InUse => Relay is null ? Direct : Relayed;
@@ -102,7 +102,7 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
             yield return hasInner && IsInnerSettled ? ProbePath.Inner : ProbePath.Relay;
         }
 
-        if (hasInner && !IsInnerSettled)
+        if ((hasInner && !IsInnerSettled) || (Direct.IsUp && AwaitsInner(candidates) && IsDue(Inner)))
         {
             yield return ProbePath.Inner;
         }
@@ -139,14 +139,14 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
 
         if (Relay is not { } current)
         {
-            if ((!allowsDirect || Endpoint is null || Direct.HasFailed) && relays() is [var best, ..])
+            if (((!allowsDirect && !AwaitsInner(candidates)) || Endpoint is null || Direct.HasFailed) && relays() is [var best, ..])
             {
                 Take(best);
             }
         }
         else if (allowsDirect && Direct.Answers >= (Relayed.IsUp ? AnswersMin : 1))
         {
-            Relay = null;
+            Take(null);
         }
         else if (!candidates.MayRelay(current))
         {
@@ -195,6 +195,9 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
     }
 
     private void Take(NodeId? next) => (Relay, Relayed, Inner) = (next, new(), new());
+
+    /// <summary>A direct path that a setting forbids is kept until the inner tunnel answers over it: a failed handshake is repeated only after five seconds.</summary>
+    private bool AwaitsInner(TunnelCandidates candidates) => Relay is null && !Inner.IsUp && !candidates.AllowsDirect(peer) && candidates.Paths.HasInnerTunnel(peer);
 
     private bool IsPunching(TunnelCandidates candidates) => !candidates.Paths.IsOpen(candidates.View.Self) && !candidates.Paths.IsOpen(peer);
 

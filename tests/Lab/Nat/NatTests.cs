@@ -121,6 +121,28 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
     }
 
     [Fact]
+    public async Task A_pair_keeps_its_punched_path_until_the_inner_tunnel_answers()
+    {
+        await Nat.HasPath(Home, Office, "punched");
+        await using PingStream ping = await Nat.Ping(Home, Office);
+        Afterwards(() => Nat.Set(Home, "nat.hole-punching = on"));
+        Afterwards(() => InTunnel("table ip broken; delete table ip broken"));
+        string home = (await Nat[Home].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "ip", "-4", "-brief", "address", "show", "mnwg0", "to", "240.0.0.0/4")).Output;
+        string addresses = string.Join(", ", Regex.Matches(home, @"[\d.]+/32"));
+        await InTunnel($"table ip broken {{ chain in {{ type filter hook input priority 0; iifname mnwg0i ip saddr {{ {addresses} }} counter drop; }}; }}");
+
+        await Nat.Set(Home, "nat.hole-punching = off");
+        await Eventually.Becomes(
+            "the inner tunnel has lost ten packets", () => InTunnel("list table ip broken"), table => Regex.IsMatch(table, @"packets \d\d"), NatLab.Timeout);
+        await InTunnel("delete table ip broken");
+
+        await Nat.HasPath(Home, Office, "relayed");
+        await ping.LostNothing("a move to the relay whose inner tunnel answers late");
+
+        async Task<string> InTunnel(string rules) => (await Nat[Office].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "nft", rules)).Output;
+    }
+
+    [Fact]
     public async Task An_encrypted_network_spans_sites_and_is_encrypted_inside_one()
     {
         await Nat.CreateNetwork(Mobile, "secret", "-o", "encrypted=true");
