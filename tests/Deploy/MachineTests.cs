@@ -68,6 +68,9 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
         _ = (await machine.Shell("systemctl stop docker")).Output;
         try
         {
+            // Until its first attempt to reconnect, the daemon reports the interrupted event stream instead.
+            await Eventually.Prints("the daemon has tried to reconnect", () => machine.Shell("meshnet status | grep 'not reachable'"), _ => true);
+
             // Each status is answered by a daemon that keeps trying to reach Docker, at least every 2 s.
             _ = (await machine.Shell("for second in 1 2 3 4 5 6; do meshnet status | grep -q 'not reachable'; sleep 1; done")).Output;
             Assert.Equal("inactive", await machine.Unit("docker.service", "ActiveState"));
