@@ -78,15 +78,13 @@ public sealed class NatHealingTests(NatHealingTests.Sites sites) : NatTest(sites
     {
         await Nat.HasPath(Home, Mobile, "relayed");
         await using PingStream ping = await Nat.Ping(Home, Mobile);
-        Afterwards(() => InTunnel("table ip broken; delete table ip broken"));
+        Afterwards(() => Nat.NftInTunnel(Mobile, "table ip broken; delete table ip broken"));
 
-        await InTunnel("table ip broken { chain in { type filter hook input priority 0; iifname mnwg0i drop; }; }");
+        await Nat.NftInTunnel(Mobile, "table ip broken { chain in { type filter hook input priority 0; iifname mnwg0i drop; }; }");
 
         await Task.WhenAll(Says(Home, isBroken: true), Says(Mobile, isBroken: true));
-        await InTunnel("delete table ip broken");
+        await Nat.NftInTunnel(Mobile, "delete table ip broken");
         await Task.WhenAll(Says(Home, isBroken: false), Says(Mobile, isBroken: false), Nat.HasPath(Home, Mobile, "relayed"), Nat.Talk(Home, Mobile));
-
-        async Task InTunnel(string rules) => _ = (await Nat[Mobile].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "nft", rules)).Output;
 
         Task Says(int host, bool isBroken) => Eventually.Becomes(
             $"{Nat[host].Name} {(isBroken ? "names" : "no longer names")} the inner tunnel", () => Nat[host].MeshNet("status"),

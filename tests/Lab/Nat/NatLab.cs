@@ -52,6 +52,9 @@ public sealed partial class NatLab(int hosts, params string[] options) : IAsyncD
     public async Task Set(int host, string setting) =>
         _ = (await this[host].Exec("sh", "-ec", $"echo 'meshnet.{setting}' >>/etc/meshnet/meshnet.conf; kill -HUP $(cat /run/lab/meshnet.pid)")).Output;
 
+    /// <summary>Runs nft in the namespace of a host's tunnel.</summary>
+    public async Task<string> NftInTunnel(int host, string command) => (await this[host].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "nft", command)).Output;
+
     /// <summary>Waits until what one host says of another satisfies.</summary>
     public async Task<PeerPath> Sees(int from, int to, string what, Func<PeerPath, bool> satisfies) =>
         (await Eventually.Becomes($"{this[from].Name} sees {this[to].Name} {what}", () => Row(from, to), row => row is not null && satisfies(row), Timeout)).Value!;

@@ -126,20 +126,19 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
         await Nat.HasPath(Home, Office, "punched");
         await using PingStream ping = await Nat.Ping(Home, Office);
         Afterwards(() => Nat.Set(Home, "nat.hole-punching = on"));
-        Afterwards(() => InTunnel("table ip broken; delete table ip broken"));
+        Afterwards(() => Nat.NftInTunnel(Office, "table ip broken; delete table ip broken"));
         string home = (await Nat[Home].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "ip", "-4", "-brief", "address", "show", "mnwg0", "to", "240.0.0.0/4")).Output;
         string addresses = string.Join(", ", Regex.Matches(home, @"[\d.]+/32"));
-        await InTunnel($"table ip broken {{ chain in {{ type filter hook input priority 0; iifname mnwg0i ip saddr {{ {addresses} }} counter drop; }}; }}");
+        await Nat.NftInTunnel(Office, $"table ip broken {{ chain in {{ type filter hook input priority 0; iifname mnwg0i ip saddr {{ {addresses} }} counter drop; }}; }}");
 
         await Nat.Set(Home, "nat.hole-punching = off");
         await Eventually.Becomes(
-            "the inner tunnel has lost ten packets", () => InTunnel("list table ip broken"), table => Regex.IsMatch(table, @"packets \d\d"), NatLab.Timeout);
-        await InTunnel("delete table ip broken");
+            "the inner tunnel has lost ten packets", () => Nat.NftInTunnel(Office, "list table ip broken"),
+            table => Regex.IsMatch(table, @"packets \d\d"), NatLab.Timeout);
+        await Nat.NftInTunnel(Office, "delete table ip broken");
 
         await Nat.HasPath(Home, Office, "relayed");
         await ping.LostNothing("a move to the relay whose inner tunnel answers late");
-
-        async Task<string> InTunnel(string rules) => (await Nat[Office].Exec("nsenter", "--net=/run/meshnet/netns/mnwg0", "nft", rules)).Output;
     }
 
     [Fact]
