@@ -4,6 +4,9 @@ using MeshNet.Node.Transport;
 
 namespace MeshNet.Node.Tests.Transport;
 
+/// <summary>No other test runs meanwhile: a process that one starts holds copies of all sockets until its exec, which keeps a closed port in use.</summary>
+[Collection(nameof(SocketPacketNetworkTests))]
+[CollectionDefinition(nameof(SocketPacketNetworkTests), DisableParallelization = true)]
 public sealed class SocketPacketNetworkTests : IDisposable
 {
     private readonly SocketPacketNetwork _here = new(Options());
