@@ -47,15 +47,17 @@ internal sealed class TraceWorld : IDisposable
 
     public async Task<ImmutableArray<TraceStep>> TraceAsync()
     {
-        TraceHalf[] halves = await Task.WhenAll(ReadAsync(0), ReadAsync(1));
+        TraceHalf[] halves = await TraceHost.ReadAsync(End(0), End(1));
         return TraceCheck.Evaluate(new("host1", halves[0]), new("host2", halves[1]));
     }
 
     /// <summary>From the first container to a virtual IP whose backend is the second.</summary>
-    public Task<TraceReport> TraceAsync(string virtualIp)
+    public async Task<TraceReport> TraceAsync(string virtualIp)
     {
         (TraceEnd client, TraceEnd backend) = (new("1", "web", "host1", IsHere: true), new("2", "redis", "host2", IsHere: false));
-        return TraceRun.FollowAsync(new("demo", client, backend, new(virtualIp, [backend])), async (own, _) => new(own.Node, await ReadAsync(own.IsHere ? 0 : 1)));
+        TraceHalf[] halves = await TraceHost.ReadAsync(End(0), End(1));
+        return await TraceRun.FollowAsync(
+            new("demo", client, backend, new(virtualIp, [backend])), (own, _) => Task.FromResult(new TraceAnswer(own.Node, halves[own.IsHere ? 0 : 1])));
     }
 
     public void Dispose()
@@ -68,7 +70,7 @@ internal sealed class TraceWorld : IDisposable
         _lab.Dispose();
     }
 
-    private Task<TraceHalf> ReadAsync(int side) => TraceHost.ReadAsync(_lab.Overlays[side], Path(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0);
+    private TraceHost.End End(int side) => new(_lab.Overlays[side], Path(side), _containers[side].IsRunning ? _containers[side].ProcessId : 0);
 
     private TracePath Path(int side)
     {
