@@ -249,9 +249,10 @@ public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersPro
         }
 
         _armedFor = at;
-        if (at > Now)
+        TimeSpan delay = at - Now;
+        if (delay > TimeSpan.Zero)
         {
-            Timers.StartSingleTimer(nameof(WakeUp), new WakeUp(), at - Now);
+            Timers.StartSingleTimer(nameof(WakeUp), new WakeUp(), delay);
         }
         else
         {
