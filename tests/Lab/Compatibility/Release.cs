@@ -19,6 +19,12 @@ internal sealed record Release(string Commit, string Version)
     /// <summary>Starts a host's daemon, as the installed release or as this version. Its command line is the same program.</summary>
     public static async Task Start(DockerLab lab, LabHost host, bool isRelease)
     {
+        if (isRelease)
+        {
+            // A release is built for the .NET runtime, which compiles its code during the first join. On a busy machine that takes longer than the default 5 s.
+            _ = (await host.Exec("sh", "-ec", "echo 'meshnet.membership.join-timeout = 15s' >>/etc/meshnet/meshnet.conf")).Output;
+        }
+
         _ = (await host.Exec("sed", "-i", $"s#/run/lab/product/[a-z/]*meshnet#/run/lab/product/{(isRelease ? "release/" : "")}meshnet#", "/run/lab/bin/meshnet")).Output;
         _ = (await lab.Script("start", [$"{host.Number}", LabHost.MeshNetDaemon])).Output;
     }
