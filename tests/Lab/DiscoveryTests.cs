@@ -7,8 +7,11 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
 {
     private const string Directory = "/run/meshnet/docker-api";
 
-    /// <summary>Answers with its host name, and serves on after the stop signal, for long enough that Traefik follows on a busy machine too.</summary>
-    private const string Serve = "hostname >/tmp/index.html; touch /tmp/well; httpd -p 80 -h /tmp; trap 'sleep 5; exit 0' TERM; sleep 100000 & wait";
+    /// <summary>
+    /// Answers with its host name. It is slow to listen, so a request that comes before it is healthy fails. It serves on after the stop signal, for long enough
+    /// that Traefik follows on a busy machine too.
+    /// </summary>
+    private const string Serve = "hostname >/tmp/index.html; touch /tmp/well; sleep 2; httpd -p 80 -h /tmp; trap 'sleep 5; exit 0' TERM; sleep 100000 & wait";
 
     private const string Scrape = """
         scrape_configs:
@@ -22,7 +25,7 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
         "--label", "prometheus.scrape", "--label", "password=secret", "--env", "TOKEN=secret",
     ];
 
-    private static readonly string[] s_checked = ["--health-cmd", "test -e /tmp/well", "--health-interval", "1s", "--health-retries", "1"];
+    private static readonly string[] s_checked = ["--health-cmd", "wget -qO- http://127.0.0.1/well", "--health-interval", "1s", "--health-retries", "1"];
 
     [TraefikFact]
     public async Task Traefik_and_prometheus_see_all_hosts_and_a_rolling_restart_loses_no_request()
