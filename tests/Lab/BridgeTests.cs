@@ -32,7 +32,7 @@ public sealed class BridgeTests(DockerLab lab) : LabTest(lab)
         {
             await Task.WhenAll(Hosts.Take(2).Select(host => host.MeshNet("bridge", "withdraw", "lan0")));
             await Task.WhenAll(Hosts.Take(2).Select(host => host.Docker("rm", "-f", $"c{host.Number}")));
-            await Task.WhenAll(Hosts.Select(host => host.Docker("network", "rm", "lan")));
+            await Task.WhenAll(Hosts.Select(host => Lab.RemoveLocalNetworks(host, "lan")));
         }
 
         foreach (LabHost host in Hosts)

@@ -161,30 +161,37 @@ public sealed class DockerLab : IAsyncLifetime
                 _ = await host.Docker("network", "rm", network);
             }
         }
-        await Task.WhenAll(Hosts.Select(LoseNetworks));
+        await Task.WhenAll(Hosts.Select(host => LoseNetworks(host, host.Networks)));
         return true;
+    }
+
+    /// <summary>Removes networks of other drivers, which <see cref="Clear"/> leaves alone. The host need not have all of them.</summary>
+    public async Task RemoveLocalNetworks(LabHost host, params string[] names)
+    {
+        _ = await host.Docker(["network", "rm", .. names]);
+        await LoseNetworks(host, async () => [.. (await host.Docker("network", "ls", "--format", "{{.Name}}")).Lines.Intersect(names)]);
     }
 
     /// <summary>
     /// No promise is tried here: engines that have just removed hundreds of containers take their time. Containers that start and stop at once can make
     /// dockerd count an endpoint that it does not have (moby#42119), and it then keeps the network until it restarts.
     /// </summary>
-    private async Task LoseNetworks(LabHost host)
+    private async Task LoseNetworks(LabHost host, Func<Task<string[]>> remaining)
     {
         TimeSpan timeout = TimeSpan.FromMinutes(1);
-        (_, bool hasMiscounted) = (await Eventually.Becomes($"no network of meshnet's on {host.Name}", Look, seen => seen.Networks == "" || seen.HasMiscounted, timeout)).Value;
+        (_, bool hasMiscounted) = (await Eventually.Becomes($"no test network on {host.Name}", Look, seen => seen.Networks == "" || seen.HasMiscounted, timeout)).Value;
         if (hasMiscounted)
         {
             Figures.Print($"dockerd on {host.Name} miscounted its endpoints and was restarted");
             _ = (await Script("stop", [$"{host.Number}", "dockerd"])).Output;
             _ = (await Script("start", [$"{host.Number}", "dockerd"])).Output;
-            await Task.WhenAll((await host.Networks()).Select(network => host.Docker("network", "rm", network)));
-            await Eventually.Becomes($"no network of meshnet's on {host.Name}", host.Networks, networks => networks.Length == 0, timeout);
+            await Task.WhenAll((await remaining()).Select(network => host.Docker("network", "rm", network)));
+            await Eventually.Becomes($"no test network on {host.Name}", remaining, networks => networks.Length == 0, timeout);
         }
 
         async Task<(string Networks, bool HasMiscounted)> Look()
         {
-            string[] networks = await host.Networks();
+            string[] networks = await remaining();
             bool isUnused = networks.Length > 0 && await host.Docker("network", "inspect", "--format", "{{len .Containers}}", networks[0]) is { Ok: true, Output: "0" };
 
             // "remote:" would be MeshNet's own refusal.

@@ -85,7 +85,7 @@ public sealed class IpamOnlyTests(DockerLab lab) : LabTest(lab)
         {
             string[] containers = (await host.Docker("ps", "-aq")).Lines;
             _ = containers.Length > 0 ? await host.Docker(["rm", "-f", .. containers]) : null;
-            _ = await host.Docker("network", "rm", network);
+            await Lab.RemoveLocalNetworks(host, network);
         }
     }
 }

@@ -110,7 +110,7 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
         {
             await Lab.Clear();
             await Task.WhenAll(new[] { Node1, Node2 }.Select(host =>
-                host.Docker(["network", "rm", s_bridge.Name, s_internalBridge.Name, .. s_localBridges.Select(bridge => bridge.Name)])));
+                Lab.RemoveLocalNetworks(host, [s_bridge.Name, s_internalBridge.Name, .. s_localBridges.Select(bridge => bridge.Name)])));
             await Configure(Node2, $"sed -i '/^{OwnGateway}$/d' {Settings}");
         }
     }
