@@ -28,7 +28,8 @@ public sealed class ResetTests : IAsyncLifetime
         await Host.RunIdle("labelled", "--network", "none", "--label", "meshnet.network=demo");
         await Eventually.Prints("both are attached", () => Host.MeshNet("endpoint", "ls"),
             rows => rows.Contains("plugged", StringComparison.Ordinal) && rows.Contains("labelled", StringComparison.Ordinal));
-        await Eventually.Prints("the host leads to the service", () => Host.MeshNet("ingress", "ls"), rows => rows.Contains("works", StringComparison.Ordinal));
+        await Eventually.Prints("the host leads to the service", () => Host.MeshNet("ingress", "ls"),
+            rows => rows.Contains("plugged does not listen", StringComparison.Ordinal));
         Assert.NotEqual(clean, await Everything());
         (await Host.MeshNet("reset")).Complains("meshnet leave", "--force");
 

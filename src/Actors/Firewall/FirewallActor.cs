@@ -17,6 +17,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
 
     private readonly IHostFirewall _firewall;
     private readonly ProblemReporter _problems = new(Context.System);
+    private ImmutableArray<PortRange> _proxied = [];
     private string? _layout;
     private bool _hadChanged;
     private bool _isFailing;
@@ -26,20 +27,29 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
     public FirewallActor(IHostFirewall firewall)
     {
         _firewall = firewall;
+        Receive<ProxiedPorts>(open => _proxied = open.Ports);
         Receive<Poll>(_ => Try(OnPoll));
         Receive<Check>(_ =>
         {
             _isChecking = false;
-            Try(() => Report(_firewall.Check()));
+            Try(() => Report(_firewall.Check(_proxied)));
         });
         Receive<Status.Failure>(failure => throw new InvalidOperationException("the firewall check failed", failure.Cause));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Poll), new Poll(), Interval);
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<ProxiedPorts>(Self);
+        Timers.StartPeriodicTimer(nameof(Poll), new Poll(), Interval);
+    }
 
-    protected override void PostStop() => _problems.Clear();
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        _problems.Clear();
+    }
 
     private void OnPoll()
     {
@@ -83,6 +93,9 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
 /// <summary>On the event stream: the host's firewall was changed, possibly by this daemon.</summary>
 public sealed record FirewallChanged;
 
+/// <summary>On the event stream after each pass of ingress: the host's ports that its containers must reach.</summary>
+public sealed record ProxiedPorts(ImmutableArray<PortRange> Ports);
+
 /// <summary>The host's firewall as containers experience it. Thread-safe. Kernel and iptables errors are thrown as for <see cref="KernelResult.Try"/>.</summary>
 public interface IHostFirewall : IBlockingAdapter
 {
@@ -93,7 +106,7 @@ public interface IHostFirewall : IBlockingAdapter
     Task RefreshAsync();
 
     /// <summary>Sends probe packets from containers, and names the cause where they are lost.</summary>
-    ImmutableArray<Problem> Check();
+    ImmutableArray<Problem> Check(ImmutableArray<PortRange> ingress);
 
     /// <summary>Whether a probe packet from a container on this gateway bridge is lost, or leaves without NAT.</summary>
     bool LacksEgress(string bridge);

@@ -50,9 +50,13 @@ public sealed record IngressLocation(uint? Address, string Error = "")
     /// <summary>Why <see cref="Address"/> is on the egress interface; null if it is on the ingress link.</summary>
     public string? LinkObstacle { get; init; }
 
+    /// <summary>One for each port that the container is not known to serve.</summary>
+    public ImmutableArray<IngressFinding> Findings { get; init; } = [];
+
     public bool Equals(IngressLocation? other) => other is not null
         && (Address, Error) == (other.Address, other.Error)
         && (Container, LinkObstacle) == (other.Container, other.LinkObstacle)
+        && Findings.SequenceEqual(other.Findings)
         && Listeners.SequenceEqual(other.Listeners);
 
     public override int GetHashCode() => Address.GetHashCode();
@@ -60,6 +64,5 @@ public sealed record IngressLocation(uint? Address, string Error = "")
 
 /// <summary>Whether this host's kernel can forward IPv6 clients.</summary>
 /// <param name="Obstacle">Why it cannot, as the end of a message; null if it can.</param>
-/// <param name="HasTransit">It has transit links, and all of them carry IPv6.</param>
 /// <param name="Addresses">The host's IPv6 addresses.</param>
-public sealed record Ipv6Forwarding(string? Obstacle, bool HasTransit, ImmutableArray<IPAddress> Addresses);
+public sealed record Ipv6Forwarding(string? Obstacle, ImmutableArray<IPAddress> Addresses);

@@ -1,5 +1,7 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Firewall;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Transit;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
@@ -10,6 +12,11 @@ namespace MeshNet.Actors.Ingress;
 /// </summary>
 public sealed class IngressActor : Reconciler<IngressRoute[]>
 {
+    /// <summary>How many lookups of a container that does not listen yet follow each other quickly.</summary>
+    private const int RechecksMax = 10;
+
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>Of resyncs, and of attempts to bind a port that another program has.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -20,6 +27,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
     private readonly IActorRef _membership;
+    private readonly IActorRef? _transit;
     private readonly IngressLimits _limits;
     private readonly IngressServices _known = new();
 
@@ -28,6 +36,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private ImmutableSortedSet<NodeId>? _unreachable;
     private ImmutableArray<IngressService> _services = [];
     private MeshView? _followed;
+    private TransitState? _links;
     private bool _hasApplied;
     private IngressRecord? _announced;
 
@@ -40,34 +49,55 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/> and <see cref="DescribeIngress"/>.</param>
     /// <param name="membership">Answers <see cref="GetMembershipView"/>.</param>
-    public IngressActor(IIngressKernel kernel, IContainerProcesses processes, IActorRef mesh, IActorRef membership, IngressLimits? limits = null)
+    /// <param name="transit">Answers <see cref="GetTransitState"/>; null on a host without transit links.</param>
+    public IngressActor(
+        IIngressKernel kernel,
+        IContainerProcesses processes,
+        IActorRef mesh,
+        IActorRef membership,
+        IngressLimits? limits = null,
+        IActorRef? transit = null)
         : base(new("ingress", Interval) { Retry = new(Interval, Interval), FollowsFirewall = true }, mesh)
     {
         (_kernel, _processes, _mesh, _membership) = (kernel, processes, mesh, membership);
         _limits = limits ?? IngressLimits.None;
+        _transit = transit;
+        Receive<TransitState>(OnTransit);
+        Receive<Recheck>(_ => OnRecheck());
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<Found>(OnFound);
-        Receive<GetIngressStatus>(_ => Sender.Tell(new IngressStatus([.. Ports()])));
+        Receive<GetIngressStatus>(_ => OnGetStatus());
         Receive<RefusalsEnded>(_ => _refusals = default);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _announced = null);
     }
 
     public static FeatureActor Feature(IIngressKernel kernel, IContainerProcesses processes, IngressLimits? limits = null) =>
-        FeatureActor.Of("ingress", (_, parts) => new IngressActor(kernel, processes, parts.Mesh, parts.Membership, limits));
+        FeatureActor.Of("ingress", (_, parts) => new IngressActor(
+            kernel,
+            processes,
+            parts.Mesh,
+            parts.Membership,
+            limits,
+            parts.Features.GetValueOrDefault(typeof(TransitActor))));
 
     protected override string Title => "ingress ports";
 
     protected override bool IsReady => _followed is { } view
         && (view.IsSynced || view.Nodes.ContainsKey(view.Self) || _hasApplied)
         && _unreachable is not null
+        && (_links is not null || _transit is null || _services.IsEmpty)
         && (_hasApplied || _backends.Values.All(known => known.Place is not null));
+
+    private bool HasIpv6Transit => _links is { CarriesIpv6: true };
 
     protected override void PreStart()
     {
         base.PreStart();
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         _membership.Tell(new GetMembershipView());
+        Context.System.EventStream.Subscribe<TransitState>(Self);
+        _transit?.Tell(new GetTransitState());
     }
 
     protected override IngressRoute[]? Desire()
@@ -146,7 +176,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         }
 
         _ipv6 ??= _kernel.ReadIpv6();
-        string? obstacle = _ipv6.Obstacle ?? (_ipv6.HasTransit || extended.Ipv6Targets[0].IsHere ? null : "a path to another host has no room for IPv6 packets of 1280 bytes");
+        string? obstacle = _ipv6.Obstacle ?? (HasIpv6Transit || extended.Ipv6Targets[0].IsHere ? null : "a path to another host has no room for IPv6 packets of 1280 bytes");
         _whyProxied ??= route.Exclusion is null && !_ipv6.Addresses.IsEmpty ? obstacle : null;
         return obstacle is null ? extended : route;
     }
@@ -162,6 +192,12 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             else if (PlaceOf(member)?.LinkObstacle is { } obstacle)
             {
                 yield return IngressProblems.LinkUnused.Raise(member.Endpoint.Name, (member.Endpoint.Name, obstacle));
+            }
+
+            if (member.IsHealthy && PlaceOf(member)?.Address is not null
+                && FindingOf(member) is { Verdict: not IngressVerdict.Unverified } finding)
+            {
+                yield return IngressProblems.Of(finding, member.Endpoint.Name);
             }
         }
 
@@ -180,7 +216,10 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
         foreach (IngressMember loser in service.Losers.Where(loser => loser.Host == View!.Self))
         {
-            yield return IngressProblems.PortConflict.Raise(loser.Endpoint.Name, (port: service.Place, container: loser.Endpoint.Name, service: service.Name));
+            string name = loser.Endpoint.Name;
+            yield return loser.Port.Ports == service.Ports
+                ? IngressProblems.PortConflict.Raise(name, (service.Place, name, service.Name))
+                : IngressProblems.RangeOverlap.Raise(name, (loser.Port.Place, name, service.Place, service.Name));
         }
     }
 
@@ -195,6 +234,31 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         {
             _unreachable = unreachable;
             Follow(Pass.Change);
+        }
+    }
+
+    private void OnTransit(TransitState links)
+    {
+        _links = links;
+        Follow(Pass.Change);
+    }
+
+    /// <summary>A server may have begun to listen since the last lookup, so its sockets are read again.</summary>
+    private void OnGetStatus()
+    {
+        foreach ((string container, Backend known) in _backends.Where(pair => pair.Value.IsStarting))
+        {
+            Attach(new(container, known.Process, ""), known);
+        }
+
+        Sender.Tell(new IngressStatus([.. Ports().Select(WithFindings)]));
+    }
+
+    private void OnRecheck()
+    {
+        foreach (string container in _backends.Where(pair => pair.Value.IsStarting).Select(pair => pair.Key))
+        {
+            Find(container);
         }
     }
 
@@ -221,13 +285,15 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             known.Members = [.. members];
             if (hasChanged || (again && known.Place is not null))
             {
-                Await(
-                    _processes.FindAsync(container, CancellationToken.None),
-                    process => new Found(container, process, ""),
-                    failure => new Found(container, 0, failure.Message));
+                Find(container);
             }
         }
     }
+
+    private void Find(string container) => Await(
+        _processes.FindAsync(container, CancellationToken.None),
+        process => new Found(container, process, ""),
+        failure => new Found(container, 0, failure.Message));
 
     private void OnFound(Found found)
     {
@@ -236,6 +302,18 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             return;
         }
 
+        known.Lookups = known.Process == found.Process ? known.Lookups + 1 : 1;
+        known.Process = found.Process;
+        Attach(found, known);
+        if (known.IsStarting)
+        {
+            StartOnce(nameof(Recheck), new Recheck(), RecheckInterval);
+            Follow(Pass.Change);
+        }
+    }
+
+    private void Attach(Found found, Backend known)
+    {
         ImmutableArray<IngressPort> ports = [.. known.Members.Select(member => member.Port)];
         IngressLocation place = found.Process != 0 ? _kernel.Attach(new(found.Container, found.Process, ports, MtuMax()))
             : new(null, $"has no process that can be found{(found.Reason.Length > 0 ? $": {found.Reason}" : "")}");
@@ -267,23 +345,16 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
         Reconcile(pass);
         _hasApplied = true;
-        bool isAtAdvertised = _limits.Addresses.IsEmpty || _limits.Addresses.Any(address => address.Equals(View!.Nodes.GetValueOrDefault(View.Self)?.Vtep));
-        ImmutableArray<PortRange> open =
-        [
-            .. Ports().Where(port => isAtAdvertised && port is { Error.Length: 0, Route.Exclusion: null })
-                .Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port)),
-        ];
-
-        bool takesIpv6 = _ipv6?.HasTransit == true && !Faults.Any(fault => fault.Key == IIngressKernel.Ipv6Rules);
-        ImmutableArray<PortRange> ipv6 =
-        [
-            .. Ports().Where(port => takesIpv6 && port.Route.Ipv6Targets.Any(target => target.IsHere))
-                .Select(port => new PortRange(port.Route.Protocol, port.Route.Port, port.Route.Port)),
-        ];
-        IngressRecord record = new(open) { Ipv6Ports = ipv6, Ipv6Addresses = ipv6.IsEmpty ? [] : [.. _ipv6!.Addresses.Take(IngressRecord.AddressesMax)] };
+        IngressPortStatus[] ports = [.. Ports()];
+        ImmutableArray<PortRange> open = [.. ports.Where(port => port.IsOpen).Select(port => port.Route.Ports)];
+        Context.System.EventStream.Publish(new ProxiedPorts(open));
+        IngressRecord record = Describe(ports, open);
 
         // A host that never had ingress ports has nothing to announce.
-        if (record != _announced && (_announced is not null || !open.IsEmpty || !ipv6.IsEmpty || View!.Ingress.ContainsKey(View.Self)))
+        bool isNeeded = _announced is not null
+            || record != new IngressRecord([])
+            || View!.Ingress.ContainsKey(View.Self);
+        if (record != _announced && isNeeded)
         {
             _mesh.Tell(new DescribeIngress(record));
         }
@@ -291,10 +362,77 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         _announced = record;
     }
 
+    private IngressRecord Describe(IngressPortStatus[] ports, ImmutableArray<PortRange> open)
+    {
+        IPAddress? advertised = View!.Nodes.GetValueOrDefault(View.Self)?.Vtep;
+        bool isAtAdvertised = _limits.Addresses.IsEmpty || _limits.Addresses.Any(address => address.Equals(advertised));
+        bool takesIpv6 = HasIpv6Transit && !Faults.Any(fault => fault.Key == IIngressKernel.Ipv6Rules);
+        ImmutableArray<PortRange> ipv6 =
+        [
+            .. ports.Where(port => takesIpv6 && port.Route.Ipv6Targets.Any(target => target.IsHere))
+                .Select(port => port.Route.Ports),
+        ];
+
+        // Few servers listen at their container's first lookup, and other hosts need not hear of that.
+        IEnumerable<IngressFinding> findings = _backends.Values.Where(known => known.Lookups > 1)
+            .SelectMany(known => known.Members.Select(FindingOf))
+            .OfType<IngressFinding>();
+        return new(isAtAdvertised ? open : [])
+        {
+            Ipv6Ports = ipv6,
+            Ipv6Addresses = ipv6.IsEmpty ? [] : [.. _ipv6!.Addresses.Take(IngressRecord.AddressesMax)],
+            Findings = [.. findings.Take(IngressRecord.FindingsMax)],
+        };
+    }
+
     private IEnumerable<IngressPortStatus> Ports() =>
-        Applied?.Length == _services.Length ? _services.Zip(Applied, (service, route) => new IngressPortStatus(service, route, ErrorOf(service.Place))) : [];
+        from service in _services
+        join route in Applied ?? [] on service.Ports equals route.Ports
+        select new IngressPortStatus(service, route, ErrorOf(service.Place));
+
+    /// <summary>Adds what is known about the containers that this host's connections may go to.</summary>
+    private IngressPortStatus WithFindings(IngressPortStatus port)
+    {
+        bool isHere = port.Route.Targets.Any(target => target.IsHere);
+        IEnumerable<IngressMember> candidates = port.Service.Members
+            .Where(member => isHere ? PlaceOf(member)?.Address is not null : member.Host != View!.Self);
+        IngressMember[] used =
+        [
+            .. candidates.GroupBy(member => (member.Endpoint.IsOnDeadHost, !member.IsHealthy, IsSilent(member)))
+                .OrderBy(group => group.Key)
+                .Take(1)
+                .SelectMany(best => best),
+        ];
+        return port with
+        {
+            AreHostsSilent = !isHere && used.All(IsSilent),
+            RulesError = Faults.FirstOrDefault(IsOfIpv4Rules)?.Message,
+            Findings =
+                [.. from member in used let found = FindingOf(member) where found is not null select (member, found)],
+        };
+
+        static bool IsOfIpv4Rules(KernelFault fault) =>
+            fault is { Object: KernelObject.Rules, Key: not IIngressKernel.Ipv6Rules };
+
+        bool IsSilent(IngressMember member) => member.Endpoint.IsOnDeadHost || _unreachable!.Contains(member.Host);
+    }
+
+    private IngressFinding? FindingOf(IngressMember member)
+    {
+        if (PlaceOf(member) is { Address: null } lost)
+        {
+            return new(member.Port.Ports, member.Container.Id, IngressVerdict.Broken, lost.Error);
+        }
+
+        ImmutableArray<IngressFinding>? known = member.Host == View!.Self
+            ? PlaceOf(member)?.Findings
+            : View.Ingress.GetValueOrDefault(member.Host)?.Findings;
+        return known?.FirstOrDefault(one => one.Ports == member.Port.Ports && one.ContainerId == member.Container.Id);
+    }
 
     private string ErrorOf(string place) => string.Join("; ", Faults.Where(fault => fault.Key == place).Select(fault => fault.Message));
+
+    private sealed record Recheck;
 
     private sealed record RefusalsEnded;
 
@@ -310,5 +448,13 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
         /// <summary>How many lookups in a row have failed.</summary>
         public int Failures { get; set; }
+
+        public int Process { get; set; }
+
+        /// <summary>How many lookups have found <see cref="Process"/>.</summary>
+        public int Lookups { get; set; }
+
+        /// <summary>The container is new, and does not serve all of its ports yet.</summary>
+        public bool IsStarting => Lookups <= RechecksMax && Place is { Findings.IsEmpty: false };
     }
 }

@@ -9,7 +9,19 @@ public sealed record GetIngressStatus;
 public sealed record IngressStatus(ImmutableArray<IngressPortStatus> Ports);
 
 /// <param name="Error">Why this host does not forward the port, as the end of a message about it; empty if it does.</param>
-public sealed record IngressPortStatus(IngressService Service, IngressRoute Route, string Error);
+public sealed record IngressPortStatus(IngressService Service, IngressRoute Route, string Error)
+{
+    public bool IsOpen => Error.Length == 0 && Route.Exclusion is null;
+
+    /// <summary>Why this host's firewall rules for ingress could not be written; null if they were.</summary>
+    public string? RulesError { get; init; }
+
+    /// <summary>All containers that get the connections are on hosts that do not respond.</summary>
+    public bool AreHostsSilent { get; init; }
+
+    /// <summary>The containers that get connections, and are not known to serve them.</summary>
+    public ImmutableArray<(IngressMember Member, IngressFinding Finding)> Findings { get; init; } = [];
+}
 
 public static class IngressProblems
 {
@@ -86,4 +98,50 @@ public static class IngressProblems
         Help = "The daemon proxies ingress connections from 127.0.0.1, from local containers, and over IPv6 where the kernel cannot forward them. Each uses open files. "
             + "The problem ends 2 minutes after the last refusal.",
     };
+
+    public static readonly ProblemType<(string port, string container, string other, string service)> RangeOverlap = new(
+        "ingress-range-overlap",
+        Severity.Critical,
+        "{port} is not forwarded to container {container}, because it overlaps {other} of the service {service}",
+        Remedy.Inspect("meshnet ingress ls"))
+    {
+        Help = "The earlier claim keeps its ports, and the later one gets none. Choose other ports in the label "
+            + "`meshnet.ingress`. All containers of one service need the same range.",
+    };
+
+    public static readonly ProblemType<(string range, string ports)> RangeIncomplete = new(
+        "ingress-range-incomplete",
+        Severity.Warning,
+        "the ingress range {range} is open except for {ports}, which this host already uses",
+        Remedy.Inspect("ss -lntup"))
+    {
+        // A UDP client has a port for a moment, too.
+        Delay = TimeSpan.FromSeconds(10),
+        Help = "A program or a published container on this host keeps its port. Move it, or choose another range.",
+    };
+
+    public static readonly ProblemType<(string port, string container, string reason)> NotServed = new(
+        "ingress-not-served",
+        Severity.Warning,
+        "ingress port {port} does not work: container {container} {reason}",
+        Remedy.Inspect("docker inspect {container}"))
+    {
+        Delay = TimeSpan.FromSeconds(15),
+        Help = "The second port in `meshnet.ingress=HOSTPORT:PORT` must be one on which the server listens, at "
+            + "0.0.0.0. A firewall in the container, such as a VPN's kill switch, must let replies out on `mni0`.",
+    };
+
+    public static readonly ProblemType<(string port, string container, string reason)> NoListener = new(
+        "ingress-no-listener",
+        Severity.Notice,
+        "ingress port {port} has no server: container {container} {reason}",
+        Remedy.Inspect("docker logs {container}"))
+    {
+        Delay = TimeSpan.FromSeconds(15),
+        Help = "The server may still be starting. With a health check, other containers get the connections meanwhile.",
+    };
+
+    internal static Problem Of(IngressFinding finding, string container) =>
+        (finding.Verdict == IngressVerdict.Idle ? NoListener : NotServed)
+            .Raise($"{container} {finding.Ports}", ($"{finding.Ports}", container, finding.Reason));
 }

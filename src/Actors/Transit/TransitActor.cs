@@ -4,9 +4,24 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Actors.Transit;
 
 /// <summary>Reconciles the transit links, which exist while the mesh has ingress ports, exported bridges or routed networks.</summary>
-public sealed class TransitActor(ITransitKernel kernel, IActorRef mesh) : Reconciler<TransitPlan>(new("transit", TimeSpan.FromSeconds(10)) { FollowsFirewall = true }, mesh)
+public sealed class TransitActor : Reconciler<TransitPlan>
 {
     private readonly IngressServices _services = new();
+    private readonly ITransitKernel _kernel;
+    private TransitState? _published;
+
+    public TransitActor(ITransitKernel kernel, IActorRef mesh)
+        : base(new("transit", TimeSpan.FromSeconds(10)) { FollowsFirewall = true }, mesh)
+    {
+        _kernel = kernel;
+        Receive<GetTransitState>(_ =>
+        {
+            if (_published is not null)
+            {
+                Sender.Tell(_published);
+            }
+        });
+    }
 
     protected override string Title => "the transit links";
 
@@ -20,11 +35,29 @@ public sealed class TransitActor(ITransitKernel kernel, IActorRef mesh) : Reconc
     }
 
     protected override TransitPlan? Desire() =>
-        (HasIngress(View!) || BridgePlan.IsWanted(View!)) && TransitPlan.Of(View!, HasIngress(View!)) is { } plan ? plan with { HasIpv6 = kernel.ForwardsIpv6() } : null;
+        (HasIngress(View!) || BridgePlan.IsWanted(View!)) && TransitPlan.Of(View!, HasIngress(View!)) is { } plan ? plan with { HasIpv6 = _kernel.ForwardsIpv6() } : null;
 
-    protected override KernelResult Apply(TransitPlan desired) => kernel.Reconcile(desired);
+    protected override KernelResult Apply(TransitPlan desired) => _kernel.Reconcile(desired);
 
-    protected override KernelResult Remove() => kernel.Remove();
+    protected override KernelResult Remove() => _kernel.Remove();
+
+    protected override void OnDue(Pass pass)
+    {
+        if (!IsReady)
+        {
+            return;
+        }
+
+        Reconcile(pass);
+        TransitState state = new(Faults.IsEmpty
+            && Applied is { } plan
+            && plan.Peers.Select(peer => peer.IsTunnelled).Distinct().All(plan.CarriesIpv6));
+        if (state != _published)
+        {
+            _published = state;
+            Context.System.EventStream.Publish(state);
+        }
+    }
 
     private bool HasIngress(MeshView view)
     {
@@ -32,6 +65,13 @@ public sealed class TransitActor(ITransitKernel kernel, IActorRef mesh) : Reconc
         return !_services.All.IsEmpty;
     }
 }
+
+/// <summary>On the event stream after the transit actor's first pass, and after each change.</summary>
+/// <param name="CarriesIpv6">This host has transit links, and IPv6 is set up on all of them.</param>
+public sealed record TransitState(bool CarriesIpv6);
+
+/// <summary>To the transit actor, from a new subscriber. Reply: the last <see cref="TransitState"/>, if any.</summary>
+public sealed record GetTransitState;
 
 /// <summary>This host's transit links, with their routes and rules. Operations are idempotent; kernel errors are reported, not thrown.</summary>
 public interface ITransitKernel : IBlockingAdapter

@@ -43,6 +43,52 @@ public sealed class ConntrackOperations : IDisposable
             (in NetlinkMessage message, [MaybeNullWhen(false)] out ConntrackEntry entry) => TryRead(message, isWanted, bySourcePort, out entry));
     }
 
+    /// <summary>The port that a local socket's client sent to, before DNAT.</summary>
+    /// <returns>Null if the connection is not tracked.</returns>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public ushort? FindOriginalPort(ProtocolType protocol, IPEndPoint client, IPEndPoint local)
+    {
+        IPAddress from = local.Address.IsIPv4MappedToIPv6 ? local.Address.MapToIPv4() : local.Address;
+        IPAddress to = client.Address.IsIPv4MappedToIPv6 ? client.Address.MapToIPv4() : client.Address;
+        bool isIpv4 = from.AddressFamily == AddressFamily.InterNetwork;
+        NetlinkWriter request = new();
+        using (request.Message(IPCTNL_MSG_CT_GET, 0))
+        {
+            request.Structure(new NetfilterHeader { Family = RoutingFamily.Of(from) });
+            using NetlinkWriter.LengthScope reply = request.Nested(CTA_TUPLE_REPLY);
+            using (request.Nested(CTA_TUPLE_IP))
+            {
+                request.Attribute(isIpv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, from);
+                request.Attribute(isIpv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST, to);
+            }
+
+            using (request.Nested(CTA_TUPLE_PROTO))
+            {
+                request.Attribute(CTA_PROTO_NUM, (byte)protocol);
+                request.AttributeBigEndian(CTA_PROTO_SRC_PORT, (ushort)local.Port);
+                request.AttributeBigEndian(CTA_PROTO_DST_PORT, (ushort)client.Port);
+            }
+        }
+
+        try
+        {
+            return _socket.Get<ushort>(request, $"find the connection from {client}", ReadPort);
+        }
+        catch (NetlinkException missing) when (missing.Errno == LibC.ENOENT)
+        {
+            return null;
+        }
+
+        // The kernel also finds a flow whose first packet came from the socket.
+        bool ReadPort(in NetlinkMessage message, out ushort port)
+        {
+            bool isFound = TryReadTuple(message, CTA_TUPLE_ORIG, out Tuple first);
+            bool isFromSocket = first.SourcePort == local.Port && first.Source.SequenceEqual(from.GetAddressBytes());
+            port = isFromSocket ? first.SourcePort : first.Port;
+            return isFound;
+        }
+    }
+
     /// <summary>Removes entries; those that have ended meanwhile are skipped.</summary>
     /// <returns>How many were removed.</returns>
     /// <exception cref="NetlinkException">The kernel refused.</exception>

@@ -15,6 +15,9 @@ internal static class PolicyRules
     /// <summary>The set of the bridge ports of containers with a policy.</summary>
     public const string Closed = "closed";
 
+    /// <summary>The dynamic set of outgoing flows.</summary>
+    public const string Asked = "asked";
+
     private const string Peers = "peers";
     private const string Callers = "callers";
     private const string Listeners = "doors";
@@ -27,14 +30,9 @@ internal static class PolicyRules
         set {{Peers}} {
             typeof oifname . ether saddr
         }
-        set {{Callers}} {
-            typeof oifname . ether saddr . meta l4proto . th dport
-        }
-        set {{Listeners}} {
-            typeof oifname . meta l4proto . th dport
-        }
+        {{string.Concat(PortBlocks.Sizes.Select(PortSets))}}
         # Outgoing UDP and SCTP flows, so that their replies are accepted.
-        set asked {
+        set {{Asked}} {
             typeof iifname . ether daddr . meta l4proto . th dport . th sport
             size 65535
             flags dynamic,timeout
@@ -71,15 +69,14 @@ internal static class PolicyRules
             ip frag-off & 0x1fff != 0 accept
             frag frag-off != 0 accept
             oifname . ether saddr @{{Peers}} accept
-            oifname . ether saddr . meta l4proto . th dport @{{Callers}} accept
-            oifname . meta l4proto . th dport @{{Listeners}} accept
-            oifname . ether saddr . meta l4proto . th sport . th dport @asked accept
+            oifname . ether saddr . meta l4proto . th sport . th dport @{{Asked}} accept
+            {{string.Concat(PortBlocks.Sizes.Select(PortLookups))}}
             goto refuse
         }
         chain forward {
             type filter hook forward priority filter; policy accept;
-            iifname @{{Closed}} meta l4proto udp update @asked { iifname . ether daddr . meta l4proto . th dport . th sport }
-            iifname @{{Closed}} meta l4proto sctp update @asked { iifname . ether daddr . meta l4proto . th dport . th sport }
+            iifname @{{Closed}} meta l4proto udp update @{{Asked}} { iifname . ether daddr . meta l4proto . th dport . th sport }
+            iifname @{{Closed}} meta l4proto sctp update @{{Asked}} { iifname . ether daddr . meta l4proto . th dport . th sport }
             oifname @{{Closed}} goto door
         }
 
@@ -88,18 +85,49 @@ internal static class PolicyRules
     /// <summary>The elements, by set, that enforce the policies of these endpoints.</summary>
     public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<OverlayLink> endpoints)
     {
-        ImmutableArray<(string Port, AllowEntry AllowEntry)> admitted =
-            [.. endpoints.SelectMany(endpoint => endpoint.AllowEntries ?? [], (endpoint, allowEntry) => (endpoint.Name, allowEntry))];
-        return new()
-        {
-            [Closed] = NftablesTable.Elements(endpoints.Where(endpoint => endpoint.AllowEntries is not null).Select(endpoint => endpoint.Name)),
-            [Peers] = NftablesTable.Elements(admitted.Where(one => one.AllowEntry.Protocol.Length == 0).Select(one => $"{one.Port} . {one.AllowEntry.From}")),
-            [Callers] = NftablesTable.Elements(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From != MacAddress.Zero)
-                .Select(one => $"{one.Port} . {one.AllowEntry.From} . {Service(one.AllowEntry)}")),
-            [Listeners] = NftablesTable.Elements(admitted.Where(one => one.AllowEntry.Protocol.Length > 0 && one.AllowEntry.From == MacAddress.Zero)
-                .Select(one => $"{one.Port} . {Service(one.AllowEntry)}")),
-        };
+        ILookup<string, string> elements = endpoints.Where(endpoint => endpoint.AllowEntries is not null)
+            .SelectMany(ElementsOf)
+            .ToLookup(one => one.Set, one => one.Element);
+        return PortBlocks.Sizes.SelectMany(size => new[] { SetOf(Callers, size), SetOf(Listeners, size) })
+            .Concat([Closed, Peers])
+            .ToDictionary(set => set, set => NftablesTable.Elements(elements[set]));
     }
 
-    private static string Service(AllowEntry allowEntry) => string.Create(CultureInfo.InvariantCulture, $"{allowEntry.Protocol} . {allowEntry.Port}");
+    private static IEnumerable<(string Set, string Element)> ElementsOf(OverlayLink endpoint)
+    {
+        yield return (Closed, endpoint.Name);
+        foreach (AllowEntry entry in endpoint.AllowEntries ?? [])
+        {
+            if (entry.Protocol.Length == 0)
+            {
+                yield return (Peers, $"{endpoint.Name} . {entry.From}");
+                continue;
+            }
+
+            foreach ((int start, int size) in PortBlocks.Of(entry.Ports))
+            {
+                yield return entry.From == MacAddress.Zero
+                    ? (SetOf(Listeners, size), $"{endpoint.Name} . {entry.Protocol} . {start}")
+                    : (SetOf(Callers, size), $"{endpoint.Name} . {entry.From} . {entry.Protocol} . {start}");
+            }
+        }
+    }
+
+    private static string SetOf(string kind, int blockSize) => blockSize == 1 ? kind : $"{kind}_{blockSize}";
+
+    private static string PortSets(int size) => $$"""
+        set {{SetOf(Callers, size)}} {
+            typeof oifname . ether saddr . meta l4proto . th dport
+        }
+        set {{SetOf(Listeners, size)}} {
+            typeof oifname . meta l4proto . th dport
+        }
+
+        """;
+
+    private static string PortLookups(int size) => $"""
+        oifname . ether saddr . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Callers, size)} accept
+        oifname . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Listeners, size)} accept
+
+        """;
 }

@@ -30,6 +30,12 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
         _inherited = plan.KeepsUnknown
             ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
             : null;
+        if (present is not null && !wanted.Keys.All(present.Sets.ContainsKey))
+        {
+            // The table of an earlier version is replaced, and replies to open UDP flows must still pass (I3).
+            wanted[PolicyRules.Asked] = present.ElementsOf(PolicyRules.Asked);
+        }
+
         UnplannedPorts unknown = new(plan, links);
         _isAbsent = present is null && wanted[PolicyRules.Closed].IsEmpty;
         return _isAbsent ? null : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element));

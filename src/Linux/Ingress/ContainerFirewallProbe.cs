@@ -6,7 +6,7 @@ namespace MeshNet.Linux.Ingress;
 /// <summary>
 /// Tests whether a container's own firewall accepts packets on its ingress link. VPN containers often accept them only
 /// for the subnets that they found at their start. A probe packet is counted before and after the input chains, and
-/// then dropped, so that no service sees it.
+/// TCP's reply around the output chains. No handshake completes and no datagram is delivered, so no service sees it.
 /// </summary>
 public static class ContainerFirewallProbe
 {
@@ -14,36 +14,56 @@ public static class ContainerFirewallProbe
 
     private const string Arrived = "arrived";
     private const string Passed = "passed";
+    private const string Replied = "replied";
+    private const string Left = "departed";
 
     /// <summary>Tells a probe from the connections of the proxy, which have the same source.</summary>
     private const short TimeToLive = 1;
 
     private static string Match => $"ip saddr {TransitAddresses.V4.Gateway} ip ttl {TimeToLive}";
 
+    private static string Reply => $"ip daddr {TransitAddresses.V4.Gateway} tcp flags & (syn | ack) == syn | ack";
+
     private static string Body => $$"""
         chain before {
             type filter hook input priority -400; policy accept;
+            {{Match}} tcp flags & rst == rst accept
+            {{Match}} tcp flags & syn == 0 drop
             {{Match}} counter name {{Arrived}}
         }
         chain after {
             type filter hook input priority 400; policy accept;
-            {{Match}} counter name {{Passed}} drop
+            {{Match}} tcp flags & rst == rst accept
+            {{Match}} counter name {{Passed}} meta l4proto udp drop
+        }
+        chain before_output {
+            type filter hook output priority -400; policy accept;
+            {{Reply}} counter name {{Replied}}
+        }
+        chain after_output {
+            type filter hook postrouting priority 400; policy accept;
+            {{Reply}} counter name {{Left}}
         }
 
         """;
 
-    /// <summary>Most containers have no firewall, and get no probe.</summary>
+    /// <summary>Which of the hooks "input" and "output" a container filters. Most have no firewall.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public static bool HasFirewall(NetworkNamespace container) =>
-        BaseChain.List(container).Any(chain => chain.Hook == "input" && ContainerRuleset.IsForeign(chain.Table));
+    public static string[] FilteredHooks(NetworkNamespace container) =>
+    [
+        .. BaseChain.List(container)
+            .Where(chain => chain.Hook is "input" or "output" && ContainerRuleset.IsForeign(chain.Table))
+            .Select(chain => chain.Hook),
+    ];
 
-    /// <returns>True only if the packet was seen to arrive, and did not pass.</returns>
+    /// <returns>Each is true only if such a packet was seen before the firewall, and none after it.</returns>
     /// <exception cref="IOException">nftables refused.</exception>
-    public static bool Drops(NetworkNamespace host, NetworkNamespace container, string protocol, IPEndPoint target)
+    public static (bool Request, bool Reply) FindDrops(
+        NetworkNamespace host, NetworkNamespace container, string protocol, IPEndPoint target)
     {
-        NftablesTable table = new(Table, [Arrived, Passed], Body, container);
+        NftablesTable table = new(Table, [Arrived, Passed, Replied, Left], Body, container);
         table.Ensure();
-        long before = CountDropped(table);
+        TableContents? before = table.Read(sets: []);
         SocketType type = protocol == "tcp" ? SocketType.Stream : SocketType.Dgram;
         using Socket socket = host.CreateSocket(AddressFamily.InterNetwork, type);
         socket.Ttl = TimeToLive;
@@ -58,10 +78,12 @@ public static class ContainerFirewallProbe
             // A TCP connection never completes. The counters tell what became of the packet.
         }
 
-        return CountDropped(table) > before;
-    }
+        TableContents? after = table.Read(sets: []);
 
-    private static long CountDropped(NftablesTable table) => table.Read(sets: []) is { Counters: var counters }
-        ? counters.GetValueOrDefault(Arrived).Packets - counters.GetValueOrDefault(Passed).Packets
-        : 0;
+        // Closing without a timeout sends a reset, which ends the container's half-open connection.
+        socket.Close(timeout: 0);
+        return (HasRisen(Arrived) && !HasRisen(Passed), HasRisen(Replied) && !HasRisen(Left));
+
+        bool HasRisen(string counter) => after?.PacketsOf(counter) > before?.PacketsOf(counter);
+    }
 }

@@ -68,6 +68,21 @@ public sealed class IngressEnd(NetworkNamespace inside, RoutingNetlink netlink)
             ? null
             : RulesOf(TransitAddresses.V4).DescribeEarlier();
 
+    /// <summary>Whether the replies from an address to clients on the internet leave by a link.</summary>
+    public bool RepliesBy(int link, IPAddress address)
+    {
+        try
+        {
+            IPAddress client = HostNetwork.Anywhere(AddressFamily.InterNetwork);
+            return netlink.Routes.Match(address, client, udpPort: 0).LinkIndex == link;
+        }
+        catch (NetlinkException)
+        {
+            // The kernel answers with an error where a route or rule rejects the packet.
+            return false;
+        }
+    }
+
     /// <summary>Removes what does not go with the link itself.</summary>
     public void Remove()
     {

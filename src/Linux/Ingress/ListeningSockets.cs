@@ -1,3 +1,5 @@
+using MeshNet.Linux.Namespaces;
+
 namespace MeshNet.Linux.Ingress;
 
 /// <summary>Reads from /proc where the servers of a network namespace listen.</summary>
@@ -11,9 +13,49 @@ public static class ListeningSockets
 
     /// <param name="protocol">"tcp" or "udp".</param>
     /// <exception cref="IOException">The process has ended meanwhile.</exception>
-    public static ImmutableArray<IPEndPoint> Of(int processId, string protocol)
+    public static ImmutableArray<IPEndPoint> Of(int processId, string protocol) => Read($"{processId}", protocol);
+
+    public static ImmutableArray<IPEndPoint> Of(NetworkNamespace inside, string protocol) =>
+        inside.Run(() => Read("thread-self", protocol));
+
+    /// <summary>Says why clients cannot reach any of some ports, and where the container listens instead.</summary>
+    /// <param name="sockets">The container's sockets of the ports' protocol.</param>
+    /// <param name="addresses">The addresses that clients connect to.</param>
+    /// <returns>The rest of a sentence that begins with the container; null if a server listens there.</returns>
+    public static string? FindMismatch(IEnumerable<IPEndPoint> sockets, PortRange ports, params IPAddress[] addresses)
     {
-        string[] files = [$"/proc/{processId}/net/{protocol}", $"/proc/{processId}/net/{protocol}6"];
+        IPEndPoint[] servers = [.. sockets.Where(IsServer)];
+        IPEndPoint[] atPort = [.. servers.Where(socket => ports.Contains(ports.Protocol, (ushort)socket.Port))];
+        if (atPort.Any(socket => IsWildcard(socket) || addresses.Contains(socket.Address)))
+        {
+            return null;
+        }
+
+        if (atPort.Length > 0)
+        {
+            return $"listens on {ports} only at {atPort[0].Address}, not at 0.0.0.0";
+        }
+
+        string[] others =
+        [
+            .. servers.OrderBy(socket => socket.Port)
+                .Select(socket => IsWildcard(socket) ? $"{socket.Port}/{ports.Protocol}" : $"{socket}")
+                .Distinct(),
+        ];
+        return others.Length == 0
+            ? $"does not listen on {ports}, or on any other {ports.Protocol.ToUpperInvariant()} port"
+            : $"does not listen on {ports}, but on {Printable.List(others)}";
+    }
+
+    public static bool IsWildcard(IPEndPoint socket) =>
+        socket.Address.Equals(IPAddress.Any) || socket.Address.Equals(IPAddress.IPv6Any);
+
+    /// <summary>False for the sockets that Docker and MeshNet open in a container for DNS.</summary>
+    public static bool IsServer(IPEndPoint socket) => socket.Address.GetAddressBytes() is not [127, 0, 0, 11 or 12];
+
+    private static ImmutableArray<IPEndPoint> Read(string process, string protocol)
+    {
+        string[] files = [$"/proc/{process}/net/{protocol}", $"/proc/{process}/net/{protocol}6"];
         return [.. files.Where(File.Exists).SelectMany(file => Parse(File.ReadLines(file), protocol))];
     }
 

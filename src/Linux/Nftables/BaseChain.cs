@@ -20,15 +20,15 @@ public sealed record BaseChain(string Table, string Name, string Hook)
     /// <summary>The chain belongs to iptables, which names its chains after their hooks, in capitals.</summary>
     public bool IsOfIptables => Name is "PREROUTING" or "INPUT" or "FORWARD" or "OUTPUT" or "POSTROUTING";
 
-    /// <summary>The base chains of type filter in a namespace.</summary>
+    /// <summary>The base chains of one type in a namespace.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public static ImmutableArray<BaseChain> List(NetworkNamespace inside)
+    public static ImmutableArray<BaseChain> List(NetworkNamespace inside, string type = "filter")
     {
         using NftablesSocket socket = new(inside);
         return
         [
             .. socket.ListAll(NFT_GETCHAIN)
-                .Where(found => found.Item[NFTA_CHAIN_TYPE].Text == "filter")
+                .Where(found => found.Item[NFTA_CHAIN_TYPE].Text == type)
                 .Select(found => Read(found.Table, found.Item)),
         ];
     }

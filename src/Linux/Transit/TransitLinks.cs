@@ -13,9 +13,6 @@ public sealed class TransitLinks(OverlayHost host)
     /// <summary>The last of a block, which the VNIs of networks reach only after that whole block is used.</summary>
     private const uint Vni = (1U << 23) - 1;
 
-    /// <summary>The kernel takes IPv6 from a link with a smaller MTU.</summary>
-    private const int Ipv6MtuMin = 1280;
-
     /// <summary>
     /// Conntrack follows the outer packets too. With all ports, each client's connection would cost both hosts three entries instead of one. These are enough to spread
     /// the flows over a network card's queues.
@@ -33,7 +30,6 @@ public sealed class TransitLinks(OverlayHost host)
     {
         ArgumentNullException.ThrowIfNull(plan);
         KernelResult result = new();
-        List<int> withIpv6 = [];
         foreach (IGrouping<bool, TransitPeer> peers in plan.Peers.GroupBy(peer => peer.IsTunnelled))
         {
             result.Try(KernelObject.Link, NameOf(peers.Key), () =>
@@ -41,8 +37,8 @@ public sealed class TransitLinks(OverlayHost host)
                 VxlanSettings settings = peers.Key
                     ? VxlanSettings.Create(Vni, plan.Address, OverlayPlan.TunnelPortBeside(vxlanPort))
                     : VxlanSettings.Create(Vni, plan.OtherSource ?? OwnOrAny(plan.Vtep), vxlanPort);
-                int mtu = MtuOf(plan, peers);
-                bool hasIpv6 = plan.HasIpv6 && mtu >= Ipv6MtuMin;
+                int mtu = plan.LinkMtu(peers.Key);
+                bool hasIpv6 = plan.CarriesIpv6(peers.Key);
                 int link = EnsureLink(peers.Key, settings with { Proxy = false, SourcePorts = s_sourcePorts }, plan.Address, mtu, hasIpv6, result);
                 (IPAddress Address, TransitPeer Peer)[] hops =
                     [.. peers.Select(peer => (peer.Address, peer)), .. peers.Where(_ => hasIpv6).Select(peer => (TransitPlan.Ipv6Of(peer.Address), peer))];
@@ -51,7 +47,7 @@ public sealed class TransitLinks(OverlayHost host)
                 _routes.Ensure(link, mtu, [.. peers], hasIpv6, result);
                 if (hasIpv6)
                 {
-                    withIpv6.Add(link);
+                    EnsureAddress(link, TransitPlan.Ipv6Of(plan.Address), result);
                 }
             });
         }
@@ -60,10 +56,6 @@ public sealed class TransitLinks(OverlayHost host)
         if (EnsureTables(plan, result))
         {
             result.Try(KernelObject.Entry, "routing rules", () => _routes.RemovePolicyRouting(result));
-
-            // Ingress takes this address as the sign that IPv6 works here.
-            IPAddress own = TransitPlan.Ipv6Of(plan.Address);
-            result.Try(KernelObject.Entry, $"{own}", () => withIpv6.ForEach(link => EnsureAddress(link, own, result)));
         }
 
         // Last, so that a peer that changes links has a route all the time.
@@ -86,15 +78,6 @@ public sealed class TransitLinks(OverlayHost host)
         return result;
     }
 
-    /// <summary>Whether the host has transit links, and IPv6 works on all of them.</summary>
-    /// <exception cref="NetlinkException">The kernel refused.</exception>
-    public static bool CarryIpv6(RoutingNetlink netlink)
-    {
-        ArgumentNullException.ThrowIfNull(netlink);
-        Link[] links = [.. s_kinds.Select(isTunnel => netlink.Links.Find(NameOf(isTunnel))).OfType<Link>()];
-        return links.Length > 0 && links.All(link => CarriesIpv6(netlink, link));
-    }
-
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public static bool CarriesIpv6(RoutingNetlink netlink, Link link)
     {
@@ -107,15 +90,6 @@ public sealed class TransitLinks(OverlayHost host)
     private static int BitsOf(IPAddress address) => IsIpv6(address) ? 128 : 32;
 
     private static string NameOf(bool isTunnel) => isTunnel ? OverlayNames.TunnelTransit : OverlayNames.PlainTransit;
-
-    /// <summary>
-    /// One narrow peer must not take IPv6 from the link of all. VXLAN over IPv4 is fragmented where the path needs it.
-    /// </summary>
-    private static int MtuOf(TransitPlan plan, IEnumerable<TransitPeer> peers)
-    {
-        int narrowest = peers.Min(peer => peer.Mtu);
-        return plan.HasIpv6 && !IsIpv6(peers.First().Vtep) ? Math.Max(narrowest, Ipv6MtuMin) : narrowest;
-    }
 
     private bool EnsureTables(TransitPlan plan, KernelResult result)
     {

@@ -80,9 +80,14 @@ public sealed record DataPathNetworks(ImmutableSortedSet<NetworkId> Networks);
 /// <param name="Port">0 where the protocol is empty.</param>
 public readonly record struct AllowEntry(MacAddress From, string Protocol, ushort Port) : IComparable<AllowEntry>
 {
+    /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
+    public ushort Further { get; init; }
+
+    public PortRange Ports => new(Protocol, Port, (ushort)(Port + Further));
+
     public int CompareTo(AllowEntry other) => From.CompareTo(other.From) is not 0 and var from ? from
         : string.CompareOrdinal(Protocol, other.Protocol) is not 0 and var protocol ? protocol
-        : Port.CompareTo(other.Port);
+        : (Port, Further).CompareTo((other.Port, other.Further));
 
     public static bool operator <(AllowEntry left, AllowEntry right) => left.CompareTo(right) < 0;
 

@@ -12,6 +12,9 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArr
     /// <limit of="Hosts" beyond="a hop in clear goes to the other host's own port, and hides the client's address">Hosts among which ingress keeps the client's address</limit>
     public const int PlainHostsMax = 128;
 
+    /// <summary>The kernel takes IPv6 from a link with a smaller MTU.</summary>
+    private const int Ipv6MtuMin = 1280;
+
     /// <summary>Unique local, "meshn" in ASCII. A host's IPv6 address on the links ends in its IPv4 address there.</summary>
     public static readonly IPNetwork Ipv6Addresses = IPNetwork.Parse("fd6d:6573:686e::/96");
 
@@ -58,6 +61,18 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArr
 
     /// <summary>A host's IPv6 address on both links.</summary>
     public static IPAddress Ipv6Of(IPAddress address) => new([.. Ipv6Addresses.BaseAddress.GetAddressBytes()[..^sizeof(uint)], .. address.GetAddressBytes()]);
+
+    /// <summary>
+    /// One narrow peer must not take IPv6 from the link of all. VXLAN over IPv4 is fragmented where the path needs it.
+    /// </summary>
+    public int LinkMtu(bool isTunnel)
+    {
+        TransitPeer narrowest = Peers.Where(peer => peer.IsTunnelled == isTunnel).MinBy(peer => peer.Mtu)!;
+        bool isFragmented = narrowest.Vtep.AddressFamily == TransitAddresses.V4.Family;
+        return HasIpv6 && isFragmented ? Math.Max(narrowest.Mtu, Ipv6MtuMin) : narrowest.Mtu;
+    }
+
+    public bool CarriesIpv6(bool isTunnel) => HasIpv6 && LinkMtu(isTunnel) >= Ipv6MtuMin;
 
     public bool Equals(TransitPlan? other) =>
         other is not null && Address.Equals(other.Address) && Vtep.Equals(other.Vtep) && Equals(OtherSource, other.OtherSource) && HasIpv6 == other.HasIpv6

@@ -15,15 +15,37 @@ public readonly record struct AllowRule(string From, string Protocol, ushort Por
     /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 3;
 
-    /// <summary>In label syntax: "from:web tcp/5432".</summary>
-    public override string ToString() => $"from:{(From.Length > 0 ? From : AnySource)}{(Protocol.Length > 0 ? $" {Protocol}/{Port}" : "")}";
+    /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
+    public ushort Further { get; init; }
 
+    public PortRange Ports => new(Protocol, Port, (ushort)(Port + Further));
+
+    public static AllowRule Of(string from, PortRange ports) =>
+        new(from, ports.Protocol, ports.First) { Further = (ushort)(ports.Count - 1) };
+
+    /// <summary>In label syntax: "from:web tcp/5432".</summary>
+    public override string ToString()
+    {
+        string source = From.Length > 0 ? From : AnySource;
+        return Protocol.Length > 0 ? $"from:{source} {Protocol}/{Ports.Numbers}" : $"from:{source}";
+    }
+
+    /// <summary>
+    /// A range's last port follows the name after a comma, which no name in a label has. Version 0.3.0 finds no
+    /// container of that name, and so allows nothing (ADR 111).
+    /// </summary>
     internal void Write(WireWriter writer)
     {
-        writer.Text(From);
+        writer.Text(Further == 0 ? From : $"{From},{Ports.Last}");
         writer.Text(Protocol);
         writer.Varint(Port);
     }
 
-    internal static AllowRule Read(ref WireReader reader) => new(reader.Text(), reader.Text(), PortRange.Port(reader.Varint()));
+    internal static AllowRule Read(ref WireReader reader)
+    {
+        AllowRule rule = new(reader.Text(), reader.Text(), PortRange.Port(reader.Varint()));
+        return rule.From.Split(',') is [string from, string last]
+            ? rule with { From = from, Further = PortRange.FurtherTo(last, rule.Port) }
+            : rule;
+    }
 }

@@ -28,7 +28,7 @@ public sealed record EndpointRecord(
     /// <summary>Its allow rules; null if the container has no policy. Earlier versions allow everything.</summary>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
-    /// <summary>Its ingress ports. Those with <see cref="IngressPort.Hosts"/> come last, in a field that 0.2.0 does not read, since it would open them anywhere.</summary>
+    /// <summary>Its ingress ports. Those with <see cref="IngressPort.EncodedHosts"/> come last, in a field that 0.2.0 skips, since it would open them anywhere.</summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 
     /// <summary>Its container's labels that the mesh's Docker API serves. Written only if there are any; an earlier version relays them unread.</summary>
@@ -147,7 +147,7 @@ public sealed record EndpointRecord(
         IngressPort[] ports = new IngressPort[reader.Count(IngressPort.BytesMin)];
         for (int i = 0; i < ports.Length; i++)
         {
-            ports[i] = IngressPort.Read(ref reader) with { Hosts = hasHosts ? reader.Text() : null };
+            ports[i] = IngressPort.Read(ref reader).WithEncodedHosts(hasHosts ? reader.Text() : null);
         }
 
         return [.. ports];
@@ -155,12 +155,12 @@ public sealed record EndpointRecord(
 
     private void WriteIngress(WireWriter writer, bool hasHosts)
     {
-        ImmutableArray<IngressPort> ports = Ingress.RemoveAll(port => (port.Hosts is null) == hasHosts);
+        ImmutableArray<IngressPort> ports = Ingress.RemoveAll(port => (port.EncodedHosts is null) == hasHosts);
         writer.Varint((ulong)ports.Length);
         foreach (IngressPort port in ports)
         {
             port.Write(writer);
-            if (port.Hosts is { } hosts)
+            if (port.EncodedHosts is { } hosts)
             {
                 writer.Text(hosts);
             }
@@ -170,7 +170,7 @@ public sealed record EndpointRecord(
     /// <summary>Ends after the last field that differs from its default.</summary>
     private void WriteOptional(WireWriter writer)
     {
-        int fields = Client is not null || Ingress.Any(port => port.Hosts is not null) ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
+        int fields = Client is not null || Ingress.Any(port => port.EncodedHosts is not null) ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
         if (fields >= 1)
         {
             Labels.Write(writer);

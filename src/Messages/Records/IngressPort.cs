@@ -1,6 +1,6 @@
 namespace MeshNet.Messages;
 
-/// <summary>A port that a container publishes with its label <c>meshnet.ingress</c>.</summary>
+/// <summary>A port or range that a container publishes with its label <c>meshnet.ingress</c>.</summary>
 /// <param name="Protocol"><c>tcp</c> or <c>udp</c>.</param>
 /// <param name="Port">The port on the hosts.</param>
 /// <param name="ContainerPort">Where the container listens.</param>
@@ -13,11 +13,43 @@ public readonly record struct IngressPort(string Protocol, ushort Port, ushort C
     /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 4;
 
+    /// <summary>Begins the host list of a range. Version 0.3.0 prints it as the reason for a closed port.</summary>
+    private const string RangeMark = "hosts of 0.4.0 or later";
+
     /// <summary>The names of the hosts that open it, joined by '+'; null for every host.</summary>
     public string? Hosts { get; init; }
 
-    /// <summary>The port on the hosts as Docker writes it: "80/tcp".</summary>
-    public string Place => string.Create(CultureInfo.InvariantCulture, $"{Port}/{Protocol}");
+    /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
+    public ushort Further { get; init; }
+
+    public PortRange Ports => new(Protocol, Port, (ushort)(Port + Further));
+
+    public PortRange ContainerPorts => new(Protocol, ContainerPort, (ushort)(ContainerPort + Further));
+
+    /// <summary>The ports on the hosts as Docker writes them: "80/tcp".</summary>
+    public string Place => Ports.ToString();
+
+    /// <summary>
+    /// The host list as a record has it. That of a range also holds its last port, and reads to version 0.3.0 as one
+    /// name that no host has, so such a host opens nothing (ADR 111).
+    /// </summary>
+    public string? EncodedHosts => Further == 0 ? Hosts : $"{RangeMark}:{Ports.Last}:{Hosts?.Replace('+', ',')}";
+
+    internal IngressPort WithEncodedHosts(string? text)
+    {
+        if (text?.Split(':') is not [RangeMark, string last, string hosts])
+        {
+            return this with { Hosts = text };
+        }
+
+        ushort further = PortRange.FurtherTo(last, Port);
+        if (ContainerPort + further > ushort.MaxValue)
+        {
+            throw new WireFormatException($"the range from port {ContainerPort} ends after the last port");
+        }
+
+        return this with { Further = further, Hosts = hosts.Length == 0 ? null : hosts.Replace(',', '+') };
+    }
 
     internal void Write(WireWriter writer)
     {

@@ -6,6 +6,11 @@ public sealed record IngressRecord(ImmutableArray<PortRange> Open)
     /// <limit of="Hosts" beyond="from further ones, it cannot reach its own containers through another host">IPv6 addresses of a host with IPv6 ingress</limit>
     public const int AddressesMax = 32;
 
+    /// <limit of="Hosts" beyond="only the host itself shows the rest">
+    /// Unserved ingress ports that a host reports to the others
+    /// </limit>
+    public const int FindingsMax = 128;
+
     private const int AddressBytes = 16;
 
     /// <summary>The ports whose containers it leads IPv6 to from the transit links, whether or not it has opened them.</summary>
@@ -14,18 +19,30 @@ public sealed record IngressRecord(ImmutableArray<PortRange> Open)
     /// <summary>Its own, while it has <see cref="Ipv6Ports"/>. It cannot send replies to these back over a transit link.</summary>
     public ImmutableArray<IPAddress> Ipv6Addresses { get; init; } = [];
 
+    /// <summary>What keeps the host's containers from serving their ports. Version 0.3.0 does not read it.</summary>
+    public ImmutableArray<IngressFinding> Findings { get; init; } = [];
+
     public byte[] Encode()
     {
         WireWriter writer = new();
         Write(writer, Open);
-        if (!Ipv6Ports.IsEmpty)
+        if (!Ipv6Ports.IsEmpty || !Findings.IsEmpty)
         {
             Write(writer, Ipv6Ports);
+        }
+
+        if (!Ipv6Ports.IsEmpty)
+        {
             writer.Varint((ulong)Ipv6Addresses.Length);
             foreach (IPAddress address in Ipv6Addresses)
             {
                 writer.Raw(address.GetAddressBytes());
             }
+        }
+
+        if (!Findings.IsEmpty)
+        {
+            IngressFinding.WriteAll(writer, Findings);
         }
 
         return writer.ToArray();
@@ -42,11 +59,11 @@ public sealed record IngressRecord(ImmutableArray<PortRange> Open)
             addresses[i] = new(reader.Raw(AddressBytes));
         }
 
-        return new(open) { Ipv6Ports = ipv6, Ipv6Addresses = [.. addresses] };
+        ImmutableArray<IngressFinding> findings = reader.AtEnd ? [] : IngressFinding.ReadAll(ref reader);
+        return new(open) { Ipv6Ports = ipv6, Ipv6Addresses = [.. addresses], Findings = findings };
     }
 
-    public bool Equals(IngressRecord? other) =>
-        other is not null && Open.SequenceEqual(other.Open) && Ipv6Ports.SequenceEqual(other.Ipv6Ports) && Ipv6Addresses.SequenceEqual(other.Ipv6Addresses);
+    public bool Equals(IngressRecord? other) => other is not null && Encode().AsSpan().SequenceEqual(other.Encode());
 
     public override int GetHashCode() => HashCode.Combine(Open.Length, Ipv6Ports.Length);
 

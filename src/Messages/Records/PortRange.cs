@@ -1,11 +1,25 @@
 namespace MeshNet.Messages;
 
-/// <summary>A range of ports that a container declares (EXPOSE, <c>--expose</c>, <c>-p</c>).</summary>
+/// <summary>One port, or consecutive ports, of one protocol.</summary>
 /// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>.</param>
 public readonly record struct PortRange(string Protocol, ushort First, ushort Last)
 {
     /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 3;
+
+    public int Count => Last - First + 1;
+
+    /// <summary>"80" or "8000-8010", as Docker and nftables write them.</summary>
+    public string Numbers => First == Last ? $"{First}" : $"{First}-{Last}";
+
+    /// <summary>In Docker's notation: "8000-8010/tcp".</summary>
+    public override string ToString() => $"{Numbers}/{Protocol}";
+
+    public IEnumerable<ushort> Each() => Enumerable.Range(First, Count).Select(port => (ushort)port);
+
+    public bool Overlaps(PortRange other) => other.Protocol == Protocol && other.First <= Last && other.Last >= First;
+
+    public bool Contains(PortRange other) => Contains(other.Protocol, other.First) && other.Last <= Last;
 
     public bool Contains(string protocol, ushort port) => protocol == Protocol && port >= First && port <= Last;
 
@@ -18,6 +32,16 @@ public readonly record struct PortRange(string Protocol, ushort First, ushort La
             && ushort.TryParse(ends[^1], NumberStyles.None, CultureInfo.InvariantCulture, out ushort last) && first <= last
                 ? new PortRange(parts is [_, { Length: > 0 } protocol] ? protocol : "tcp", first, last)
                 : null;
+    }
+
+    /// <summary>Reads a port or range of a label: "tcp/5432", "5432/tcp", "5432" or "udp/27000-27019".</summary>
+    /// <returns>Null for anything else, such as port 0 or a protocol without ports.</returns>
+    public static PortRange? ParseLabel(string word)
+    {
+        string[] halves = word.Split('/');
+        bool isProtocolFirst = halves is [[char initial, ..], _] && char.IsAsciiLetter(initial);
+        PortRange? ports = Parse(isProtocolFirst ? $"{halves[1]}/{halves[0]}" : word);
+        return ports is { First: > 0, Protocol: "tcp" or "udp" or "sctp" } && !word.EndsWith('/') ? ports : null;
     }
 
     internal void Write(WireWriter writer)
@@ -39,6 +63,12 @@ public readonly record struct PortRange(string Protocol, ushort First, ushort La
 
         return [.. ports];
     }
+
+    /// <summary>How many ports follow the first, in a range whose last port a record has as text.</summary>
+    internal static ushort FurtherTo(string last, ushort first) =>
+        ushort.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > first
+            ? (ushort)(port - first)
+            : throw new WireFormatException($"the range from port {first} has no valid end");
 
     internal static ushort Port(ulong value) =>
         value <= ushort.MaxValue ? (ushort)value : throw new WireFormatException($"{value} is not a port");

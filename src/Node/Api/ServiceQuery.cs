@@ -60,7 +60,11 @@ internal sealed class ServiceQuery(IMeshControl control) : IDisposable
             port.Service,
             port.Containers,
             byError[""].Count(),
-            [.. byError.Where(same => same.Key.Length > 0).Select(same => new IngressFailure(same.Key, [.. same]))]);
+            [.. byError.Where(same => same.Key.Length > 0).Select(same => new IngressFailure(same.Key, [.. same]))])
+        {
+            Unverified = hosts.SelectMany(host => host.Ports ?? [])
+                .FirstOrDefault(row => row.Port == port.Port && row.Unverified is not null)?.Unverified,
+        };
 
         string ErrorOf(IngressRow[]? theirs) => theirs is null
             ? "cannot be checked, because the host is unreachable"

@@ -76,7 +76,7 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         await firewall.RefreshAsync().ConfigureAwait(false);
         try
         {
-            FirewallState state = firewall.Read();
+            FirewallState state = firewall.Read(mesh.OpenIngress);
             if (!mesh.IsInMesh)
             {
                 // No daemon will use the probe's table.

@@ -20,6 +20,8 @@ internal sealed record MeshFacts(
 {
     public ImmutableArray<PingRow> Pings { get; init; } = [];
 
+    public ImmutableArray<PortRange> OpenIngress { get; init; } = [];
+
     public bool IsInMesh => Name.Length > 0;
 
     /// <summary>This host is behind NAT or a firewall.</summary>
@@ -52,6 +54,8 @@ internal sealed record MeshFacts(
         Task<EndpointRow[]> endpoints = RowsAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray);
         Task<PathRow[]> paths = RowsAsync("/meshnet/paths", ModelJson.Default.PathRowArray);
         Task<PingRow[]> pings = RowsAsync("/meshnet/pings", ModelJson.Default.PingRowArray);
+        IngressRow[] ingress =
+            await RowsAsync("/meshnet/ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
         await Task.WhenAll(nodes, networks, endpoints, paths, pings).ConfigureAwait(false);
         return new(
             missing.Count == 0,
@@ -64,6 +68,7 @@ internal sealed record MeshFacts(
             [.. await endpoints.ConfigureAwait(false)],
             [.. await paths.ConfigureAwait(false)])
         {
+            OpenIngress = [.. ingress.Where(row => row.Open).Select(row => PortRange.Parse(row.Port)!.Value)],
             Pings = [.. await pings.ConfigureAwait(false)],
         };
 

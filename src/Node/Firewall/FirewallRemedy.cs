@@ -48,8 +48,8 @@ internal static class FirewallRemedy
         string direction = traffic.IsOutbound ? " out" : traffic.Link is null ? "" : $" in on {traffic.Link}";
         string ends = traffic.IsOutbound ? $"to {traffic.Peer}" : $"from {traffic.Peer ?? "any"} to any";
         return traffic is { Peer: null, Link: null }
-            ? $"ufw allow {traffic.Port}/{traffic.Protocol}"
-            : $"ufw {(traffic.Peer is null ? "" : "prepend ")}allow{direction} {ends}{(traffic.Port is null ? "" : $" port {traffic.Port} proto {traffic.Protocol}")}";
+            ? $"ufw allow {traffic.Ports(':')}/{traffic.Protocol}"
+            : $"ufw {(traffic.Peer is null ? "" : "prepend ")}allow{direction} {ends}{(traffic.Port is null ? "" : $" port {traffic.Ports(':')} proto {traffic.Protocol}")}";
     }
 
     /// <summary>Both configurations are changed, because a reload would discard the operator's runtime rules. The priority puts a rule before those that drop.</summary>
@@ -59,9 +59,9 @@ internal static class FirewallRemedy
         return $"firewall-cmd {options} && firewall-cmd --permanent {options}";
 
         static string Option(InboundTraffic one) => one.Peer is null
-            ? $"--add-port={one.Port}/{one.Protocol}"
+            ? $"--add-port={one.Ports('-')}/{one.Protocol}"
             : $"--add-rich-rule='rule priority=-100 family={(one.IsIPv6 ? "ipv6" : "ipv4")} source address={one.Peer}"
-                + $"{(one.Port is null ? "" : $" port port={one.Port} protocol={one.Protocol}")} accept'";
+                + $"{(one.Port is null ? "" : $" port port={one.Ports('-')} protocol={one.Protocol}")} accept'";
     }
 
     /// <summary>A packet must pass iptables and every other base chain.</summary>
@@ -73,7 +73,7 @@ internal static class FirewallRemedy
             (traffic.Link is not null, $" -i {traffic.Link}", $" iifname {traffic.Link}"),
             (traffic.Port is not null, $" -p {traffic.Protocol}", ""),
             (traffic.Peer is not null, $" {option} {traffic.Peer}", $" {(traffic.IsIPv6 ? "ip6" : "ip")} {field} {traffic.Peer}"),
-            (traffic.Port is not null, $" --dport {traffic.Port}", $" {traffic.Protocol} dport {traffic.Port}"),
+            (traffic.Port is not null, $" --dport {traffic.Ports(':')}", $" {traffic.Protocol} dport {traffic.Ports('-')}"),
         ];
         matches = [.. matches.Where(match => match.Applies)];
         return (others ?? "").Split(Separator, StringSplitOptions.RemoveEmptyEntries)
@@ -92,7 +92,12 @@ public sealed record InboundTraffic(string Protocol, int? Port)
     /// <summary>The interface that they arrive on; null for any.</summary>
     public string? Link { get; init; }
 
+    /// <summary>How many ports follow <see cref="Port"/> in a range.</summary>
+    public int Further { get; init; }
+
     public bool IsOutbound { get; init; }
 
     public bool IsIPv6 => Peer?.Contains(':', StringComparison.Ordinal) == true;
+
+    public string Ports(char separator) => Further == 0 ? $"{Port}" : $"{Port}{separator}{Port + Further}";
 }

@@ -43,7 +43,7 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
         return problems.OfType<Problem>();
     }
 
-    internal static string PlaceOf(InboundTraffic port) => new IngressPort(port.Protocol, (ushort)port.Port!.Value, (ushort)port.Port.Value).Place;
+    internal static string PlaceOf(InboundTraffic port) => $"{port.Ports('-')}/{port.Protocol}";
 
     /// <param name="same">One port, on one or both bridges.</param>
     internal static Problem Blocked(InboundTraffic[] same) =>

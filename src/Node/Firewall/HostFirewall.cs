@@ -5,7 +5,6 @@ using MeshNet.Linux.Nftables;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.Docker;
 using MeshNet.Node.GatewayBridge;
-using MeshNet.Node.Ingress;
 using static MeshNet.Node.Firewall.ForwardRules;
 
 namespace MeshNet.Node.Firewall;
@@ -64,20 +63,22 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         _docker = network is null ? null : new(DockerGateway.From(network).Masquerades, [.. senders]);
     }
 
-    public ImmutableArray<Problem> Check() => [.. Read().Problems()];
+    public ImmutableArray<Problem> Check(params ImmutableArray<PortRange> ingress) => [.. Read(ingress).Problems()];
 
     public bool LacksEgress(string bridge) => Probe(bridge) is { Outcome: EgressOutcome.Dropped } or { Outcome: EgressOutcome.NotMasqueraded, Masquerades: true };
 
-    public FirewallState Read()
+    /// <param name="ingress">The open ingress ports.</param>
+    public FirewallState Read(params ImmutableArray<PortRange> ingress)
     {
         ImmutableArray<string> tables = NftablesTable.Names(host.Namespace);
         DockerdConfiguration? dockerd = DockerdConfiguration.Find();
         ImmutableArray<ProbedBridge> probes = [.. new[] { DockerBridge, GatewayLinks.Bridge }.Select(Probe).OfType<ProbedBridge>()];
         string[] links = probes.IsEmpty && host.Netlink.Links.Find("docker0") is null ? [] : [.. probes.Select(probe => probe.Name), _probe.Uplink()];
-        ImmutableArray<InboundTraffic> ingress = tables.Contains(IngressRules.Table) ? IngressRules.PortsOf(host.Iptables.Rules(Filter, IngressRules.Chain) ?? []) : [];
+        ImmutableArray<InboundTraffic> ports =
+            [.. ingress.Select(range => new InboundTraffic(range.Protocol, range.First) { Further = range.Count - 1 })];
         return new(probes)
         {
-            BlockedIngress = [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ingress))],
+            BlockedIngress = [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ports))],
             HasDockerRules = _docker is null || tables.Contains(DockerTable.Name) || IptablesBackends.InUse(host).Any(HasDockerJumps),
             IsManagedByDocker = dockerd?.IsOn("iptables"),
             LacksHairpin = tables.Contains(DockerTable.Name) && dockerd?.IsOn("userland-proxy") == false && _docker is { Senders.IsEmpty: false },

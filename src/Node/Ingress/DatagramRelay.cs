@@ -8,8 +8,9 @@ namespace MeshNet.Node.Ingress;
 
 /// <summary>A UDP proxy. Each client stays with one container or host for as long as its session is active.</summary>
 /// <param name="listener">Bound to the port.</param>
-/// <param name="route">Returns the port's current targets.</param>
-internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func<IngressRoute> route)
+/// <param name="findTargets">Returns the current targets for a client and the local address that it sent to.</param>
+internal sealed class DatagramRelay(
+    NetworkNamespace host, Socket listener, Func<IPEndPoint, IPAddress, ImmutableArray<IngressTarget>> findTargets)
 {
     private const int DatagramBytes = 64 * 1024;
 
@@ -69,7 +70,7 @@ internal sealed class DatagramRelay(NetworkNamespace host, Socket listener, Func
     /// <summary>Finds or opens the client's session; null if there is no target or the connection limit is reached.</summary>
     private Session? Find(IPEndPoint client, IPAddress local)
     {
-        IngressTarget[] targets = [.. route().Targets];
+        ImmutableArray<IngressTarget> targets = findTargets(client, local);
         if (_sessions.TryGetValue((client, local), out Session? known))
         {
             if (targets.Contains(known.Target))

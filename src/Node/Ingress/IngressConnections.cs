@@ -43,6 +43,8 @@ internal sealed class IngressConnections(GatewayHost host)
         _rechecks = present.Any(IsForwardedOverIpv6) ? RechecksPerChange : 0;
     }
 
+    private static IEnumerable<ushort> PortsOf(IngressRoute route) => route.Ports.Each().Except(route.Taken);
+
     private static bool IsForwardedOverIpv6(IngressRoute route) => route is { Exclusion: null, Ipv6Targets.IsEmpty: false };
 
     /// <summary>
@@ -51,7 +53,7 @@ internal sealed class IngressConnections(GatewayHost host)
     /// </summary>
     private void DeleteProxyReplies()
     {
-        HashSet<ushort> ports = [.. _known.Where(IsForwardedOverIpv6).Select(route => route.Port)];
+        HashSet<ushort> ports = [.. _known.Where(IsForwardedOverIpv6).SelectMany(PortsOf)];
         HashSet<IPAddress> own = [.. host.Netlink.Addresses.List().Select(address => address.Address)];
         using ConntrackOperations connections = ConntrackOperations.Open(host.Namespace);
         connections.Delete(connections.List((protocol, port) => protocol == Udp && ports.Contains(port), AddressFamily.InterNetworkV6, bySourcePort: true)
@@ -60,9 +62,16 @@ internal sealed class IngressConnections(GatewayHost host)
 
     private void Delete(ImmutableArray<IngressRoute> present, AddressFamily family, Func<IngressRoute, IEnumerable<IngressTarget>> targetsOf)
     {
-        Dictionary<ushort, HashSet<IPAddress>> targets = _known.Concat(present).Select(route => route.Port).Distinct().ToDictionary(
-            port => port,
-            port => present.Where(route => route.Port == port).SelectMany(AddressesOf).ToHashSet());
+        Dictionary<ushort, HashSet<IPAddress>> targets = [];
+        foreach (IngressRoute route in _known.Concat(present))
+        {
+            HashSet<IPAddress> current = present.Contains(route) ? [.. AddressesOf(route)] : [];
+            foreach (ushort port in PortsOf(route))
+            {
+                targets[port] = current;
+            }
+        }
+
         HashSet<IPAddress> own = [.. host.Netlink.Addresses.List().Select(address => address.Address)];
         using ConntrackOperations connections = ConntrackOperations.Open(host.Namespace);
         connections.Delete(connections.List((protocol, port) => protocol == Udp && targets.ContainsKey(port), family)

@@ -8,7 +8,7 @@ internal static class IngressFeature
 {
     public static readonly Feature Ports = new(
         host => IngressActor.Feature(
-            new ForwardingFallback(host.Opened.Add(new IngressKernel(host.Gateway, host.Settings.Ingress.Addresses)), host.Gateway.Namespace),
+            host.Opened.Add(new IngressKernel(host.Gateway, host.Settings.Ingress.Addresses)),
             host.Processes,
             host.Settings.Ingress),
         new ProblemFeature(
@@ -16,5 +16,7 @@ internal static class IngressFeature
             [
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
                 IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.LinkUnused,
+                IngressProblems.RangeOverlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
+                IngressProblems.NoListener,
             ]));
 }

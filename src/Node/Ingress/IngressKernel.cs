@@ -1,6 +1,4 @@
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
-using MeshNet.Linux.Interop;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
@@ -18,10 +16,12 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
     private readonly ForwardRules _forward = new(host, IngressRules.Chain);
     private readonly Ipv6Ports _ipv6 = new(host, addresses);
     private readonly IngressConnections _connections = new(host);
-    private readonly LeaseDirectory _leases = new(host.Directory);
-    private readonly SortedDictionary<string, List<ProxyListener>> _listeners = new(StringComparer.Ordinal);
+    private readonly ReservedPorts _ports = new(host, addresses);
     private readonly AttachedContainers _containers = new(host);
     private ImmutableArray<string> _forwarded = [];
+
+    /// <summary>What the rules were last written for.</summary>
+    private (ImmutableArray<IngressRoute> Routes, int[] Uplinks)? _written;
 
     public IngressLocation Attach(IngressBackend backend) => _containers.Attach(backend);
 
@@ -34,24 +34,42 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
     public (long Count, int Limit) TakeRefusals() => (ConnectionLimit.TakeRefused(), ConnectionLimit.Max);
 
     /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
-    public void Dispose()
-    {
-        foreach (ProxyListener listener in _listeners.Values.SelectMany(ofPort => ofPort))
-        {
-            listener.Dispose();
-        }
-
-        _listeners.Clear();
-    }
+    public void Dispose() => _ports.Dispose();
 
     private KernelResult Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
     {
         KernelResult result = new();
-        ImmutableArray<IngressRoute> bound = BindPorts([.. routes.Where(route => route.Exclusion is null)], result);
-
-        // Other hosts forward to this one's containers whether or not the port is open here.
-        ImmutableArray<IngressRoute> open = [.. routes.Select(route => bound.Contains(route) ? route : route with { Exclusion = route.Exclusion ?? "it is in use" })];
+        ImmutableArray<IngressRoute> open = _ports.Follow(ProxyUnlessForwarding(routes), result);
         int[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
+        if (!isIncremental && _written is { } last
+            && !(last.Routes.SequenceEqual(open) && last.Uplinks.SequenceEqual(uplinks)))
+        {
+            // A change of the host, such as a new bridge, is no drift, so its edits must not count as a repair.
+            // Whatever fails here fails again below.
+            WriteRules(open, uplinks, isIncremental: true, new());
+        }
+
+        _written = (open, uplinks);
+        WriteRules(open, uplinks, isIncremental, result);
+        result.Try(KernelObject.Entry, "conntrack", () => _connections.Follow(open));
+        result.Try(KernelObject.Rules, DockerTable.Name, () => FindDockersDrops(open, result));
+        string[] linked = [.. open.SelectMany(route => route.Containers, (_, container) => container.Id)];
+        result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(linked));
+        return result;
+    }
+
+    /// <summary>After a boot, IP forwarding is off until Docker starts, and DNAT would lose every packet.</summary>
+    private ImmutableArray<IngressRoute> ProxyUnlessForwarding(ImmutableArray<IngressRoute> routes)
+    {
+        return routes.IsEmpty || GatewaySwitches.IsForwarding(host.Namespace, "all")
+            ? routes
+            : [.. routes.Select(route => route with { Targets = [.. route.Targets.Select(Proxied)] })];
+
+        static IngressTarget Proxied(IngressTarget target) => target.IsHere ? target : target with { IsProxied = true };
+    }
+
+    private void WriteRules(ImmutableArray<IngressRoute> open, int[] uplinks, bool isIncremental, KernelResult result)
+    {
         NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, uplinks), host.Namespace);
         if (open.IsEmpty)
         {
@@ -71,11 +89,9 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         }
 
         result.Try(KernelObject.Rules, IIngressKernel.Ipv6Rules, () => _ipv6.Converge(open, uplinks, isIncremental, result));
-        result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(open));
-        result.Try(KernelObject.Rules, DockerTable.Name, () => FindDockersDrops(open, result));
-        string[] linked = [.. open.SelectMany(route => route.Containers, (_, container) => container.Id)];
-        result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(linked));
-        return result;
+        IngressRoute[] large = [.. open.Where(route => route.Exclusion is null && RangeRules.IsLarge(route))];
+        NftablesTable ranges = new(RangeRules.Table, [], IngressRules.RangesBody(large, addresses), host.Namespace);
+        result.TryEdit(KernelObject.Rules, ranges.Name, () => large.Length == 0 ? ranges.Delete() : ranges.Ensure());
     }
 
     /// <summary>The indexes of the bridges that lead to other machines, such as br0. The rest lead to containers.</summary>
@@ -96,7 +112,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         foreach (IngressRoute route in open)
         {
             Problem? drop = IngressRules.OnBridges(route).Select(target => RouteView.InterfaceTo(host.Netlink, target.Address))
-                .Select(bridge => (docker ??= DockerTable.Read(host.Namespace)).FindDrop(PlaceOf(route), $"ingress port {PlaceOf(route)}", bridge, isRouted: false))
+                .Select(bridge => (docker ??= DockerTable.Read(host.Namespace)).FindDrop($"{route.Ports}", $"ingress port {route.Ports}", bridge, isRouted: false))
                 .FirstOrDefault(problem => problem is not null);
             if (drop is not null)
             {
@@ -104,78 +120,4 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
             }
         }
     }
-
-    /// <summary>Binds the ports that are free, and releases those that no service uses any more.</summary>
-    /// <returns>The routes whose ports this host holds.</returns>
-    private ImmutableArray<IngressRoute> BindPorts(ImmutableArray<IngressRoute> routes, KernelResult result)
-    {
-        foreach (string gone in _listeners.Keys.Except(routes.Select(PlaceOf)).ToArray())
-        {
-            _listeners[gone].ForEach(listener => listener.Dispose());
-            _listeners.Remove(gone);
-        }
-
-        List<IngressRoute> open = [];
-        GatewayLease[] leases = routes.All(route => _listeners.ContainsKey(PlaceOf(route))) ? [] : [.. _leases.Read().Leases];
-        foreach (IngressRoute route in routes)
-        {
-            string place = PlaceOf(route);
-            if (_listeners.TryGetValue(place, out List<ProxyListener>? listeners))
-            {
-                listeners.ForEach(listener => listener.Route = route);
-                open.Add(route);
-            }
-            else if (Bind(route, leases) is { } error)
-            {
-                result.Failed(KernelObject.Port, place, error);
-            }
-            else
-            {
-                open.Add(route);
-            }
-        }
-
-        return [.. open];
-    }
-
-    /// <returns>Null if the port is now bound; otherwise the rest of a sentence that starts with the port.</returns>
-    private string? Bind(IngressRoute route, GatewayLease[] leases)
-    {
-        GatewayLease? rival = leases.FirstOrDefault(lease => lease.Ports.Any(port => port.Protocol == route.Protocol && port.HostPort == route.Port));
-        if (rival is not null)
-        {
-            return $"is published by container {EndpointRecord.ShortId(rival.ContainerId)}: publish that one on another port";
-        }
-
-        List<ProxyListener> listeners = [];
-        try
-        {
-            foreach (IPAddress? address in addresses.DefaultIfEmpty())
-            {
-                listeners.Add(ProxyListener.Open(host.Namespace, route, address));
-            }
-
-            _listeners.Add(PlaceOf(route), listeners);
-            listeners = [];
-            return null;
-        }
-        catch (SocketException missing) when (missing.SocketErrorCode == SocketError.AddressNotAvailable)
-        {
-            return $"cannot open at {addresses[listeners.Count]}, which is in meshnet.ingress.addresses but not an address of this host";
-        }
-        catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
-        {
-            return "is in use by another program: see 'ss -lntup'";
-        }
-        catch (Exception refused) when (refused is SocketException or SystemCallException)
-        {
-            return $"is not available: {refused.Message}";
-        }
-        finally
-        {
-            listeners.ForEach(listener => listener.Dispose());
-        }
-    }
-
-    private static string PlaceOf(IngressRoute route) => new IngressPort(route.Protocol, route.Port, route.Port).Place;
 }

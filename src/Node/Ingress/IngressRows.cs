@@ -14,10 +14,34 @@ public static class IngressRows
         port.Service.Place,
         port.Service.Name,
         [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
-        port.Route.Exclusion is { } exclusion ? $"is closed: {exclusion}"
-            : port.Error.Length > 0 ? port.Error
-            : port.Route.Targets.IsEmpty ? "has no reachable container"
-            : problems.FirstOrDefault(problem => problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place) || CutsOff(problem, port, view))?.ToString() ?? ""));
+        ErrorOf(port, view, problems))
+    {
+        Open = port.IsOpen,
+        Unverified = FindingOf(port, isCertain: false),
+    });
+
+    private static string ErrorOf(IngressPortStatus port, MeshView view, ImmutableArray<Problem> problems)
+    {
+        return port switch
+        {
+            { Route.Exclusion: { } exclusion } => $"is closed: {exclusion}",
+            { Error.Length: > 0 } => port.Error,
+            { RulesError: { } error } => $"lacks its firewall rules: {error}",
+            { Route.Targets.IsEmpty: true } => "has no reachable container",
+            _ when problems.FirstOrDefault(Blocks) is { } problem => problem.ToString(),
+            { AreHostsSilent: true } => "has containers only on hosts that do not respond",
+            _ when FindingOf(port, isCertain: true) is { } finding => $"fails: {finding}",
+            _ => "",
+        };
+
+        bool Blocks(Problem problem) =>
+            problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place) || CutsOff(problem, port, view);
+    }
+
+    private static string? FindingOf(IngressPortStatus port, bool isCertain) => port.Findings
+        .Where(one => isCertain == (one.Finding.Verdict != IngressVerdict.Unverified))
+        .Select(one => $"{TracePair.NameOf(one.Member.Endpoint)} {one.Finding.Reason}")
+        .FirstOrDefault();
 
     /// <summary>There is no path to a host to which the port's connections may go.</summary>
     private static bool CutsOff(Problem problem, IngressPortStatus port, MeshView view) =>

@@ -2,7 +2,6 @@ using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Transit;
 using MeshNet.Node.Bridges;
-using MeshNet.Node.Firewall;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Ingress;
@@ -25,17 +24,14 @@ internal static class IngressRules
     [
         $"-i {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
         $"-o {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
-        .. routes.Where(route => route.Exclusion is null).Select(route => string.Create(
-            CultureInfo.InvariantCulture, $"-p {route.Protocol} -m conntrack --ctstate DNAT --ctorigdstport {route.Port} -j ACCEPT")),
+        .. routes.Where(route => route.Exclusion is null).Select(route =>
+            $"-p {route.Protocol} -m conntrack --ctstate DNAT "
+            + $"--ctorigdstport {route.Ports.Numbers.Replace('-', ':')} -j ACCEPT"),
     ];
 
-    /// <summary>The ports that the rules of <see cref="Forward"/> are for.</summary>
-    public static ImmutableArray<InboundTraffic> PortsOf(IEnumerable<string> forward) =>
-    [
-        .. forward.Select(rule => rule.Split(' ') is ["-p", string protocol, .., "--ctorigdstport", string text, "-j", "ACCEPT"] && ushort.TryParse(text, out ushort port)
-            ? new InboundTraffic(protocol, port)
-            : null).OfType<InboundTraffic>(),
-    ];
+    /// <summary>The body of <see cref="RangeRules.Table"/>.</summary>
+    public static string RangesBody(IngressRoute[] routes, ImmutableArray<IPAddress> addresses) =>
+        RangeRules.Body(routes, Entry(addresses, "ip", "ip6"));
 
     /// <summary>This host's containers that DNAT leads to by their egress interface.</summary>
     public static IEnumerable<IngressTarget> OnBridges(IngressRoute route) => Translated(route).Where(IsOnBridge);
@@ -79,6 +75,7 @@ internal static class IngressRules
         return $$"""
             {{string.Concat(routes.SelectMany(Targets))}}
             chain ports {
+            {{string.Concat(open.Select(RangeRules.SkipTaken))}}
             {{string.Concat(open.Select(route => OwnCalls(route, family) + Proxied(route) + Port(route)))}}
             }
             # A connection has no zone while the transit table is missing, and could then get no reply.
@@ -90,6 +87,7 @@ internal static class IngressRules
                 type nat hook prerouting priority -104; policy accept;
                 iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
                 meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iif != {uplink} "))}}accept
+            {{string.Concat(open.Select(RangeRules.SkipListeners))}}
                 {{Entry(addresses, ip)}}
             }
             {{UdpSources(routes, family)}}
@@ -155,14 +153,18 @@ internal static class IngressRules
             """;
     }
 
-    private static string PortOf(IngressRoute route) => $"{route.Protocol} dport {route.Port}";
+    private static string PortOf(IngressRoute route) => RangeRules.Match(route);
+
+    private static string PortOf(IngressRoute route, IngressTarget target) => PortOf(route with { Port = target.Port });
 
     private static bool IsOnBridge(IngressTarget target) => target.IsHere
         && !TransitAddresses.V4.Containers.Contains(target.Address)
         && !TransitAddresses.V6.Containers.Contains(target.Address);
 
-    private static string Entry(ImmutableArray<IPAddress> addresses, string word) => addresses.IsEmpty ? "fib daddr type local jump ports"
-        : string.Concat(addresses.Where(address => WordOf(address) == word).Select(address => $"{word} daddr {address} jump ports\n"));
+    private static string Entry(ImmutableArray<IPAddress> addresses, params string[] families) => addresses.IsEmpty
+        ? "fib daddr type local jump ports"
+        : string.Concat(addresses.Where(address => families.Contains(WordOf(address)))
+            .Select(address => $"{WordOf(address)} daddr {address} jump ports\n"));
 
     /// <summary>What nftables calls the address's family in a rule.</summary>
     private static string WordOf(IPAddress address) => IsIpv4(address) ? "ip" : "ip6";
@@ -171,7 +173,7 @@ internal static class IngressRules
 
     /// <summary>A rule for each prefix length, because the elements of a set must not overlap.</summary>
     private static string Proxied(IngressRoute route) => string.Concat(route.ProxiedClients.GroupBy(clients => clients.PrefixLength).Select(clients =>
-        string.Create(CultureInfo.InvariantCulture, $"        {route.Protocol} dport {route.Port} ip6 saddr {{ {string.Join(", ", clients.Distinct())} }} accept\n")));
+        string.Create(CultureInfo.InvariantCulture, $"        {PortOf(route)} ip6 saddr {{ {string.Join(", ", clients.Distinct())} }} accept\n")));
 
     private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
 
@@ -189,7 +191,20 @@ internal static class IngressRules
 
     private static IEnumerable<string> Targets(IngressRoute route) => route.Targets.Select((target, index) => string.Create(
         CultureInfo.InvariantCulture,
-        $"    chain {ChainOf(route, index)} {{\n        meta l4proto {route.Protocol} dnat to {new IPEndPoint(target.Address, target.Port)}\n    }}\n"));
+        $"    chain {ChainOf(route, index)} {{\n        meta l4proto {route.Protocol} dnat to {Destination(route, target)}\n    }}\n"));
+
+    private static string Destination(IngressRoute route, IngressTarget target)
+    {
+        string address = IsIpv4(target.Address) ? $"{target.Address}" : $"[{target.Address}]";
+        if (route.Further == 0)
+        {
+            return $"{address}:{target.Port}";
+        }
+
+        int shift = target.Port - route.Port;
+        IEnumerable<string> pairs = route.Ports.Each().Select(port => $"{port} : {port + shift}");
+        return shift == 0 ? address : $"{address} : {route.Protocol} dport map {{ {string.Join(", ", pairs)} }}";
+    }
 
     /// <summary>Picks a random target for each connection, weighting each host by its number of containers.</summary>
     private static string Port(IngressRoute route)
@@ -207,16 +222,16 @@ internal static class IngressRules
 
         return shares.Count == 0 ? "" : string.Create(
             CultureInfo.InvariantCulture,
-            $"        {route.Protocol} dport {route.Port} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
+            $"        {PortOf(route)} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
     }
 
     private static IEnumerable<string> Marks(IngressRoute route) => route.Targets.Where(IsOnBridge).Select(target => string.Create(
         CultureInfo.InvariantCulture,
-        $"        ct state new ct status dnat {WordOf(target.Address)} daddr {target.Address} {route.Protocol} dport {target.Port} "
+        $"        ct state new ct status dnat {WordOf(target.Address)} daddr {target.Address} {PortOf(route, target)} "
         + $"meta mark set meta mark | {BridgeRules.Mark}\n"));
 
     private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
-        string.Create(CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {route.Protocol} dport {target.Port} ct status dnat masquerade\n"));
+        string.Create(CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {PortOf(route, target)} ct status dnat masquerade\n"));
 
     private static string ChainOf(IngressRoute route, int index) => string.Create(CultureInfo.InvariantCulture, $"{route.Protocol}-{route.Port}-{index}");
 }

@@ -1,7 +1,6 @@
 using MeshNet.Actors.Ingress;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Transit;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Protocol.Ingress;
@@ -32,11 +31,11 @@ internal sealed class Ipv6Ports(GatewayHost host, ImmutableArray<IPAddress> addr
                 : !GatewaySwitches.IsForwardingIpv6(host.Namespace) ? "IPv6 forwarding is off (net.ipv6.conf.all.forwarding)"
                 : BaseChain.List(host.Namespace).FirstOrDefault(MayDrop) is { } chain ? $"the nftables chain {chain} has the policy drop"
                 : null;
-            return new(obstacle, TransitLinks.CarryIpv6(host.Netlink), own);
+            return new(obstacle, own);
         }
         catch (IOException failure)
         {
-            return new($"its settings cannot be read: {failure.Message}", HasTransit: false, own);
+            return new($"its settings cannot be read: {failure.Message}", own);
         }
     }
 

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
@@ -16,13 +17,19 @@ internal sealed class ProxyListener : IDisposable
 
     private readonly NetworkNamespace _host;
     private readonly Socket _socket;
+    private readonly ushort _port;
+
+    /// <summary>Null unless the kernel redirects a whole range to this listener.</summary>
+    private readonly ConntrackOperations? _connections;
     private volatile IngressRoute _route;
 
-    private ProxyListener(NetworkNamespace host, Socket socket, IngressRoute route)
+    private ProxyListener(NetworkNamespace host, Socket socket, IngressRoute route, ushort port)
     {
         _host = host;
         _socket = socket;
         _route = route;
+        _port = port;
+        _connections = RangeRules.IsLarge(route) ? ConntrackOperations.Open(host) : null;
     }
 
     /// <summary>Where new connections go.</summary>
@@ -34,22 +41,26 @@ internal sealed class ProxyListener : IDisposable
 
     /// <param name="address">Null for all of this host's.</param>
     /// <exception cref="SocketException">The port is not free.</exception>
-    public static ProxyListener Open(NetworkNamespace host, IngressRoute route, IPAddress? address = null)
+    public static ProxyListener Open(NetworkNamespace host, IngressRoute route, ushort port, IPAddress? address)
     {
         bool isTcp = route.Protocol == "tcp";
         Socket socket = OpenSocket(host, isTcp ? SocketType.Stream : SocketType.Dgram);
         try
         {
-            socket.Bind(new IPEndPoint(address ?? (socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any), route.Port));
-            ProxyListener listener = new(host, socket, route);
+            socket.Bind(new IPEndPoint(address ?? (socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any), port));
             if (isTcp)
             {
                 socket.Listen(Backlog);
+            }
+
+            ProxyListener listener = new(host, socket, route, port);
+            if (isTcp)
+            {
                 Task.Run(listener.AcceptAsync).ObserveLoop("an ingress TCP listener");
             }
             else
             {
-                Task.Run(new DatagramRelay(host, socket, () => listener.Route).RunAsync).ObserveLoop("an ingress UDP listener");
+                Task.Run(new DatagramRelay(host, socket, listener.FindTargets).RunAsync).ObserveLoop("an ingress UDP listener");
             }
 
             return listener;
@@ -61,7 +72,29 @@ internal sealed class ProxyListener : IDisposable
         }
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _socket.Dispose();
+        _connections?.Dispose();
+    }
+
+    private ImmutableArray<IngressTarget> FindTargets(IPEndPoint client, IPAddress local)
+    {
+        IngressRoute route = _route;
+        ProtocolType protocol = route.Protocol == "tcp" ? ProtocolType.Tcp : ProtocolType.Udp;
+        try
+        {
+            ushort port = _connections?.FindOriginalPort(protocol, client, new(local, _port)) ?? _port;
+
+            // The operator's own rules may redirect a port from outside the range.
+            return route.TargetsOf(route.Ports.Contains(route.Protocol, port) ? port : _port);
+        }
+        catch (Exception unknown) when (unknown is IOException or ObjectDisposedException)
+        {
+            // The client is refused, because a guess could lead it to another port.
+            return [];
+        }
+    }
 
     /// <summary>Opens a dual-stack socket, or an IPv4 one if the kernel has no IPv6.</summary>
     private static Socket OpenSocket(NetworkNamespace host, SocketType type)
@@ -113,7 +146,7 @@ internal sealed class ProxyListener : IDisposable
     {
         try
         {
-            using Socket? server = await ConnectAsync().ConfigureAwait(false);
+            using Socket? server = await ConnectAsync(client).ConfigureAwait(false);
             if (server is null)
             {
                 Refuse(client);
@@ -139,9 +172,11 @@ internal sealed class ProxyListener : IDisposable
     }
 
     /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
-    private async Task<Socket?> ConnectAsync()
+    private async Task<Socket?> ConnectAsync(Socket client)
     {
-        List<IngressTarget> left = [.. _route.Targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];
+        ImmutableArray<IngressTarget> targets =
+            FindTargets((IPEndPoint)client.RemoteEndPoint!, ((IPEndPoint)client.LocalEndPoint!).Address);
+        List<IngressTarget> left = [.. targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];
         while (left.Count > 0)
         {
             IngressTarget target = left[Random.Shared.Next(left.Count)];

@@ -13,17 +13,17 @@ public static class PolicyQuestion
     /// <exception cref="ControlException">There is no such pair of containers, or no such port.</exception>
     public static PolicyAnswer Answer(MeshView view, string from, string to, string port)
     {
-        if (AllowLabel.Port(port) is not { } wanted)
+        if (PortRange.ParseLabel(port) is not { Count: 1 } wanted)
         {
             throw ControlException.BadRequest($"'{port}' is not a port: write it like 5432 or 53/udp");
         }
 
         (NetworkView network, EndpointView caller, EndpointView called) = TraceSearch.Find(view, from, to);
         NetworkPolicy policy = new(network);
-        AllowRule? rule = policy.RuleFor(caller, called, wanted.Protocol, wanted.Port);
+        AllowRule? rule = policy.RuleFor(caller, called, wanted.Protocol, wanted.First);
         bool isOpen = policy.Of(called) is null;
         string name = TracePair.NameOf(called);
-        string place = string.Create(CultureInfo.InvariantCulture, $"{wanted.Protocol}/{wanted.Port}");
+        string place = string.Create(CultureInfo.InvariantCulture, $"{wanted.Protocol}/{wanted.First}");
         return new(
             network.Record.Name,
             TracePair.NameOf(caller),
@@ -33,7 +33,7 @@ public static class PolicyQuestion
             rule is { } found ? $"{name} has the label {EngineNames.AllowLabel} with '{found}'"
                 : isOpen ? $"{name} allows all traffic"
                 : $"{Refusal(network, called, name)}. To allow it: 'docker rm -f {name}', then create it again with "
-                    + $"--label '{EngineNames.AllowLabel}={string.Join(", ", [.. called.Record.Allow ?? [], new(TracePair.NameOf(caller), wanted.Protocol, wanted.Port)])}'");
+                    + $"--label '{EngineNames.AllowLabel}={string.Join(", ", [.. called.Record.Allow ?? [], new(TracePair.NameOf(caller), wanted.Protocol, wanted.First)])}'");
     }
 
     private static string Refusal(NetworkView network, EndpointView called, string name) => called.Record.Allow switch

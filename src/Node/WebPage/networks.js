@@ -62,11 +62,14 @@ const nameOf = network => network.Name || network.Subnet;
 /** The API says "dead", as gossip does. This page has one word for such a host. */
 const inPageWords = container => container.replace(/\(host dead\)$/, '(host unreachable)');
 
-const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Working, Failures }) => ({
+const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Working, Failures, Unverified }) => ({
   cells: [
     Port,
     Service,
-    [`works on ${plural(Working, 'host')}`, ...Failures.map(({ Error, Hosts }) => `on ${names(Hosts)} it ${Error}`)].join('\n'),
+    [
+      Unverified ? `open on ${plural(Working, 'host')}, but ${Unverified}` : `works on ${plural(Working, 'host')}`,
+      ...Failures.map(({ Error, Hosts }) => `on ${names(Hosts)} it ${Error}`),
+    ].join('\n'),
     names(Containers.map(inPageWords)) ?? '',
   ],
   broken: Failures.length > 0 ? 2 : -1,

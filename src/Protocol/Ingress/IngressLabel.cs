@@ -3,11 +3,17 @@ namespace MeshNet.Protocol.Ingress;
 /// <summary>Parses the label <c>meshnet.ingress</c>: comma-separated ports in the notation of <c>-p</c>, perhaps with their hosts. "80:8080/tcp, 53/udp@edge1+edge2".</summary>
 public static class IngressLabel
 {
-    /// <limit of="Containers" beyond="a problem in status">Ports in <c>meshnet.ingress</c></limit>
+    /// <limit of="Containers" beyond="a problem in status">Ports and ranges in <c>meshnet.ingress</c></limit>
     public const int PortsMax = 16;
 
     /// <limit of="Containers" beyond="a problem in status">Characters in the host names of one port in <c>meshnet.ingress</c></limit>
     public const int HostsLengthMax = 255;
+
+    /// <summary>nftables cannot add an offset to a port, so such a range needs a map entry for each port.</summary>
+    /// <limit of="Containers" beyond="a problem in status">
+    /// Ports in an ingress range that has other numbers in the container
+    /// </limit>
+    public const int ShiftedMax = 1024;
 
     /// <returns>The ports that can be read, and what is wrong with the others.</returns>
     public static (ImmutableArray<IngressPort> Ports, string? Problem) Read(string text)
@@ -18,12 +24,17 @@ public static class IngressLabel
         {
             if (Port(entry) is not { } port)
             {
-                string hosts = entry.Contains('@', StringComparison.Ordinal) ? $", and then hosts like '@edge1+edge2', in at most {HostsLengthMax} characters" : "";
-                problem ??= $"has the invalid entry '{entry}', which is ignored: write it like '80:8080/tcp', host port first{hosts}";
+                problem ??= $"has the invalid entry '{entry}', which is ignored: {AdviceFor(entry)}";
             }
-            else if (ports.Exists(other => other.Place == port.Place))
+            else if (port.Port != port.ContainerPort && port.Ports.Count > ShiftedMax)
             {
-                problem ??= $"has port {port.Place} twice, and only the first applies: leave one out";
+                problem ??= $"has the entry '{entry}', which is ignored: a range of more than {ShiftedMax} ports needs "
+                    + $"the same numbers on the host and in the container, like '{port.Place}'";
+            }
+            else if (ports.FindIndex(other => other.Ports.Overlaps(port.Ports)) is >= 0 and int earlier)
+            {
+                int shared = Math.Max(port.Port, ports[earlier].Port);
+                problem ??= $"has port {shared}/{port.Protocol} twice, and only the first applies: leave one out";
             }
             else
             {
@@ -40,7 +51,7 @@ public static class IngressLabel
             problem ??= $"has {ports.Count} ports, and only the first {PortsMax} apply: use fewer";
         }
 
-        return ([.. ports.Take(PortsMax).OrderBy(port => port.Hosts is not null)], problem);
+        return ([.. ports.Take(PortsMax).OrderBy(port => port.EncodedHosts is not null)], problem);
     }
 
     /// <summary>Null if the entry is invalid.</summary>
@@ -54,17 +65,28 @@ public static class IngressLabel
 
     private static bool IsHostName(string name) => name.Length > 0 && name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.' or '_');
 
-    private static IngressPort? Numbers(string entry)
+    private static string AdviceFor(string entry)
     {
-        string[] halves = entry.Split('/');
-        string protocol = halves.Length == 1 ? "tcp" : halves[1];
-        ushort[] numbers = [.. halves[0].Split(':').Select(Number)];
-        return halves.Length > 2 || protocol is not ("tcp" or "udp") || numbers.Length > 2 || numbers.Contains((ushort)0)
-            ? null
-            : new(protocol, numbers[0], numbers[^1]);
+        string[] halves = entry.Split('@');
+        string advice = halves[0].Contains('-', StringComparison.Ordinal)
+            ? "write a range like '27000-27019/udp', or two of equal length like '8000-8009:9000-9009/tcp'"
+            : "write it like '80:8080/tcp', host port first";
+        return halves.Length == 1
+            ? advice
+            : $"{advice}, and then hosts like '@edge1+edge2', in at most {HostsLengthMax} characters";
     }
 
-    /// <summary>0 if it is not a port number.</summary>
-    private static ushort Number(string digits) =>
-        ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out ushort number) ? number : (ushort)0;
+    private static IngressPort? Numbers(string entry)
+    {
+        string[] sides = entry.Split(':', 2);
+        if (PortRange.ParseLabel(sides[^1]) is not { Protocol: "tcp" or "udp" } inside)
+        {
+            return null;
+        }
+
+        PortRange? outside = sides.Length == 1 ? inside : PortRange.ParseLabel($"{sides[0]}/{inside.Protocol}");
+        return outside is { } ports && ports.Count == inside.Count
+            ? new(ports.Protocol, ports.First, inside.First) { Further = (ushort)(ports.Count - 1) }
+            : null;
+    }
 }

@@ -14,10 +14,26 @@ public sealed record IngressLimits(bool IsEnabled, ImmutableArray<IPAddress> Add
     public string? FindExclusion(IngressService service, NodeRecord host) =>
         service.Hosts?.ToArray() is { } names && !names.Any(name => IngressService.IsNamed(host, name)) ? $"its label names only {Printable.List([.. names])}"
         : !IsEnabled ? "meshnet.ingress.enabled is off"
-        : !Ports.IsEmpty && !Ports.Any(range => range.Contains(service.Protocol, service.Port)) ? "it is not in meshnet.ingress.ports"
-        : null;
+        : FindUnlisted(service.Ports);
 
     public bool Equals(IngressLimits? other) => other is not null && IsEnabled == other.IsEnabled && Addresses.SequenceEqual(other.Addresses) && Ports.SequenceEqual(other.Ports);
 
     public override int GetHashCode() => Addresses.Length + Ports.Length;
+
+    /// <summary>A range opens only as a whole, but several entries may cover it together.</summary>
+    private string? FindUnlisted(PortRange wanted)
+    {
+        int next = wanted.First;
+        foreach (PortRange listed in Ports.Where(wanted.Overlaps).OrderBy(range => range.First))
+        {
+            next = listed.First <= next ? Math.Max(next, listed.Last + 1) : next;
+        }
+
+        if (Ports.IsEmpty || next > wanted.Last)
+        {
+            return null;
+        }
+
+        return $"{(wanted.Count == 1 ? "it" : $"its port {next}")} is not in meshnet.ingress.ports";
+    }
 }

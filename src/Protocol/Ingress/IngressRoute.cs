@@ -4,6 +4,17 @@ namespace MeshNet.Protocol.Ingress;
 /// <param name="Targets">Empty if no backend is reachable.</param>
 public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<IngressTarget> Targets)
 {
+    /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
+    public ushort Further { get; init; }
+
+    public PortRange Ports => new(Protocol, Port, (ushort)(Port + Further));
+
+    /// <summary>The ports of a range that other programs on this host have, and keep.</summary>
+    public ImmutableArray<ushort> Taken { get; init; } = [];
+
+    /// <summary>The lowest port at which this host's proxy listens; 0 until it is bound.</summary>
+    public ushort ProxyPort { get; init; }
+
     /// <summary>Why this host does not open the port, and only takes the connections that other hosts forward; null if it opens it.</summary>
     public string? Exclusion { get; init; }
 
@@ -49,7 +60,11 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
         IEnumerable<IngressTarget> targets = here.Length > 0 ? here
             : usable.Any(member => IsTunnelled(member, view, paths)) ? usable.Select(OnOverlay)
             : usable.GroupBy(member => member.Host).Select(host => OnHost(host.Key, host.Count()));
-        return new(service.Protocol, service.Port, [.. targets]) { EntryHosts = EntryHostsOf(service, view, paths) };
+        return new(service.Protocol, service.Port, [.. targets])
+        {
+            Further = service.Members[0].Port.Further,
+            EntryHosts = EntryHostsOf(service, view, paths),
+        };
 
         bool IsLinked(NodeId host) => TransitPlan.VtepOf(host, view, paths) is not null;
 
@@ -80,10 +95,16 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
             : null;
     }
 
+    /// <summary>The targets of one port of a range.</summary>
+    public ImmutableArray<IngressTarget> TargetsOf(ushort port) => port == Port
+        ? Targets
+        : [.. Targets.Select(target => target with { Port = (ushort)(target.Port + port - Port) })];
+
     public bool Equals(IngressRoute? other) =>
-        other is not null && (Protocol, Port, Exclusion) == (other.Protocol, other.Port, other.Exclusion) && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan())
+        other is not null && (Ports, Exclusion) == (other.Ports, other.Exclusion) && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan())
         && Ipv6Targets.SequenceEqual(other.Ipv6Targets) && ProxiedClients.SequenceEqual(other.ProxiedClients)
-        && Containers.SequenceEqual(other.Containers) && EntryHosts.SequenceEqual(other.EntryHosts);
+        && Containers.SequenceEqual(other.Containers) && EntryHosts.SequenceEqual(other.EntryHosts)
+        && ProxyPort == other.ProxyPort && Taken.SequenceEqual(other.Taken);
 
     public override int GetHashCode() => Port;
 
@@ -105,7 +126,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     private static bool IsOpen(IngressService service, NodeId host, MeshView view, HostPaths paths) =>
         view.Nodes.ContainsKey(host) && paths.IsPlain(view.Self, host)
         && view.Ingress.TryGetValue(host, out IngressRecord? ports)
-        && ports.Open.Any(port => port.Contains(service.Protocol, service.Port));
+        && ports.Open.Any(port => port.Contains(service.Ports));
 }
 
 /// <summary>A local container, another host that has backends, or a container on a tunnelled host.</summary>

@@ -2,13 +2,15 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Ingress;
 
-/// <summary>An ingress port and its backend containers.</summary>
+/// <summary>An ingress port or range, and its backend containers.</summary>
 /// <param name="Members">Healthy or not, in the order in which they claimed the port.</param>
-/// <param name="Losers">Containers that claimed the port later and share no name with the members: they do not get it.</param>
+/// <param name="Losers">Containers that claimed the port later under other names, or an overlapping range.</param>
 public sealed record IngressService(string Protocol, ushort Port, ImmutableArray<IngressMember> Members, ImmutableArray<IngressMember> Losers)
 {
+    public PortRange Ports => Members[0].Port.Ports;
+
     /// <summary>"80/tcp".</summary>
-    public string Place => new IngressPort(Protocol, Port, Port).Place;
+    public string Place => Ports.ToString();
 
     /// <summary>The service name, taken from the first member.</summary>
     public string Name => Members[0].ServiceName;
@@ -25,15 +27,15 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     /// port wins it.
     /// </summary>
     /// <param name="claimants">All endpoints that ask for ports; others may be among them.</param>
-    internal static ImmutableArray<IngressService> AllOf(IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants) =>
+    internal static ImmutableArray<IngressService> AllOf(IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants) => WithoutOverlaps(
     [
         .. from claimant in claimants
            where !claimant.Endpoint.HasExited
            from port in claimant.Endpoint.Record.Ingress
-           group new IngressMember(claimant.Network, claimant.Endpoint, port) by (port.Port, port.Protocol) into asked
+           group new IngressMember(claimant.Network, claimant.Endpoint, port) by (port.Port, port.Protocol, port.Further) into asked
            orderby asked.Key
            select Of(asked.Key.Protocol, asked.Key.Port, [.. asked.OrderBy(member => member.Port.Since).ThenBy(member => member.Endpoint.Id)]),
-    ];
+    ]);
 
     /// <summary>Stamps a container's ports, reusing the stamps of its service's other members if there are any.</summary>
     /// <param name="described">The container's record on that network, with its names.</param>
@@ -57,6 +59,31 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
         {
             Since = known.Where(other => other.Place == port.Place).Select(other => (ulong?)other.Since).Min() ?? next(),
         })];
+    }
+
+    /// <summary>A claim that overlaps an earlier one loses all of its ports, as with Docker's <c>-p</c>.</summary>
+    private static ImmutableArray<IngressService> WithoutOverlaps(ImmutableArray<IngressService> claims)
+    {
+        if (claims.All(claim => claim.Ports.Count == 1))
+        {
+            return claims;
+        }
+
+        List<IngressService> winners = [];
+        foreach (IngressService claim in claims.OrderBy(claim => claim.Members[0].Port.Since))
+        {
+            int rival = winners.FindIndex(winner => winner.Ports.Overlaps(claim.Ports));
+            if (rival < 0)
+            {
+                winners.Add(claim);
+                continue;
+            }
+
+            IngressService first = winners[rival];
+            winners[rival] = first with { Losers = [.. first.Losers, .. claim.Members, .. claim.Losers] };
+        }
+
+        return [.. winners.OrderBy(winner => winner.Port).ThenBy(winner => winner.Protocol, StringComparer.Ordinal)];
     }
 
     private static IngressService Of(string protocol, ushort port, IngressMember[] asked)

@@ -11,7 +11,7 @@ public static class Ipv6Ingress
         (IngressTarget Target, IngressRecord Host)[] hops =
         [
             .. from host in view.Ingress
-               where view.Nodes.ContainsKey(host.Key) && host.Value.Ipv6Ports.Any(port => port.Contains(route.Protocol, route.Port))
+               where view.Nodes.ContainsKey(host.Key) && host.Value.Ipv6Ports.Any(port => port.Contains(route.Ports))
                let address = paths.AddressesOf(host.Key).Source
                from target in route.Targets
                where target.Address.Equals(address)

@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Policy;
 
 /// <summary>
 /// Parses the label <c>meshnet.allow</c>: comma-separated entries, each with a source and the ports that it may use. "from:web tcp/5432 udp/53, from:backup,
-/// tcp/80". The name * matches any container of the network.
+/// udp/27000-27019". The name * matches any container of the network.
 /// </summary>
 public static class AllowLabel
 {
@@ -43,7 +43,7 @@ public static class AllowLabel
 
         if (rules.Count > RulesMax)
         {
-            problem ??= $"has {rules.Count} rules, and only the first {RulesMax} apply: use fewer ports, or a name that several containers share";
+            problem ??= $"has {rules.Count} rules, and only the first {RulesMax} apply: use port ranges, or a name that several containers share";
         }
 
         return ([.. rules.Take(RulesMax)], problem);
@@ -54,24 +54,12 @@ public static class AllowLabel
         string[] words = entry.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         bool hasName = words[0].StartsWith(From, StringComparison.OrdinalIgnoreCase);
         string name = hasName ? NameComparer.Fold(words[0][From.Length..]) : AllowRule.AnySource;
-        (string Protocol, ushort Port)?[] ports = [.. words.Skip(hasName ? 1 : 0).Select(Port)];
+        PortRange?[] ports = [.. words.Skip(hasName ? 1 : 0).Select(PortRange.ParseLabel)];
         string from = name == AllowRule.AnySource ? "" : name;
         bool isGood = ports.All(port => port is not null) && name.Length > 0;
         rules = !isGood ? []
             : ports.Length == 0 ? [new(from, "", 0)]
-            : [.. ports.Select(port => new AllowRule(from, port!.Value.Protocol, port.Value.Port))];
+            : [.. ports.Select(port => AllowRule.Of(from, port!.Value))];
         return isGood;
     }
-
-    /// <summary>Reads "tcp/5432", and "5432/tcp" and "5432" as Docker has them; null when it is none of these.</summary>
-    public static (string Protocol, ushort Port)? Port(string word) => word.ToLowerInvariant().Split('/') switch
-    {
-        [("tcp" or "udp" or "sctp") and var protocol, var digits] => Port(protocol, digits),
-        [var digits, ("tcp" or "udp" or "sctp") and var protocol] => Port(protocol, digits),
-        [var digits] => Port("tcp", digits),
-        _ => null,
-    };
-
-    private static (string Protocol, ushort Port)? Port(string protocol, string digits) =>
-        ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0 ? (protocol, port) : null;
 }

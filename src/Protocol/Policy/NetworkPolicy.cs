@@ -35,7 +35,7 @@ public sealed class NetworkPolicy
     {
         foreach (AllowRule rule in to.Record.Allow ?? [])
         {
-            bool isPort = rule.Protocol.Length == 0 || (rule.Protocol == protocol && rule.Port == port);
+            bool isPort = rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port);
             if (isPort && (rule.From.Length == 0 || Named(rule).Any(named => named.Id == from.Id)))
             {
                 return rule;
@@ -46,8 +46,8 @@ public sealed class NetworkPolicy
     }
 
     private IEnumerable<AllowEntry> AllowEntries(AllowRule rule) => rule.From.Length == 0
-        ? [new(MacAddress.Zero, rule.Protocol, rule.Port)]
-        : Named(rule).Select(named => new AllowEntry(named.Mac, rule.Protocol, rule.Port));
+        ? [new(MacAddress.Zero, rule.Protocol, rule.Port) { Further = rule.Further }]
+        : Named(rule).Select(named => new AllowEntry(named.Mac, rule.Protocol, rule.Port) { Further = rule.Further });
 
     private ImmutableArray<EndpointView> Named(AllowRule rule) => _names.Value[NameComparer.Fold(rule.From)].Endpoints;
 }

@@ -66,7 +66,8 @@ public sealed class FirewallActorTests : ActorTestKit
 
         public Task RefreshAsync() => Task.CompletedTask;
 
-        public ImmutableArray<Problem> Check() => IsBroken ? [FirewallProblems.EgressBlocked.Raise("bridge", "bridge")] : [];
+        public ImmutableArray<Problem> Check(ImmutableArray<PortRange> ingress) =>
+            IsBroken ? [FirewallProblems.EgressBlocked.Raise("bridge", "bridge")] : [];
 
         public bool LacksEgress(string bridge) => IsBroken;
     }

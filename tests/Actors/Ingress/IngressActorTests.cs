@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
+using MeshNet.Actors.Transit;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Tests.Ingress;
@@ -18,7 +19,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     private long _refused;
     private readonly TaskCompletionSource<int> _process = new();
     private IngressLocation _place = new(0x0A090001);
-    private Ipv6Forwarding _ipv6 = new(null, HasTransit: true, [IPAddress.Parse("2001:db8::1")]);
+    private Ipv6Forwarding _ipv6 = new(null, [IPAddress.Parse("2001:db8::1")]);
     private MeshView _view = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
 
     [Fact]
@@ -74,6 +75,10 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Assert.Equal(2, Assert.Single(Assert.Single(_applied)).Targets.Length);
         Tell(actor, Members(hosts[0], hosts[1] with { Status = MemberStatus.Dead }));
         Assert.Equal("240.0.0.2:80", Targets());
+        ExpectMsg<DescribeIngress>();
+        Assert.False(StatusOf(actor).AreHostsSilent);
+        Tell(actor, Members([.. hosts.Select(host => host with { Status = MemberStatus.Dead })]));
+        Assert.True(StatusOf(actor).AreHostsSilent);
     }
 
     [Fact]
@@ -147,6 +152,25 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         Assert.Contains("hides the addresses of IPv6 clients, because IPv6 forwarding is off", Assert.Single(Problems), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_port_without_a_server_is_announced_after_a_second_look_and_reported_until_it_has_one()
+    {
+        IngressFinding finding = new(new("tcp", 80, 80), Web, IngressVerdict.Broken, "does not listen");
+        _place = _place with { Findings = [finding] };
+        IActorRef actor = Serve();
+        Assert.Empty(ExpectMsg<DescribeIngress>().Ports.Findings);
+        Assert.Equal(finding, Assert.Single(StatusOf(actor).Findings).Finding);
+
+        Advance(TimeSpan.FromSeconds(20));
+        Assert.Equal(finding, Assert.Single(ExpectMsg<DescribeIngress>().Ports.Findings));
+        Assert.Equal("ingress port 80/tcp does not work: container web does not listen", Assert.Single(Problems));
+
+        _place = _place with { Findings = [] };
+        Advance(TimeSpan.FromSeconds(6));
+        Assert.Empty(ExpectMsg<DescribeIngress>().Ports.Findings);
+        Assert.Empty(Problems);
+    }
+
     public (long Count, int Limit) TakeRefusals() => (Interlocked.Exchange(ref _refused, 0), 128);
 
     public IngressLocation Attach(IngressBackend backend)
@@ -190,6 +214,12 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
 
     bool IContainerProcesses.IsRunning(int process) => throw new NotSupportedException();
 
+    private IngressPortStatus StatusOf(IActorRef actor)
+    {
+        Tell(actor, new GetIngressStatus());
+        return Assert.Single(ExpectMsg<IngressStatus>().Ports);
+    }
+
     private IActorRef Serve()
     {
         _process.SetResult(Process);
@@ -210,6 +240,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         RunUntilIdle();
         ExpectMsg<GetMeshView>();
         ExpectMsg<GetMembershipView>();
+        Tell(actor, new TransitState(CarriesIpv6: true));
         Tell(actor, _view = _view with { IsSynced = isSynced });
         return actor;
     }

@@ -141,7 +141,11 @@ public sealed class TransitTests(TransitTests.Sites sites) : NatTest(sites), ICl
     {
         await Nat.Talk(host == Home ? Edge : host, Home);
         await Task.WhenAll(new[] { host, Home }.Select(end => Eventually.Prints(
-            "the port works", () => Nat[end].MeshNet("ingress", "ls"), text => text.Contains("works", StringComparison.Ordinal), NatLab.Timeout)));
+            "the port leads to the container, where a test may have yet to listen",
+            () => Nat[end].MeshNet("ingress", "ls"),
+            text => text.Contains("works", StringComparison.Ordinal)
+                || text.Contains("does not listen", StringComparison.Ordinal),
+            NatLab.Timeout)));
     }
 
     private async Task Restart(int host, string setting)

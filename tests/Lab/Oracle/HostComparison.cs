@@ -226,6 +226,10 @@ public static class HostComparison
         // These depend on the host's IPv6 forwarding, and on what its containers listen for.
         tables = [.. tables, .. state.Tables.Where(table => (table == "ip6 meshnet_transit" && transit.Length > 0) || (table == "ip6 meshnet_ingress" && state.Mesh.HasIngress))];
 
+        // Only a large range of ingress ports needs this table.
+        tables =
+            [.. tables, .. state.Tables.Where(one => one == "inet meshnet_ingress_ranges" && state.Mesh.HasIngress)];
+
         // A container whose label is invalid, or that lost its port to another, has no ingress link.
         IEnumerable<string> ingress = state.Containers.Where(one => one.AsksForIngress).Select(one => $"mni{one.Id[..12]}");
         ours = ours.Except(ingress);

@@ -38,6 +38,22 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Assert.Equal((false, true), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
     }
 
+    [PrivilegedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Overlapping_ranges_allow_exactly_their_ports(bool isForAnybody)
+    {
+        _lab.Attach();
+        AllowEntry range = new(isForAnybody ? MacAddress.Zero : Client, "tcp", 10_001) { Further = 9_999 };
+        ImmutableArray<AllowEntry> entries = [range, range with { Port = 19_000, Further = 500 }];
+        Admit(entries);
+
+        ushort[] ports = [10_000, 10_001, 10_020, 10_300, 13_000, 20_000, 20_001];
+        Assert.Equal(ports[1..^1], ports.Where(port => CanConnect(port, isIpv6: false)).ToArray());
+        Assert.True(_lab.Networks[1].Apply(Plan(entries)).IsUnchanged);
+        Assert.InRange(PortBlocks.Of(range.Ports).Count(), 1, 104);
+    }
+
     [PrivilegedFact]
     public void Whoever_may_use_everything_may_ping_and_others_may_not()
     {

@@ -32,8 +32,8 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             new EndpointRecord("web", 6, 0x0A000005, new MacAddress([2, 1, 2, 3, 4, 5]), 7, 8, new string('c', 64), ["www"], EndpointHealth.Healthy)
             {
                 Ports = [new("tcp", 80, 80), new("udp", 10000, 20000)],
-                Allow = [new("web", "tcp", 5432), new("backup", "", 0)],
-                Ingress = [new("tcp", 80, 8080, 300), new("udp", 53, 53, 301) { Hosts = "edge1+edge2" }],
+                Allow = [new("web", "tcp", 5432), new("backup", "", 0), AllowRule.Of("", new("udp", 5, 9))],
+                Ingress = [new("tcp", 80, 8080, 300), new("udp", 53, 53, 301) { Hosts = "edge1+edge2", Further = 9 }],
                 Sharers = [new(new string('d', 64), "app", EndpointHealth.Starting, [new("tcp", 81, 81)], default)],
                 Kind = EndpointKind.Replica,
                 Client = new(new WireGuardKey(new byte[WireGuardKey.Length]), 7, DateTimeOffset.FromUnixTimeSeconds(2_000_000_000)),
@@ -57,7 +57,12 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             bytes => KeyRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Ingress,
-            new IngressRecord([new("tcp", 80, 80)]) { Ipv6Ports = [new("udp", 53, 53)], Ipv6Addresses = [IPAddress.Parse("2001:db8::1")] }.Encode(),
+            new IngressRecord([new("tcp", 80, 80)])
+            {
+                Ipv6Ports = [new("udp", 53, 53)],
+                Ipv6Addresses = [IPAddress.Parse("2001:db8::1")],
+                Findings = [new(new("tcp", 80, 80), "c0ffee", IngressVerdict.Idle, "does not listen")],
+            }.Encode(),
             bytes => IngressRecord.Decode(bytes).Encode()),
         new(RecordKind.Bridges, new BridgesRecord([new("docker0", new Block(0xAC1E0100, 24))]).Encode(), bytes => BridgesRecord.Decode(bytes).Encode()),
         new(

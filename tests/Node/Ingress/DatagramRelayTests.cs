@@ -33,11 +33,11 @@ public sealed class DatagramRelayTests : IDisposable
         using Socket client = Bound(0);
         using SemaphoreSlim routed = new(0);
         IngressTarget[] targets = [broken];
-        Task relay = new DatagramRelay(_host.Namespace, listener, () =>
+        Task relay = new DatagramRelay(_host.Namespace, listener, (_, _) =>
         {
             IngressRoute route = new("udp", Port, [.. targets]);
             routed.Release();
-            return route;
+            return route.Targets;
         }).RunAsync();
         for (int sent = 1; sent <= datagrams; sent++)
         {

@@ -297,6 +297,115 @@ public sealed class IngressKernelTests : IDisposable
         Assert.Empty(next.Reconcile([]).Edits);
     }
 
+    [PrivilegedTheory]
+    [InlineData(20, 10_000, 20)]
+    [InlineData(1024, 12_000, 1)]
+    [InlineData(10_000, 10_000, 1)]
+    public void Each_port_of_a_range_leads_to_its_counterpart_for_every_client(int count, ushort inside, int sockets)
+    {
+        IngressRoute route = Range("tcp", count, inside);
+        Assert.Empty(_kernel.Apply([route]).Faults);
+
+        TestNamespace server = _world.Containers[0].Inside;
+        foreach (int offset in new[] { 0, count / 2, count - 1 })
+        {
+            IPEndPoint at = Any(inside + offset);
+            int port = route.Port + offset;
+            Assert.Equal(OutsideAddress, Meet(server, at, _world.Outside, new(HostAddress, port)));
+            Meet(server, at, _world.Host, new(IPAddress.Loopback, port));
+            Meet(server, at, _world.Host, new(IPAddress.IPv6Loopback, port));
+            Meet(server, at, _world.Containers[1].Inside, new(HostAddress, port));
+        }
+
+        Assert.True(AreApart(server, Any(inside + count), _world.Outside, new(HostAddress, route.Port + count)));
+        Assert.Equal(sockets, _world.Host.Execute("ss", "-Hltn").Trim().Split('\n').Length);
+        Assert.True(_kernel.Reconcile([route]).IsUnchanged);
+        _kernel.Apply([]);
+        Assert.DoesNotContain("ingress", _world.Host.Execute("nft", "list", "tables"), StringComparison.Ordinal);
+    }
+
+    [PrivilegedTheory]
+    [InlineData("192.0.2.1")]
+    [InlineData("127.0.0.1")]
+    [InlineData("::1")]
+    public void One_udp_socket_talks_to_several_ports_of_a_large_range(string text)
+    {
+        Assert.Empty(_kernel.Apply([Range("udp", 10_000)]).Faults);
+        IPAddress address = IPAddress.Parse(text);
+        TestNamespace side = IPAddress.IsLoopback(address) ? _world.Host : _world.Outside;
+        using Socket caller = side.Namespace.CreateSocket(address.AddressFamily, SocketType.Dgram);
+        caller.ReceiveTimeout = 10_000;
+        int[] ports = [15_000, 10_000, 19_999];
+        foreach (int port in ports)
+        {
+            using Socket server = Serve(_world.Containers[0].Inside, Any(port), SocketType.Dgram);
+            EndPoint asked = new IPEndPoint(address, port);
+            caller.SendTo([1], asked);
+            EndPoint client = Any(0);
+            server.ReceiveFrom(new byte[1], ref client);
+            server.SendTo([2], client);
+            caller.ReceiveFrom(new byte[1], ref asked);
+            Assert.Equal(new IPEndPoint(address, port), asked);
+        }
+    }
+
+    [PrivilegedTheory]
+    [InlineData(20)]
+    [InlineData(10_000)]
+    public void A_range_leaves_a_program_of_the_host_its_port(int count)
+    {
+        using Socket program = Serve(_world.Host, Any(10_000));
+
+        KernelFault fault = Assert.Single(_kernel.Apply([Range("tcp", count)]).Faults);
+
+        Assert.Equal("is open except for 10000, which this host already uses", fault.Message);
+        foreach (TestNamespace side in new[] { _world.Outside, _world.Host })
+        {
+            using Socket caller = side.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
+            caller.Connect(HostAddress, 10_000);
+            Assert.True(program.Poll(TimeSpan.FromSeconds(10), SelectMode.SelectRead));
+            program.Accept().Dispose();
+            Meet(_world.Containers[0].Inside, Any(10_001), side, new(HostAddress, 10_001));
+        }
+    }
+
+    [PrivilegedFact]
+    public void A_program_that_starts_inside_a_large_range_has_its_port_without_the_daemon()
+    {
+        _kernel.Apply([Range("tcp", 10_000)]);
+        _kernel.Dispose();
+
+        Assert.Equal(OutsideAddress, Meet(_world.Host, Any(12_345), _world.Outside, new(HostAddress, 12_345)));
+    }
+
+    [PrivilegedTheory]
+    [InlineData("0.0.0.0:8080", "true", null)]
+    [InlineData("0.0.0.0:8080", "iptables -A OUTPUT -p udp -j REJECT", null)]
+    [InlineData("0.0.0.0:80", "true", "does not listen on 8080/tcp, but on 80/tcp")]
+    [InlineData("127.0.0.11:80", "true", "does not listen on 8080/tcp, or on any other TCP port")]
+    [InlineData("127.0.0.1:8080", "true", "listens on 8080/tcp only at 127.0.0.1, not at 0.0.0.0")]
+    [InlineData("0.0.0.0:8080", "iptables -A OUTPUT ! -o wg0 -j REJECT", "has a firewall that blocks its replies on mni0")]
+    [InlineData("0.0.0.0:8080", "iptables -P INPUT DROP", "has a firewall that may block clients")]
+    public void A_container_that_cannot_serve_its_port_is_found_without_a_connection(string at, string rule, string? why)
+    {
+        Shell(0, $"ip link set lo up; {rule}");
+        using Socket server = Serve(_world.Containers[0].Inside, IPEndPoint.Parse(at));
+        _kernel.Apply([Here(0)]);
+
+        Assert.Equal(why, Attach(0).Findings.SingleOrDefault()?.Reason);
+        Assert.False(server.Poll(TimeSpan.Zero, SelectMode.SelectRead));
+    }
+
+    [PrivilegedFact]
+    public void A_new_uplink_bridge_changes_the_rules_without_counting_as_a_repair()
+    {
+        _kernel.Apply([Here(0)]);
+        _world.Host.Execute("sh", "-ec", "ip link add br0 type bridge; ip link add eth7 master br0 type veth peer eth8");
+
+        Assert.True(_kernel.Reconcile([Here(0)]).IsUnchanged);
+        Assert.Contains("br0", _world.Host.Execute("nft", "list", "table", "meshnet_ingress"), StringComparison.Ordinal);
+    }
+
     public void Dispose()
     {
         _kernel.Dispose();
@@ -312,6 +421,26 @@ public sealed class IngressKernelTests : IDisposable
         Assert.Equal("", place.Error);
         IngressTarget target = new(Ipv4.ToAddress(place.Address!.Value), 8080, 1, IsHere: true);
         return new(protocol, 80, [target]) { Containers = [place.Container!] };
+    }
+
+    private IngressRoute Range(string protocol, int count, ushort inside = 10_000)
+    {
+        IngressRoute single = Here(0, protocol);
+        IngressTarget target = single.Targets[0] with { Port = inside };
+        return single with { Port = 10_000, Further = (ushort)(count - 1), Targets = [target] };
+    }
+
+    private static Socket Serve(TestNamespace side, IPEndPoint at, SocketType type = SocketType.Stream)
+    {
+        Socket server = side.Namespace.CreateSocket(at.AddressFamily, type);
+        server.ReceiveTimeout = 10_000;
+        server.Bind(at);
+        if (type == SocketType.Stream)
+        {
+            server.Listen();
+        }
+
+        return server;
     }
 
     private IPAddress AskFromOutside() => Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80));

@@ -9,6 +9,8 @@ public sealed class IngressLabelTests
     [InlineData("80:8080", "80/tcp 8080")]
     [InlineData("80/TCP", "80/tcp 80")]
     [InlineData(" 443 , 53/udp,53", "443/tcp 443, 53/udp 53, 53/tcp 53")]
+    [InlineData("27000-27019/udp, 21, 5-5", "21/tcp 21, 5/tcp 5, 27000-27019/udp 27000")]
+    [InlineData("8000-8009:9000-9009, 1-65535:1-65535/udp@edge-1", "8000-8009/tcp 9000, 1-65535/udp 1")]
     public void Ports_are_written_as_for_docker(string label, string expected)
     {
         (ImmutableArray<IngressPort> ports, string? problem) = IngressLabel.Read(label);
@@ -21,7 +23,10 @@ public sealed class IngressLabelTests
     [InlineData("80, 127.0.0.1:81:81", "has the invalid entry '127.0.0.1:81:81', which")]
     [InlineData("80, 0:81", "has the invalid entry '0:81', which")]
     [InlineData("80, 81:65536", "has the invalid entry '81:65536', which")]
-    [InlineData("80, 8000-8010", "has the invalid entry '8000-8010', which")]
+    [InlineData("80, 8010-8000", "has the invalid entry '8010-8000', which is ignored: write a range like")]
+    [InlineData("80, 90-99:90", "has the invalid entry '90-99:90', which is ignored: write a range like")]
+    [InlineData("80, 70-90", "has port 80/tcp twice")]
+    [InlineData("80, 2000-4000:3000-5000", "has the entry '2000-4000:3000-5000', which is ignored: a range of more")]
     [InlineData("80, 81/sctp", "has the invalid entry '81/sctp', which")]
     [InlineData("80, 81/tcp/udp", "has the invalid entry '81/tcp/udp', which")]
     [InlineData("80, :81", "has the invalid entry ':81', which")]

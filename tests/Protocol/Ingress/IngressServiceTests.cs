@@ -162,6 +162,54 @@ public sealed class IngressServiceTests
     [InlineData("80@a b")]
     public void A_port_with_unreadable_hosts_opens_nowhere(string label) => Assert.True(IngressLabel.Read(label) is { Ports: [], Problem: not null });
 
+    [Theory]
+    [InlineData("100-199", "150", "100-199/tcp")]
+    [InlineData("150", "100-199", "150/tcp")]
+    [InlineData("199-300", "100-199", "199-300/tcp")]
+    [InlineData("200-300", "100-199", "100-199/tcp 200-300/tcp")]
+    [InlineData("100-199/udp", "150", "100-199/udp 150/tcp")]
+    public void The_earlier_of_two_overlapping_claims_keeps_its_ports(string first, string second, string open)
+    {
+        ImmutableArray<IngressService> services = AllOf(View(Labelled(1, first), Labelled(2, second)));
+
+        Assert.Equal(open, string.Join(' ', services.Select(service => service.Place)));
+        Assert.Equal(2 - services.Length, services.Sum(service => service.Losers.Length));
+    }
+
+    [Theory]
+    [InlineData("100-299", null)]
+    [InlineData("100-300", "its port 300 is not in meshnet.ingress.ports")]
+    [InlineData("99-100", "its port 99 is not in meshnet.ingress.ports")]
+    public void A_range_opens_only_if_the_settings_list_all_of_it(string label, string? exclusion)
+    {
+        IngressLimits limits = IngressLimits.None with { Ports = [new("tcp", 200, 299), new("tcp", 100, 199)] };
+        NodeRecord host = new("edge", IPAddress.Loopback, 1500, "1");
+
+        Assert.Equal(exclusion, limits.FindExclusion(AllOf(View(Labelled(1, label)))[0], host));
+    }
+
+    [Fact]
+    public void A_record_keeps_its_ranges_and_names_no_host_that_an_earlier_version_knows()
+    {
+        EndpointRecord record = Labelled(1, "100-199/udp@a+b, 21, 300-309:400-409").Record with
+        {
+            Allow = [AllowRule.Of("", new("udp", 5, 9)), new("web", "tcp", 80)],
+        };
+
+        EndpointRecord read = EndpointRecord.Decode(record.Encode());
+
+        Assert.Equal(record.Ingress.AsEnumerable(), read.Ingress);
+        Assert.Equal(record.Allow!.Value.AsEnumerable(), read.Allow!.Value);
+        Assert.Equal("hosts of 0.4.0 or later:199:a,b", read.Ingress[1].EncodedHosts);
+    }
+
+    private static EndpointView Labelled(uint id, string label)
+    {
+        EndpointView member = Member(id, $"game{id}", id);
+        IEnumerable<IngressPort> ports = IngressLabel.Read(label).Ports.Select(port => port with { Since = id });
+        return member with { Record = member.Record with { Ingress = [.. ports] } };
+    }
+
     private static string Route(EndpointView[] members, params NodeId[] silent) =>
         string.Join(", ", Assert.Single(Routes(View(members), silent)).Targets.Select(target => $"{target.Address}:{target.Port} x{target.Members}"));
 

@@ -13,6 +13,7 @@ public sealed class AllowLabelTests
     [InlineData("tcp/80, 443/tcp, 8080", "from:* tcp/80; from:* tcp/443; from:* tcp/8080")]
     [InlineData("from:* sctp/7", "from:* sctp/7")]
     [InlineData("from:*", "from:*")]
+    [InlineData("from:web udp/100-199 21-22, 5-9/UDP", "from:web udp/100-199; from:web tcp/21-22; from:* udp/5-9")]
     public void Entries_say_who_may_come_and_to_which_port(string text, string rules)
     {
         (ImmutableArray<AllowRule> read, string? problem) = AllowLabel.Read(text);
@@ -26,7 +27,7 @@ public sealed class AllowLabelTests
     [InlineData("from:web tcp/0", "'from:web tcp/0'")]
     [InlineData("from:web tcp/65536", "'from:web tcp/65536'")]
     [InlineData("from:web icmp/8", "'from:web icmp/8'")]
-    [InlineData("from:web 8000-8010", "'from:web 8000-8010'")]
+    [InlineData("from:web 8010-8000", "'from:web 8010-8000'")]
     [InlineData("tcp/80 from:web", "'tcp/80 from:web'")]
     public void What_cannot_be_read_lets_nobody_in_and_is_told(string text, string quoted)
     {

@@ -8,7 +8,7 @@ internal sealed class QuietIngress : IIngressKernel
 {
     public IngressLocation Attach(IngressBackend backend) => new(null, "is simulated");
 
-    public Ipv6Forwarding ReadIpv6() => new("it is simulated", HasTransit: false, []);
+    public Ipv6Forwarding ReadIpv6() => new("it is simulated", []);
 
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => new();
 

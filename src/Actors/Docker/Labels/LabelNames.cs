@@ -20,7 +20,8 @@ public static class LabelNames
         (EngineNames.PublishLabel, "8080:80/tcp,127.0.0.1:53:53/udp,80", "Published ports as for `-p`, without ranges. A lone port gets a free host port."),
         (EngineNames.ServiceLabel, "web", "The services that the container belongs to, on all of its networks."),
         (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
-        (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports that hosts forward to the service. `80` means `80:80/tcp` on every host, `80@a+b` on hosts a and b."),
+        (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports, or ranges such as `27000-27019/udp`, that hosts "
+            + "forward to the service. `80` means `80:80/tcp` on every host, `80@a+b` on hosts a and b."),
     ];
 
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);

@@ -18,5 +18,12 @@ public static class IngressCommand
     private static void Print(TextWriter output, IngressRow[] rows) => Table.Print(
         output,
         ["PORT", "SERVICE", "CONTAINERS", "ON THIS HOST"],
-        rows.Select(row => new[] { row.Port, row.Service, string.Join(", ", row.Containers), row.Error.Length > 0 ? row.Error : "works" }));
+        rows.Select(row => new[] { row.Port, row.Service, string.Join(", ", row.Containers), StateOf(row) }));
+
+    private static string StateOf(IngressRow row) => row switch
+    {
+        { Error.Length: > 0 } => row.Error,
+        { Unverified: { } reason } => $"is open, but {reason}",
+        _ => "works",
+    };
 }
