@@ -12,7 +12,7 @@ public sealed record ExposePlan(ImmutableArray<Exposure> Exposures, ImmutableArr
         other is not null && HasSameExposures(other) && VirtualIps.Length == other.VirtualIps.Length
             && VirtualIps.Zip(other.VirtualIps).All(pair => pair.First.Address == pair.Second.Address && pair.First.Containers.SequenceEqual(pair.Second.Containers));
 
-    public override int GetHashCode() => HashCode.Combine(Exposures.Length, VirtualIps.Length);
+    public override int GetHashCode() => Exposures.Length;
 }
 
 /// <summary>This host's endpoint on one network.</summary>

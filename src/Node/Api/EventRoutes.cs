@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using static MeshNet.Node.Contracts.EventRequests;
 
 namespace MeshNet.Node.Api;
 
@@ -14,13 +15,6 @@ namespace MeshNet.Node.Api;
 /// </summary>
 public static class EventRoutes
 {
-    public const string StreamType = "text/event-stream";
-
-    public const string LastEventId = "Last-Event-ID";
-
-    private const string Path = "/meshnet/events";
-    private const string PathOfAll = Path + "/all";
-    private const string SinceKey = "since";
     private const string AfterKey = "after";
 
     private static readonly RouteParameter s_since = new(SinceKey, "A time, or how long ago", "10m");
@@ -28,18 +22,13 @@ public static class EventRoutes
     /// <summary>An idle stream repeats its last event id, so that each side detects a dead connection.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
 
-    /// <param name="all">The events of all hosts, not only this one.</param>
-    /// <param name="since">In <see cref="EventStart"/>'s format; null for now.</param>
-    public static string PathSince(bool all, string? since) =>
-        (all ? PathOfAll : Path) + (since is null ? "" : $"?{SinceKey}={Uri.EscapeDataString(since)}");
-
     public static void Map(IEndpointRouteBuilder routes, IMeshControl control)
     {
         RequestDelegate events = context => IsStream(context.Request)
             ? FollowAsync(context, control.Events)
             : context.Response.WriteAsJsonAsync(
                 [.. Read(context.Request, control.Events) ?? control.Events.All()], ModelJson.Default.EventRowArray, cancellationToken: context.RequestAborted);
-        routes.MapGet(Path, events).AsStream().Returns<EventRow[]>().Returns<string>(StreamType)
+        routes.MapGet(PathOfHost, events).AsStream().Returns<EventRow[]>().Returns<string>(StreamType)
             .Describe("Lists or streams this host's events", s_since, new(AfterKey, "Only events after the one with this number", "0") { Type = "integer" })
             .WithDescription("With `Accept: text/event-stream` the response is an endless stream of server-sent events; `Last-Event-ID` resumes one.");
     }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using MeshNet.Node.Contracts;
 using Microsoft.AspNetCore.Http;
 
 namespace MeshNet.Node.Api;
@@ -39,7 +40,7 @@ public sealed class EventStream<T>(TimeSpan keepAlive)
     {
         HttpResponse response = context.Response;
         CancellationToken stop = context.RequestAborted;
-        response.ContentType = EventRoutes.StreamType;
+        response.ContentType = EventRequests.StreamType;
         response.Headers.CacheControl = "no-store";
         await response.Body.FlushAsync(stop).ConfigureAwait(false);
         Task<bool> more = _queue.Reader.WaitToReadAsync(stop).AsTask();

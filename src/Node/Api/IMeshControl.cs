@@ -21,7 +21,10 @@ public interface IMeshControl
 
     IMeshTokens Tokens { get; }
 
-    IMeshClients Clients { get; }
+    IReadOnlyList<DaemonFeature> Features { get; }
+
+    /// <summary>Finds a feature's <see cref="DaemonFeature.Service"/>.</summary>
+    T Service<T>();
 
     /// <summary>How long ago a host was last reachable; null while it is, and if it has not been since this daemon started.</summary>
     TimeSpan? LastSeen(NodeId host);
@@ -84,23 +87,6 @@ public interface IMeshControl
     /// <param name="from">The local container's name, address or id.</param>
     /// <param name="to">The peer container's.</param>
     Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation);
-
-    /// <summary>This host's containers that have a policy.</summary>
-    Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation);
-
-    /// <summary>The bridges that hosts export.</summary>
-    Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation);
-
-    /// <summary>Makes the containers on a local bridge reachable from the other hosts.</summary>
-    Task<string> ExportBridgeAsync(string name, CancellationToken cancellation);
-
-    /// <summary>Gives this host an address on a network.</summary>
-    Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation);
-
-    Task<string> UnexposeAsync(string network, CancellationToken cancellation);
-
-    /// <summary>The ingress ports, which every host forwards to services.</summary>
-    Task<IngressRow[]> IngressAsync(CancellationToken cancellation);
 
     /// <summary>Sends a request to the replicated state; throws if it is refused.</summary>
     Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation);

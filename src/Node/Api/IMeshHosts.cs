@@ -5,7 +5,7 @@ namespace MeshNet.Node.Api;
 public interface IMeshHosts
 {
     /// <summary>Asks every host of the mesh at once, this one included.</summary>
-    /// <param name="question">A request that <see cref="AdminCluster.AskableRoutes"/> lists.</param>
+    /// <param name="question">A request that <c>AskableRoutes</c> lists.</param>
     /// <param name="timeout">How long to wait for each host.</param>
     /// <returns>One result per host, in order of arrival.</returns>
     IAsyncEnumerable<HostResult> AskAllAsync(HostQuestion question, TimeSpan timeout, CancellationToken cancellation);

@@ -8,6 +8,7 @@ using MeshNet.Node.Trace;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using static MeshNet.Node.Api.JsonRoutes;
 
 namespace MeshNet.Node.Api;
 
@@ -76,46 +77,8 @@ public static class ManagementRoutes
             control.TraceAsync(Value(context, "from"), Value(context, "to"), context.RequestAborted))
             .Describe("Shows this host's half of a trace from a local container", RouteParameter.From, RouteParameter.To)
             .WithDescription("Takes some seconds if the containers cannot reach each other.");
-        Get(routes, "/meshnet/bridges", ModelJson.Default.BridgeRowArray, context => control.BridgesAsync(context.RequestAborted))
-            .Describe("Lists the exported bridges of all hosts, and whether this host reaches them");
-        Get(routes, "/meshnet/ingress", ModelJson.Default.IngressRowArray, context => control.IngressAsync(context.RequestAborted))
-            .Describe("Lists the ingress ports, and whether they work on this host");
-        Get(routes, "/meshnet/policy", ModelJson.Default.PolicyRowArray, context => control.PolicyAsync(context.RequestAborted))
-            .Describe("Lists this host's containers that have a policy, and the packets denied");
-        Get(
-            routes,
-            "/meshnet/policy/{from}/{to}",
-            ModelJson.Default.PolicyAnswer,
-            async context => PolicyQuestion.Answer(
-                await control.ViewAsync(context.RequestAborted).ConfigureAwait(false),
-                Value(context, "from"),
-                Value(context, "to"),
-                context.Request.Query["port"].ToString()),
-            query: "port")
-            .Describe("Says whether one container may connect to another, and why",
-                RouteParameter.From, RouteParameter.To, new("port", "A port of the second container", "53/udp") { IsRequired = true });
         MapChanges(routes, control);
-        MapExposures(routes, control);
-        ClientRoutes.MapWriting(routes, control.Clients);
         TokenRoutes.Map(routes, control);
-    }
-
-    private static void MapExposures(IEndpointRouteBuilder routes, IMeshControl control)
-    {
-        RequestDelegate expose = async context =>
-        {
-            ExposeRequest request = await ReadAsync(context, RequestJson.Default.ExposeRequest).ConfigureAwait(false);
-            await WriteAsync(context, await control.ExposeAsync(request, context.RequestAborted).ConfigureAwait(false), ModelJson.Default.ExposeResult).ConfigureAwait(false);
-        };
-        RequestDelegate unexpose = async context =>
-        {
-            Answer answer = new(await control.UnexposeAsync(Name(context), context.RequestAborted).ConfigureAwait(false));
-            await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
-        };
-        routes.MapPost("/meshnet/exposures", expose).Returns<ExposeResult>().WithMetadata(new RouteBody(typeof(ExposeRequest), """{"Network": "demo"}"""))
-            .Describe("Gives this host an address on a network");
-        routes.MapDelete("/meshnet/exposures/{name}", unexpose).Returns<Answer>()
-            .Describe("Withdraws this host's address from a network", s_network with { Description = "A network's name" });
     }
 
     private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)
@@ -128,27 +91,17 @@ public static class ManagementRoutes
             .Describe("Removes hosts that are gone for good");
         Post(routes, "/meshnet/log-level", RequestJson.Default.LogLevelRequest, """{"Level": "debug"}""", (request, _) => Task.FromResult(control.SetLogLevel(request.Level)))
             .Describe("Changes the log level");
-        Post(routes, "/meshnet/bridges", RequestJson.Default.BridgeRequest, """{"Name": "docker0"}""",
-            (request, cancellation) => control.ExportBridgeAsync(request.Name, cancellation))
-            .Describe("Exports a bridge of this host, so that other hosts reach its containers");
         Post(routes, "/meshnet/networks", RequestJson.Default.NetworkRequest, """{"Name": "demo", "EnableIPv6": true}""",
             (request, cancellation) => CreateAsync(control, request, cancellation))
             .Describe("Creates a network and returns its id");
         RequestDelegate remove = async context =>
             await WriteAsync(context, await RemoveAsync(control, context).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
-        RequestDelegate withdraw = async context =>
-        {
-            await control.AskAsync<Acknowledged>(new WithdrawBridge(Name(context)), context.RequestAborted).ConfigureAwait(false);
-            await WriteAsync(context, new Answer($"withdrew {Name(context)}"), ModelJson.Default.Answer).ConfigureAwait(false);
-        };
         Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
         Post(routes, "/meshnet/leave", control.LeaveAsync).Describe("Takes this host out of its mesh");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
         Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");
         Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");
         routes.MapDelete("/meshnet/networks/{name}", remove).Returns<Answer>().Describe("Deletes a network", s_network with { Description = "A network's name" });
-        routes.MapDelete("/meshnet/bridges/{name}", withdraw).Returns<Answer>()
-            .Describe("Withdraws an exported bridge of this host", new RouteParameter("name", "The bridge's name", "docker0"));
     }
 
     /// <summary>The file is embedded, so it always matches this version.</summary>
@@ -232,74 +185,4 @@ public static class ManagementRoutes
     }
 
     private static string Name(HttpContext context) => Value(context, "name");
-
-    internal static string Value(HttpContext context, string key) => (string?)context.GetRouteValue(key) ?? "";
-
-    /// <param name="query">The only query parameter allowed.</param>
-    internal static IEndpointConventionBuilder Get<T>(IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, Func<HttpContext, Task<T>> work, string query = "")
-    {
-        RequestDelegate handler = async context =>
-        {
-            if (context.Request.Query.Keys.FirstOrDefault(key => key != query) is { } unknown)
-            {
-                throw ControlException.BadRequest($"{context.Request.Path} takes no parameter '{unknown}'");
-            }
-
-            await WriteAsync(context, await work(context).ConfigureAwait(false), type).ConfigureAwait(false);
-        };
-        return routes.MapGet(path, handler).Returns<T>();
-    }
-
-    internal static IEndpointConventionBuilder Post<T>(
-        IEndpointRouteBuilder routes, string path, JsonTypeInfo<T> type, string example, Func<T, CancellationToken, Task<string>> work)
-        where T : class
-    {
-        RequestDelegate handler = async context =>
-        {
-            T body = await ReadAsync(context, type).ConfigureAwait(false);
-            Answer answer = new(await work(body, context.RequestAborted).ConfigureAwait(false));
-            await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
-        };
-        return routes.MapPost(path, handler).Returns<Answer>().WithMetadata(new RouteBody(typeof(T), example));
-    }
-
-    /// <summary>Maps a command that takes no body.</summary>
-    internal static IEndpointConventionBuilder Post(IEndpointRouteBuilder routes, string path, Func<CancellationToken, Task<string>> work)
-    {
-        RequestDelegate handler = async context =>
-        {
-            if (context.Request.ContentLength > 0)
-            {
-                throw ControlException.BadRequest($"{context.Request.Path} takes no body");
-            }
-
-            await WriteAsync(context, new Answer(await work(context.RequestAborted).ConfigureAwait(false)), ModelJson.Default.Answer).ConfigureAwait(false);
-        };
-        return routes.MapPost(path, handler).Returns<Answer>();
-    }
-
-    internal static Task WriteAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>
-        context.Response.WriteAsJsonAsync(value, type, cancellationToken: context.RequestAborted);
-
-    internal static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
-        where T : class
-    {
-        HttpRequest request = context.Request;
-        if (!request.HasJsonContentType())
-        {
-            throw new ControlException(
-                StatusCodes.Status415UnsupportedMediaType, $"{request.Path} takes a body of application/json, not '{request.ContentType}'");
-        }
-
-        try
-        {
-            return await JsonSerializer.DeserializeAsync(request.Body, type, context.RequestAborted).ConfigureAwait(false)
-                ?? throw ControlException.BadRequest("the body is null: send a JSON object");
-        }
-        catch (JsonException error)
-        {
-            string what = error.Message.Replace($"{typeof(T).Namespace}.", "", StringComparison.Ordinal);
-            throw ControlException.BadRequest($"the body is not the JSON that {request.Path} takes: {what}");
-        }
-    }
 }

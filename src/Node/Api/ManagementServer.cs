@@ -34,6 +34,7 @@ public sealed class ManagementServer : IAsyncDisposable
     private readonly RequestFailures _failures;
     private readonly MetricsPage _metrics;
     private readonly MeshWideQuery _meshWide;
+    private readonly List<IFeatureRoutes> _features;
     private readonly List<Listener> _listeners = [];
 
     private ManagementServer(IMeshControl control, RequestFailed failed)
@@ -41,6 +42,7 @@ public sealed class ManagementServer : IAsyncDisposable
         _failures = new(failed);
         _metrics = new(control);
         _meshWide = new(control);
+        _features = [.. control.Features.Select(feature => feature.Routes?.Invoke(control)).OfType<IFeatureRoutes>()];
     }
 
     /// <summary>Where it listens: a URL for the socket and one for the TCP address.</summary>
@@ -72,10 +74,7 @@ public sealed class ManagementServer : IAsyncDisposable
         File.Delete(socketPath);
         await ServeAsync(kestrel => kestrel.ListenUnixSocket(socketPath), "", new(requestsPerSecond: null, LocalStreamsMax), application =>
         {
-            MapReading(application, control);
-            ManagementRoutes.MapWriting(application, control);
-            HostsRoutes.Map(application, control.Hosts);
-            EventRoutes.MapAll(application, control);
+            Map(application, application, control);
             ClusterCommands.Map(application, control);
         }).ConfigureAwait(false);
         File.SetUnixFileMode(socketPath, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -96,11 +95,8 @@ public sealed class ManagementServer : IAsyncDisposable
             {
                 RequestedHost.Use(application);
                 new WritePermission(settings).Use(application);
-                MapReading(application, control);
                 IEndpointRouteBuilder permitted = WritePermission.Group(application);
-                ManagementRoutes.MapWriting(permitted, control);
-                HostsRoutes.Map(permitted, control.Hosts);
-                EventRoutes.MapAll(permitted, control);
+                Map(application, permitted, control);
                 if (!settings.IsReadOnly)
                 {
                     // In read-only mode these get 405, as in Akka.
@@ -126,9 +122,10 @@ public sealed class ManagementServer : IAsyncDisposable
 
         _metrics.Dispose();
         _meshWide.Dispose();
+        _features.ForEach(routes => (routes as IDisposable)?.Dispose());
     }
 
-    private void MapReading(WebApplication application, IMeshControl control)
+    private void Map(WebApplication application, IEndpointRouteBuilder writing, IMeshControl control)
     {
         IEndpointRouteBuilder reading = ReadRoutes.Group(application);
         _metrics.Map(reading);
@@ -137,6 +134,10 @@ public sealed class ManagementServer : IAsyncDisposable
         ClusterRoutes.Map(reading, control);
         _meshWide.Map(reading);
         PageRoutes.Map(reading);
+        ManagementRoutes.MapWriting(writing, control);
+        HostsRoutes.Map(writing, control.Hosts);
+        EventRoutes.MapAll(writing, control);
+        _features.ForEach(routes => routes.Map(reading, writing));
     }
 
     private static void Listen(KestrelServerOptions kestrel, IPEndPoint address, HttpsConnectionAdapterOptions? tls)

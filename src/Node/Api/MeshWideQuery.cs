@@ -15,8 +15,6 @@ namespace MeshNet.Node.Api;
 /// </summary>
 internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
 {
-    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
     /// <summary>A host takes two seconds to probe its paths.</summary>
     private static readonly TimeSpan PathProbeTimeout = TimeSpan.FromSeconds(5);
 
@@ -26,29 +24,25 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     /// <summary>Traces are not cached, so that the effect of a fix shows at once.</summary>
     private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
 
-    private readonly ServiceQuery _services = new(control);
-    private readonly ClientRoutes _clients = new(control);
     private readonly RecentEvents _events = new(control);
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        _services.Map(routes);
-        _clients.MapReading(routes);
         EventRoutes.MapRecent(routes, _events);
-        ManagementRoutes.Get(routes, "/meshnet/survey/problems", ModelJson.Default.ProblemRowArray, context =>
+        JsonRoutes.Get(routes, "/meshnet/survey/problems", ModelJson.Default.ProblemRowArray, context =>
             _problems.GetAsync("", () => ProblemsAsync(context.RequestAborted), context.RequestAborted))
             .Describe("Lists the problems of all hosts")
             .WithDescription("Cached: the hosts are queried at most every 4 s, however many clients ask.");
-        ManagementRoutes.Get(routes, "/meshnet/survey/ways/{host}", ModelJson.Default.PathRowArray, context =>
+        JsonRoutes.Get(routes, "/meshnet/survey/ways/{host}", ModelJson.Default.PathRowArray, context =>
         {
-            string host = ManagementRoutes.Value(context, "host");
+            string host = JsonRoutes.Value(context, "host");
             return _paths.GetAsync(host, () => ProbePathsAsync(host, context.RequestAborted), context.RequestAborted);
         })
             .Describe("Shows which paths between a host and all others are open", new RouteParameter("host", "The host's name or id", "docker-node1"))
             .WithDescription("Cached for 50 s. A probe takes two seconds, and one host is probed at a time. Empty if the host does not respond.");
-        ManagementRoutes.Get(routes, "/meshnet/survey/trace/{from}/{to}", ModelJson.Default.TraceReport, context =>
+        JsonRoutes.Get(routes, "/meshnet/survey/trace/{from}/{to}", ModelJson.Default.TraceReport, context =>
         {
-            (string from, string to) = (ManagementRoutes.Value(context, "from"), ManagementRoutes.Value(context, "to"));
+            (string from, string to) = (JsonRoutes.Value(context, "from"), JsonRoutes.Value(context, "to"));
             return _traces.GetAsync($"{from}/{to}", () => TraceAsync(from, to, context.RequestAborted), context.RequestAborted);
         })
             .Describe("Traces the path between two containers and names the first fault", RouteParameter.From, RouteParameter.To)
@@ -60,8 +54,6 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
         _problems.Dispose();
         _paths.Dispose();
         _traces.Dispose();
-        _services.Dispose();
-        _clients.Dispose();
         _events.Dispose();
     }
 
@@ -69,9 +61,9 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     private async Task<ProblemRow[]> ProblemsAsync(CancellationToken cancellation)
     {
         List<(ProblemDetail Problem, string Host)> found = [];
-        await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), Timeout, cancellation).ConfigureAwait(false))
+        await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/status"), HostAnswers.Timeout, cancellation).ConfigureAwait(false))
         {
-            (StatusReport? status, string error) = Read(result, ModelJson.Default.StatusReport);
+            (StatusReport? status, string error) = HostAnswers.Read(result, ModelJson.Default.StatusReport);
             // An unreachable host is already reported by the others.
             IEnumerable<ProblemDetail> problems = status is not null ? status.ListProblems() : result.Host.Status == MemberStatus.Alive ? [ProblemDetail.OfText(error)] : [];
             found.AddRange(problems.Select(problem => (problem, result.Host.Name)));
@@ -89,7 +81,7 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     private async Task<PathRow[]> ProbePathsAsync(string host, CancellationToken cancellation)
     {
         HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get("/meshnet/paths"), PathProbeTimeout, cancellation).ConfigureAwait(false);
-        return Read(result, ModelJson.Default.PathRowArray).Answer ?? [];
+        return HostAnswers.Read(result, ModelJson.Default.PathRowArray).Answer ?? [];
     }
 
     private async Task<TraceReport> TraceAsync(string from, string to, CancellationToken cancellation)
@@ -99,27 +91,8 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
         {
             HostQuestion question = HostQuestion.Get($"/meshnet/{TraceRun.PathOfHalf(own, peer)}");
             HostResult result = await control.Hosts.AskAsync(own.Node, question, TraceRun.Timeout, cancellation).ConfigureAwait(false);
-            (TraceHalf? half, string error) = Read(result, ModelJson.Default.TraceHalf);
+            (TraceHalf? half, string error) = HostAnswers.Read(result, ModelJson.Default.TraceHalf);
             return new TraceAnswer(own.Node, half, error);
         }).ConfigureAwait(false);
-    }
-
-    /// <returns>The response, or the error.</returns>
-    internal static (T? Answer, string Error) Read<T>(HostResult result, JsonTypeInfo<T> type)
-        where T : class
-    {
-        try
-        {
-            return result.Answer switch
-            {
-                null => (null, result.Error ?? ""),
-                { Status: StatusCodes.Status200OK } answer => (JsonSerializer.Deserialize(answer.Body.Span, type), ""),
-                { } refusal => (null, JsonSerializer.Deserialize(refusal.Body.Span, ModelJson.Default.Failure)?.Error ?? ""),
-            };
-        }
-        catch (JsonException error)
-        {
-            return (null, $"its response cannot be read: {error.Message}. Upgrade all hosts to the same version of meshnet");
-        }
     }
 }

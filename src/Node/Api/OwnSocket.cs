@@ -3,6 +3,9 @@ namespace MeshNet.Node.Api;
 /// <summary>Connects to the local daemon over its unix socket.</summary>
 internal static class OwnSocket
 {
+    /// <summary>The socket's file in the run directory.</summary>
+    public const string Name = "meshnet.sock";
+
     public static SocketsHttpHandler Handler(string path) => new()
     {
         ConnectCallback = (_, cancellation) => ConnectAsync(path, cancellation),

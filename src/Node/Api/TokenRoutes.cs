@@ -2,7 +2,7 @@ using MeshNet.Node.Contracts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static MeshNet.Node.Api.ManagementRoutes;
+using static MeshNet.Node.Api.JsonRoutes;
 
 namespace MeshNet.Node.Api;
 

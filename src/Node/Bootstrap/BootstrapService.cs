@@ -6,6 +6,7 @@ using MeshNet.Linux.Host;
 using MeshNet.Node.Api;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Daemon;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Transport;
 using MeshNet.Node.Underlay;
@@ -148,7 +149,7 @@ internal sealed class BootstrapService : IAsyncDisposable
         }
 
         IPEndPoint self = _context.Adapters.FindUnderlay("", seeds.Route).Address;
-        await _steps.ListenAsync(() => _context.SidePort.Listen(_context.Settings.Packets with { Listen = HostAdapters.Listen(_context.Settings, self) }, _exchange), stop)
+        await _steps.ListenAsync(() => _context.SidePort.Listen(_context.Settings.Packets with { Listen = ListenAddress.Of(_context.Settings, self) }, _exchange), stop)
             .ConfigureAwait(false);
         _exchange.BeginRound(seeds.For(self), self);
         await Task.Delay(BootstrapOptions.Round, stop).ConfigureAwait(false);

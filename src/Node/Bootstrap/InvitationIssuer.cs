@@ -18,7 +18,7 @@ namespace MeshNet.Node.Bootstrap;
 /// <summary>Issues invitations, and exchanges them and the tokens of all hosts for the mesh's key.</summary>
 internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 {
-    public const string Bucket = "invitation";
+    private const string Bucket = Buckets.Invitation;
 
     /// <summary>Includes invalid ones, which are kept while there is room so that a late joiner is told why.</summary>
     /// <limit of="Hosts" beyond="refused">Valid invitations per issuing host</limit>

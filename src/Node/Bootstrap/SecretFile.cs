@@ -25,8 +25,6 @@ internal sealed record SecretFile(string Text, bool IsExposed)
         : Token is not null && AdmissionToken.Find(Token.Secret) is { } token ? new(token, IsShared: false)
         : null;
 
-    public static string Generate() => RandomNumberGenerator.GetHexString(2 * ClusterSecret.Length, lowercase: true);
-
     /// <exception cref="FormatException">The file cannot be used; the message names it, and the file and line of the setting.</exception>
     public static async Task<SecretFile> ReadAsync(BootstrapSettings settings, CancellationToken cancellation)
     {

@@ -1,17 +1,17 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MeshNet.Node.Api;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 
 /// <summary>What every command shares: the daemon's socket, and the output format.</summary>
 public sealed class CliContext
 {
-    public const string SocketName = "meshnet.sock";
-
     private const int Failed = 1;
     private const int Interrupted = 130;
-    private const string DefaultSocket = "/run/meshnet/" + SocketName;
+    private const string DefaultSocket = "/run/meshnet/" + OwnSocket.Name;
 
     public Option<string> Socket { get; } = new("--socket")
     {
@@ -80,14 +80,4 @@ public sealed class CliContext
         await parsed.InvocationConfiguration.Error.WriteLineAsync($"meshnet: {reason}").ConfigureAwait(false);
         return exitCode;
     }
-}
-
-/// <summary>A command failed; the message is what its user reads.</summary>
-public sealed class CliException(string message) : Exception(message)
-{
-    /// <summary>The same command may succeed later, when the daemon or another host is up.</summary>
-    public bool IsTransient { get; init; }
-
-    /// <summary>The code of the daemon's refusal, such as "in-use"; empty for any other error.</summary>
-    public string Reason { get; init; } = "";
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli;
 

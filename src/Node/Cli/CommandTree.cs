@@ -6,6 +6,7 @@ using MeshNet.Node.Cli.Keys;
 using MeshNet.Node.Cli.Manual;
 using MeshNet.Node.Cli.Networks;
 using MeshNet.Node.Cli.Top;
+using MeshNet.Node.Lifecycle;
 
 namespace MeshNet.Node.Cli;
 
@@ -33,10 +34,6 @@ public static class CommandTree
             AddressSpaceCommand.Create(context),
             DoctorCommand.Create(context),
             TraceCommand.Create(context),
-            PolicyCommands.Create(context),
-            IngressCommand.Create(context),
-            BridgeCommands.Create(context),
-            ClientCommands.Create(context),
             ConfigCommand.Create(context),
             ImportCommand.Create(),
             LogLevelCommand.Create(context),
@@ -48,6 +45,11 @@ public static class CommandTree
         foreach (Command command in MeshCommands.Create(context))
         {
             root.Add(command);
+        }
+
+        foreach (Feature feature in FeatureList.All)
+        {
+            feature.Commands?.Invoke(root, context);
         }
 
         RootHelp.AddTo(root);

@@ -1,3 +1,4 @@
+using MeshNet.Actors;
 using MeshNet.Linux.Clients;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Contracts;
@@ -26,18 +27,21 @@ internal static class ClientChecks
             : Diagnosis.Of("clients", $"UDP {port} is not tested, because no client is connected");
     }
 
-    /// <summary>The step between the device and its host.</summary>
-    public static TraceStep Tunnel(TraceHalf half, TraceClient client)
+    public static Diagnosis? Examine(ExaminedHost host)
     {
-        string name = half.Own.Name;
-        Problem? fault = !client.IsConfigured ? TraceProblems.ClientNotConfigured.Raise(name, name)
-            : !client.IsConnected ? TraceProblems.ClientNotConnected.Raise(name, (client: name, port: client.Port))
-            : EndpointCheck.Port(half);
-        return TraceStep.Of(half.Node, name, $"WireGuard client {half.Own.Address}, connected from {client.Endpoint}", fault);
-    }
+        if (!host.Mesh.Endpoints.Any(endpoint => endpoint.IsClient && endpoint.Node == host.Mesh.Name))
+        {
+            return null;
+        }
 
-    /// <summary>No ping can be sent from the device, so the container's pings test both directions, and the policy is read from the replica.</summary>
-    public static IEnumerable<TraceStep> Policy(TraceHalf? from, TraceHalf? to) => from?.Client is not null && (to?.Own ?? from.Peer).RefusesPings
-        ? [TraceStep.Of(from.Node, $"policy of {from.Peer.Name}", "", TraceProblems.PingsDenied.Raise(from.Peer.Name, (peer: from.Peer.Name, container: from.Own.Name)))]
-        : [];
+        try
+        {
+            return Port(host.Overlays.Clients.ReadPeers(), host.Settings.Tunnel.ClientPort, host.Input);
+        }
+        catch (IOException refusal)
+        {
+            Problem error = ReconcilerProblems.KernelError.Raise("", ("WireGuard clients", refusal.Message));
+            return Diagnosis.Of("clients", "", error);
+        }
+    }
 }

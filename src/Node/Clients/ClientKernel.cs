@@ -6,6 +6,7 @@ using MeshNet.Linux.Nftables;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Clients;
 
@@ -13,7 +14,7 @@ namespace MeshNet.Node.Clients;
 internal sealed class ClientKernel(ClientGateway gateway, NameServers servers, IDurableStore store, ushort port) : IClientKernel, IDisposable
 {
     /// <summary>Holds the host's private key, which clients' configurations depend on. The tunnels between hosts have another, which is rotated.</summary>
-    public const string Bucket = "clients";
+    private const string Bucket = Buckets.Clients;
 
     private const string VirtualIpTable = "ip meshnet_client_vips";
 

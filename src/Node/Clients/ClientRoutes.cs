@@ -7,38 +7,39 @@ using Microsoft.AspNetCore.Routing;
 namespace MeshNet.Node.Clients;
 
 /// <summary>The HTTP routes for WireGuard clients.</summary>
-internal sealed class ClientRoutes(IMeshControl control) : IDisposable
+internal sealed class ClientRoutes(IMeshControl control) : IFeatureRoutes, IDisposable
 {
-    public const string Path = "/meshnet/clients";
-    public const string MeshWidePath = "/meshnet/survey/clients";
-
     private const string Example = """{"Name": "laptop", "Networks": ["demo"], "PublicKey": "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo="}""";
 
     private readonly SharedAnswers<ClientRow[]> _others = new(TimeSpan.FromSeconds(1));
 
-    public static void MapWriting(IEndpointRouteBuilder routes, IMeshClients clients)
+    private readonly IMeshClients _clients = control.Service<IMeshClients>();
+
+    public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing)
+    {
+        MapReading(reading);
+        MapWriting(writing, _clients);
+    }
+
+    private static void MapWriting(IEndpointRouteBuilder routes, IMeshClients clients)
     {
         RequestDelegate add = async context =>
         {
-            ClientRequest request = await ManagementRoutes.ReadAsync(context, RequestJson.Default.ClientRequest).ConfigureAwait(false);
+            ClientRequest request = await JsonRoutes.ReadAsync(context, RequestJson.Default.ClientRequest).ConfigureAwait(false);
             ClientConfiguration added = await clients.AddAsync(request, context.RequestAborted).ConfigureAwait(false);
-            await ManagementRoutes.WriteAsync(context, added, ModelJson.Default.ClientConfiguration).ConfigureAwait(false);
+            await JsonRoutes.WriteAsync(context, added, ModelJson.Default.ClientConfiguration).ConfigureAwait(false);
         };
-        RequestDelegate remove = async context =>
-        {
-            Answer answer = new(await clients.RemoveAsync(ManagementRoutes.Value(context, "name"), context.RequestAborted).ConfigureAwait(false));
-            await ManagementRoutes.WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
-        };
-        routes.MapPost(Path, add).Returns<ClientConfiguration>().WithMetadata(new RouteBody(typeof(ClientRequest), Example)).Describe("Adds a WireGuard client to this host");
-        routes.MapDelete($"{Path}/{{name}}", remove).Returns<Answer>()
+        routes.MapPost(ClientPaths.Local, add).Returns<ClientConfiguration>().WithMetadata(new RouteBody(typeof(ClientRequest), Example))
+            .Describe("Adds a WireGuard client to this host");
+        JsonRoutes.Delete(routes, $"{ClientPaths.Local}/{{name}}", clients.RemoveAsync)
             .Describe("Removes a WireGuard client of any host", new RouteParameter("name", "The client's name", "laptop"));
     }
 
-    public void MapReading(IEndpointRouteBuilder routes)
+    private void MapReading(IEndpointRouteBuilder routes)
     {
-        ManagementRoutes.Get(routes, Path, ModelJson.Default.ClientRowArray, context => control.Clients.ListAsync(context.RequestAborted))
+        JsonRoutes.Get(routes, ClientPaths.Local, ModelJson.Default.ClientRowArray, context => _clients.ListAsync(context.RequestAborted))
             .Describe("Lists the WireGuard clients of all hosts, with the traffic of this host's");
-        ManagementRoutes.Get(routes, MeshWidePath, ModelJson.Default.ClientRowArray, context => ListMeshWideAsync(context.RequestAborted))
+        JsonRoutes.Get(routes, ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, context => ListMeshWideAsync(context.RequestAborted))
             .Describe("Lists the WireGuard clients of all hosts, with their traffic")
             .WithDescription("Cached: the hosts are queried at most once a second.");
     }
@@ -47,7 +48,7 @@ internal sealed class ClientRoutes(IMeshControl control) : IDisposable
 
     private async Task<ClientRow[]> ListMeshWideAsync(CancellationToken cancellation)
     {
-        ClientRow[] clients = await control.Clients.ListAsync(cancellation).ConfigureAwait(false);
+        ClientRow[] clients = await _clients.ListAsync(cancellation).ConfigureAwait(false);
         string[] hosts = [.. clients.Where(client => client.Traffic is null).Select(client => client.Node).Distinct()];
         ClientRow[] others = await _others.GetAsync(
             string.Join(' ', hosts),
@@ -61,8 +62,8 @@ internal sealed class ClientRoutes(IMeshControl control) : IDisposable
     {
         try
         {
-            HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get(Path), MeshWideQuery.Timeout, cancellation).ConfigureAwait(false);
-            return MeshWideQuery.Read(result, ModelJson.Default.ClientRowArray).Answer ?? [];
+            HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get(ClientPaths.Local), HostAnswers.Timeout, cancellation).ConfigureAwait(false);
+            return HostAnswers.Read(result, ModelJson.Default.ClientRowArray).Answer ?? [];
         }
         catch (ControlException)
         {

@@ -12,7 +12,7 @@ namespace MeshNet.Node.Clients;
 
 /// <summary>Adds, lists and removes clients for the management API. Each change returns once it has taken effect (I10).</summary>
 /// <param name="port">The UDP port that this host's clients connect to.</param>
-internal sealed class MeshClients(MeshPresence presence, int port, TimeSpan timeout) : IMeshClients
+internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
 {
     /// <summary>As many as resolver libraries use.</summary>
     private const int DnsServersMax = 3;
@@ -138,5 +138,5 @@ internal sealed class MeshClients(MeshPresence presence, int port, TimeSpan time
     private Task<MeshView> ViewAsync(CancellationToken cancellation) => presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
 
     private Task<ClientsStatus> AskAsync(object question, CancellationToken cancellation) =>
-        presence.Mesh().Parts.Of<ClientsActor>().AskAsync<ClientsStatus>("the clients' actor", question, timeout, cancellation);
+        presence.AskAsync<ClientsActor, ClientsStatus>("the clients' actor", question, cancellation);
 }

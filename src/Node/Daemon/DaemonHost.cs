@@ -15,6 +15,7 @@ using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
 using MeshNet.Node.DockerApi;
@@ -115,7 +116,7 @@ public static class DaemonHost
         IActorRef plugin = system.ActorOf(PluginActor.Props(engine, processes, PluginBehaviour(settings.GatewayBridge)), "plugin");
         ILoggingAdapter log = system.Log;
         using BackgroundFailures failures = new(log);
-        string cliSocket = Path.Combine(settings.RunDirectory, CliContext.SocketName);
+        string cliSocket = Path.Combine(settings.RunDirectory, OwnSocket.Name);
 
         // Open the plugin socket first: dockerd may be starting in parallel, and each unanswered call stalls it for 15 s.
         PluginServer pluginServer = await ServePluginAsync(settings, system, plugin, stop).ConfigureAwait(false);
@@ -132,6 +133,8 @@ public static class DaemonHost
                 adapters,
                 setup => PropsFactory.Create(() => new MeshNodeActor(setup)))
             {
+                Features = FeatureList.All,
+                Causes = ProblemRegistry.Causes,
                 Reload = reload,
                 Port = port,
                 DockerApi = dockerSocket,

@@ -6,5 +6,10 @@ namespace MeshNet.Node.Daemon;
 public static class ProductVersion
 {
     public static string Text { get; } =
-        typeof(ProductVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0.0.0";
+        Program.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0.0.0";
+
+    /// <summary>Only the program's assembly names the build. A test host or a benchmark gets the release alone.</summary>
+    private static Assembly Program => Assembly.GetEntryAssembly() is { } entry && entry.GetName().Name == "meshnet"
+        ? entry
+        : typeof(ProductVersion).Assembly;
 }

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Namespaces;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Daemon;

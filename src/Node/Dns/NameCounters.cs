@@ -39,20 +39,8 @@ internal sealed class NameCounters
     private static void Count(ref long count, string result, long since)
     {
         Interlocked.Increment(ref count);
-        Instruments.Queried(result, since);
+        Latencies.Queried(result, since);
     }
-}
-
-/// <summary>What a heartbeat found in the sandbox.</summary>
-internal enum BeatOutcome
-{
-    InPlace,
-
-    /// <summary>Our rules have been removed.</summary>
-    Missing,
-
-    /// <summary>The heartbeat could not be sent.</summary>
-    Unsent,
 }
 
 /// <summary>What to do with a query that came in.</summary>

@@ -49,7 +49,9 @@ internal sealed class NameServer : INameServer
         _sandbox = sandbox;
         _namespace = @namespace;
         _engine = sandbox.EngineResolver ? new EngineForwarder(@namespace) : null;
-        _sockets = _handover?.Take(@namespace.Inode) ?? SandboxSockets.Open(@namespace);
+        _sockets = _handover?.Take(@namespace.Inode) is (var datagrams, var listener)
+            ? new(datagrams, listener)
+            : SandboxSockets.Open(@namespace);
         _servers = servers;
         _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, servers.Fallbacks, settings.FailOpen);
         _probe = new DnsProbe(@namespace);
@@ -302,7 +304,7 @@ internal sealed class NameServer : INameServer
     {
         _datagrams.Drain(s_drainTimeout);
         bool areRulesThere = _rules.Beat() != BeatOutcome.Missing;
-        bool isHandedOver = _handover?.Give(_namespace.Inode, _sockets) == true;
+        bool isHandedOver = _handover?.Give(_namespace.Inode, _sockets.Datagrams, _sockets.Listener) == true;
         if (!areRulesThere)
         {
             // The proxy addresses in the file lead nowhere without the rules.

@@ -42,10 +42,11 @@ internal sealed class SocketHandover : IDisposable
 
     /// <param name="inode">The inode of the sandbox's network namespace; it is not reused while the sockets are open.</param>
     /// <returns>Whether the sockets were passed on.</returns>
-    public bool Give(ulong inode, SandboxSockets sockets) => _isStopping && _manager.Store(NameOf(inode), sockets.Datagrams, sockets.Listener);
+    public bool Give(ulong inode, Socket datagrams, Socket listener) =>
+        _isStopping && _manager.Store(NameOf(inode), datagrams, listener);
 
     /// <summary>The previous daemon's sockets for a sandbox; null if it left none, or a full store accepted only one.</summary>
-    public SandboxSockets? Take(ulong inode)
+    public (Socket Datagrams, Socket Listener)? Take(ulong inode)
     {
         lock (_lock)
         {
@@ -55,7 +56,7 @@ internal sealed class SocketHandover : IDisposable
             }
 
             _inherited.Remove(NameOf(inode));
-            return one.SocketType == SocketType.Dgram ? new(one, other) : new(other, one);
+            return one.SocketType == SocketType.Dgram ? (one, other) : (other, one);
         }
     }
 

@@ -17,10 +17,8 @@ using MeshNet.Node.GatewayBridge;
 namespace MeshNet.Node.Doctor;
 
 /// <summary>Collects the facts about this host and runs each check.</summary>
-internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEngine engine)
+internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEngine engine, DoctorParts parts)
 {
-    private readonly Ports _ports = new(settings.GossipPort, settings.VxlanPort, settings.Tunnel.Port);
-
     public async Task<ImmutableArray<Diagnosis>> RunAsync(CancellationToken cancellation)
     {
         using OverlayHost host = OverlayHosts.Open(settings);
@@ -37,13 +35,16 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
-            .Select(node => PeerTest.RunAsync(host, mesh, node, _ports.Vxlan, cancellation)))
+            .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)))
             .ConfigureAwait(false);
-        (Diagnosis firewall, InputFilter input) = await FirewallAsync(mesh, [.. paths]).ConfigureAwait(false);
-        all.Add(firewall);
-        if (mesh.Endpoints.Any(endpoint => endpoint.IsClient && endpoint.Node == mesh.Name))
+        using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
+        ExaminedHost examined = new(settings, engine, host, gateway, mesh, [.. paths]);
+        foreach (DoctorCheck check in parts.Checks)
         {
-            all.Add(Clients(host, input));
+            if (await check(examined).ConfigureAwait(false) is { } diagnosis)
+            {
+                all.Add(diagnosis);
+            }
         }
 
         all.Add(ClockCheck.Evaluate(HostClock.IsSynchronized(), [.. paths]));
@@ -58,50 +59,14 @@ internal sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, I
 
         if (mesh.IsInMesh)
         {
-            all.AddRange(NatCheck.Evaluate(mesh.Nodes, _ports));
-            all.Add(HostChecks.Paths([.. paths], _ports, input));
+            all.AddRange(NatCheck.Evaluate(mesh.Nodes, examined.Ports));
+            all.Add(HostChecks.Paths([.. paths], examined.Ports, examined.Input));
             all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
         }
 
-        all.Insert(daemonAt, HostChecks.Status(mesh.State, mesh.Problems, [.. all.SelectMany(diagnosis => diagnosis.Findings)]));
+        ImmutableArray<Finding> findings = [.. all.SelectMany(diagnosis => diagnosis.Findings)];
+        all.Insert(daemonAt, HostChecks.Status(parts.Problems, mesh.State, mesh.Problems, findings));
         return all.ToImmutable();
-    }
-
-    private async Task<(Diagnosis Firewall, InputFilter Input)> FirewallAsync(MeshFacts mesh, ImmutableArray<PeerProbe> paths)
-    {
-        using GatewayHost host = GatewayHost.OpenCurrent(settings.RunDirectory);
-
-        // The doctor has no earlier answer of the engine to fall back on, so it waits longer than the daemon.
-        HostFirewall firewall = new(host, engine) { EngineTimeout = TimeSpan.FromSeconds(15) };
-        await firewall.RefreshAsync().ConfigureAwait(false);
-        try
-        {
-            FirewallState state = firewall.Read(mesh.OpenIngress);
-            if (!mesh.IsInMesh)
-            {
-                // No daemon will use the probe's table.
-                new EgressProbe(host).Remove();
-            }
-
-            InputFilter input = HostProbe.Input(host, paths.FirstOrDefault()?.Address.Address);
-            return (FirewallCheck.Evaluate(state, input, paths, _ports, mesh.IsOutboundOnly), input);
-        }
-        catch (Exception refusal) when (refusal is IOException or TimeoutException)
-        {
-            return (Diagnosis.Of("firewall", "", DoctorProblems.FirewallUntested.Raise("", refusal.Message)), InputFilter.Open);
-        }
-    }
-
-    private Diagnosis Clients(OverlayHost host, InputFilter input)
-    {
-        try
-        {
-            return ClientChecks.Port(host.Clients.ReadPeers(), settings.Tunnel.ClientPort, input);
-        }
-        catch (IOException refusal)
-        {
-            return Diagnosis.Of("clients", "", ReconcilerProblems.KernelError.Raise("", (part: "WireGuard clients", error: refusal.Message)));
-        }
     }
 
     private static StaleFacts Stale(OverlayHost host, MeshFacts mesh)

@@ -7,7 +7,7 @@ namespace MeshNet.Node.Doctor;
 
 /// <summary>What the local daemon reports. A failed request adds a problem and leaves the rest intact.</summary>
 /// <param name="IsWhole">All requests succeeded, so the lists are complete.</param>
-internal sealed record MeshFacts(
+public sealed record MeshFacts(
     bool IsWhole,
     string State,
     string Name,

@@ -79,14 +79,24 @@ public static class HostChecks
     }
 
     /// <param name="checks">The other checks' findings. They say more than the daemon's problem with the same code, which is left out.</param>
-    public static Diagnosis Status(string state, ImmutableArray<ProblemDetail> problems, ImmutableArray<Finding> checks) => new(
-        "daemon", $"this host is {state}", [.. problems.Where(problem => problem.Code.Length == 0 || checks.All(finding => finding.Code != problem.Code)).Select(Of)]);
+    public static Diagnosis Status(
+        IEnumerable<ProblemType> types,
+        string state,
+        ImmutableArray<ProblemDetail> problems,
+        ImmutableArray<Finding> checks)
+    {
+        IEnumerable<Finding> findings =
+            from problem in problems
+            where problem.Code.Length == 0 || checks.All(finding => finding.Code != problem.Code)
+            select Of(problem, types.FirstOrDefault(type => type.Code == problem.Code));
+        return new("daemon", $"this host is {state}", [.. findings]);
+    }
 
     /// <summary>A command that only inspects is no fix, so the reference's help takes its place. The doctor does not prescribe itself.</summary>
-    private static Finding Of(ProblemDetail problem)
+    private static Finding Of(ProblemDetail problem, ProblemType? type)
     {
         string command = problem.Remedy == "meshnet doctor" ? "" : problem.Remedy;
-        return new(problem.Remedy.Length > 0 ? problem.Message : problem.Text, command.Length > 0 && !problem.Inspects ? command : Help(problem.Code))
+        return new(problem.Remedy.Length > 0 ? problem.Message : problem.Text, command.Length > 0 && !problem.Inspects ? command : Help(type))
         {
             Code = problem.Code,
             Command = command,
@@ -95,7 +105,7 @@ public static class HostChecks
     }
 
     /// <summary>The reference's help, without the sentence that sends its reader to the doctor.</summary>
-    private static string Help(string code) => ProblemRegistry.Types.FirstOrDefault(type => type.Code == code)?.Help is { } help
+    private static string Help(ProblemType? type) => type?.Help is { } help
         ? string.Join(". ", help.Split(". ").Where(sentence => !sentence.StartsWith("Doctor ", StringComparison.Ordinal)))
         : "see /usr/share/doc/meshnet/docs/reference/problems.md; 'meshnet status' shows whether it is still there";
 }

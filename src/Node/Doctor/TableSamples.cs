@@ -22,7 +22,7 @@ internal static class TableSamples
     public static ImmutableArray<TableSample> All =>
     [
         .. OverlayTableSamples.All,
-        new("DNS", $"ip {SandboxRules.Table}", SandboxRules.Rules(s_server, s_server, [], ResolverFile.Fallbacks([s_server.Address]), new NameServerSettings().FailOpen)),
+        new("DNS", $"ip {SandboxRules.Table}", SandboxRules.Rules(s_server, s_server, [], ResolverFile.Fallbacks([s_server.Address]), TimeSpan.FromSeconds(3))),
         TableSample.Of("the gateway bridge", OwnGatewayRules.Table, OwnGatewayRules.Body(new(Block.Of(new IPNetwork(IPAddress.Parse("192.0.2.0"), 24)), NoLeases))),
         TableSample.Of("isolation on the gateway bridges", OwnGatewayRules.BridgeTable, HairpinRules.Isolation()),
         TableSample.Of("isolation on docker_gwbridge", $"ip {EngineGatewayRules.Name}", EngineGatewayRules.Body("ip", "192.0.2.0/24")),

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Driver;
+using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;

@@ -207,15 +207,6 @@ public sealed record OverlaySettings(ushort UdpPort, bool IsPolicyDryRun, bool H
     public bool IsBehindNat { get; init; }
 }
 
-/// <summary>Opens the host side of all overlays according to the settings.</summary>
-internal static class OverlayHosts
-{
-    public static OverlayHost Open(MeshNetSettings settings) => new(
-        NetworkNamespace.OpenCurrent(), NamespaceDirectory(settings), settings.Tunnel.UsesProgram ? new ProgramWireGuard() : null);
-
-    public static string NamespaceDirectory(MeshNetSettings settings) => Path.Combine(settings.RunDirectory, "netns");
-}
-
 /// <summary>Asks the local engine for a container's PID.</summary>
 public sealed class SandboxLocator(IEngine engine) : ISandboxLocator
 {

@@ -1,5 +1,6 @@
 using Akka.Event;
 using MeshNet.Actors.Events;
+using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Events;
@@ -86,7 +87,7 @@ public sealed class EventJournal : IEventJournal
 
     /// <summary>The time elapsed since a start time; zero if that is in the future.</summary>
     /// <param name="since">In <see cref="EventStart"/>'s format.</param>
-    /// <exception cref="Api.ControlException">The time is invalid.</exception>
+    /// <exception cref="ControlException">The time is invalid.</exception>
     public TimeSpan Age(string since)
     {
         DateTime now = Now();
@@ -105,7 +106,7 @@ public sealed class EventJournal : IEventJournal
 
     /// <summary>The events since a time, oldest first.</summary>
     /// <param name="since">In <see cref="EventStart"/>'s format.</param>
-    /// <exception cref="Api.ControlException">The time is invalid.</exception>
+    /// <exception cref="ControlException">The time is invalid.</exception>
     public ImmutableArray<EventRow> Since(string since)
     {
         DateTime start = EventStart.Parse(since, Now());

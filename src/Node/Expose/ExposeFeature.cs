@@ -1,5 +1,7 @@
+using System.CommandLine;
 using MeshNet.Actors.Expose;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Node.Cli.Networks;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
 
@@ -10,6 +12,14 @@ internal static class ExposeFeature
     public static readonly Feature Networks = new(
         Open, new ProblemFeature("Exposed networks", [ExposeProblems.Unreachable, ExposeProblems.DnsFailed, ExposeProblems.ResolvedFailed]))
     {
+        Service = mesh => new Exposures(mesh),
+        Routes = control => new ExposeRoutes(control.Service<IExposures>()),
+        Commands = (root, context) =>
+        {
+            Command network = root.Subcommands.Single(command => command.Name == "network");
+            network.Add(ExposeCommands.Expose(context));
+            network.Add(ExposeCommands.Unexpose(context));
+        },
         Status = (report, answers) => report with { Exposed = answers.View is { } view ? Exposures.Of(view) : [] },
     };
 

@@ -9,7 +9,7 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Node.Expose;
 
 /// <summary>Exposes and withdraws networks for the management API. Each call returns once the host's kernel has followed (I10).</summary>
-internal sealed class Exposures(MeshPresence presence, TimeSpan timeout)
+internal sealed class Exposures(IMeshAccess presence) : IExposures
 {
     public static ImmutableArray<ExposureRow> Of(MeshView view) =>
     [
@@ -66,7 +66,9 @@ internal sealed class Exposures(MeshPresence presence, TimeSpan timeout)
     private async Task<(MeshView View, ExposeStatus Status)> FollowAsync(CancellationToken cancellation)
     {
         MeshView view = await presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
-        return (view,
-            await presence.Mesh().Parts.Of<ExposeActor>().AskAsync<ExposeStatus>("the expose actor", new AwaitExposures(view), timeout, cancellation).ConfigureAwait(false));
+        ExposeStatus status = await presence
+            .AskAsync<ExposeActor, ExposeStatus>("the expose actor", new AwaitExposures(view), cancellation)
+            .ConfigureAwait(false);
+        return (view, status);
     }
 }

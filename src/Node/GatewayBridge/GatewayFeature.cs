@@ -1,6 +1,7 @@
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Node.Contracts;
+using MeshNet.Node.Doctor;
 using MeshNet.Node.Firewall;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
@@ -23,6 +24,8 @@ internal static class GatewayFeature
         ]))
     {
         Question = new("the gateway bridge", parts => parts.Of<GatewayBridgeActor>(), new GetGatewayStatus()),
+        Doctor = ExamineAsync,
+        Remove = host => new GatewayKernel(host).Remove().Add(new EngineGatewayRules(host).Remove()),
         Status = (report, answers) => report with { Published = [.. Published(answers)] },
     };
 
@@ -33,4 +36,26 @@ internal static class GatewayFeature
         orderby port.HostPort
         select new PublishedRow(
             name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");
+
+    private static async Task<Diagnosis?> ExamineAsync(ExaminedHost host)
+    {
+        // The doctor has no earlier answer of the engine to fall back on, so it waits longer than the daemon.
+        HostFirewall firewall = new(host.Gateway, host.Engine) { EngineTimeout = TimeSpan.FromSeconds(15) };
+        await firewall.RefreshAsync().ConfigureAwait(false);
+        try
+        {
+            FirewallState state = firewall.Read(host.Mesh.OpenIngress);
+            if (!host.Mesh.IsInMesh)
+            {
+                // No daemon will use the probe's table.
+                new EgressProbe(host.Gateway).Remove();
+            }
+
+            return FirewallCheck.Evaluate(state, host.ReadInput(), host.Paths, host.Ports, host.Mesh.IsOutboundOnly);
+        }
+        catch (Exception refusal) when (refusal is IOException or TimeoutException)
+        {
+            return Diagnosis.Of("firewall", "", DoctorProblems.FirewallUntested.Raise("", refusal.Message));
+        }
+    }
 }

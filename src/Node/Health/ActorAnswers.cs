@@ -5,6 +5,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
 using MeshNet.Node.ActorRuntime;
+using MeshNet.Node.Api;
 using MeshNet.Node.Lifecycle;
 using MeshNet.Protocol.Membership;
 
@@ -22,7 +23,6 @@ public sealed record ActorAnswers(ImmutableArray<object> Answers, ImmutableSorte
         new("the membership actor", parts => parts.Membership, new GetMembershipView()),
         new("the failure detector", parts => parts.Membership, new GetMembershipStatus()),
         new("the transport", parts => parts.Transport, new GetTransportStatus()),
-        .. Features.All.Select(feature => feature.Question).OfType<StatusQuestion>(),
     ];
 
     public MeshView? View => Of<MeshView>();
@@ -45,10 +45,14 @@ public sealed record ActorAnswers(ImmutableArray<object> Answers, ImmutableSorte
 
     public DockerStatus? Docker => Of<DockerStatus>();
 
-    public static async Task<ActorAnswers> GatherAsync(MeshNodeParts parts, TimeSpan timeout, CancellationToken cancellation)
+    public static async Task<ActorAnswers> GatherAsync(
+        MeshNodeParts parts, IEnumerable<DaemonFeature> features, TimeSpan timeout, CancellationToken cancellation)
     {
         Inquiry inquiry = new(timeout, cancellation);
-        object?[] answers = await Task.WhenAll(s_questions.Select(asked => inquiry.AskAsync<object>(asked.Whom, asked.Actor(parts), asked.Question))).ConfigureAwait(false);
+        IEnumerable<Task<object?>> pending =
+            from asked in s_questions.Concat(features.Select(feature => feature.Question).OfType<StatusQuestion>())
+            select inquiry.AskAsync<object>(asked.Whom, asked.Actor(parts), asked.Question);
+        object?[] answers = await Task.WhenAll(pending).ConfigureAwait(false);
         return new([.. answers.OfType<object>()], parts.Repairs.ByPart, inquiry.Missing);
     }
 

@@ -29,7 +29,7 @@ internal sealed class HealthCheck(DaemonContext context)
             DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), RootUser.NamespaceProblem,
         ];
         _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>());
-        return ProblemFilter.Shown(ProblemBoard.Of(context.System), ProblemRegistry.Causes);
+        return ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);
     }
 
     private IEnumerable<Problem?> InMesh(ActorAnswers answers) =>

@@ -6,6 +6,7 @@ using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Paths;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Trace;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Bootstrap;
@@ -18,7 +19,7 @@ using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Health;
 
-/// <summary>Every kind of problem, and which of them explain others. Those of a <see cref="Lifecycle.Feature"/> are listed in its own folder.</summary>
+/// <summary>Every kind of problem, and which of them explain others. Those of a <see cref="Feature"/> are listed in its own folder.</summary>
 public static class ProblemRegistry
 {
     public static ImmutableArray<ProblemFeature> Features { get; } =
@@ -50,7 +51,7 @@ public static class ProblemRegistry
         new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
         new("Network options", [OptionProblems.Unchecked]),
         new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
-        .. Lifecycle.Features.All.SelectMany(feature => feature.Problems),
+        .. FeatureList.All.SelectMany(feature => feature.Problems),
         new("Doctor", DoctorProblems.All),
         new("Trace", TraceProblems.All),
     ];
@@ -77,14 +78,4 @@ public static class ProblemRegistry
     /// <summary>What follows when the replicated state refuses every request.</summary>
     private static ImmutableArray<ProblemType> RefusedByMesh =>
         [DockerProblems.NetworkMissing, DockerProblems.NetworkRefused, DockerProblems.NetworkStray, DockerProblems.CheckFailed, EpochProblems.NoVoters];
-}
-
-/// <param name="Title">Its heading in the reference.</param>
-public sealed record ProblemFeature(string Title, ImmutableArray<ProblemType> Types);
-
-/// <summary>One cause gives one finding: while <paramref name="Cause"/> is reported, its <paramref name="Effects"/> are not shown.</summary>
-public sealed record ProblemCause(ProblemType Cause, ImmutableArray<ProblemType> Effects)
-{
-    /// <summary>Whether it explains only the effects with its own subject, such as the same host.</summary>
-    public bool IsPerSubject { get; init; }
 }

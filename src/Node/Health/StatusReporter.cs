@@ -3,6 +3,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
+using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Lifecycle;
@@ -13,7 +14,7 @@ namespace MeshNet.Node.Health;
 /// <summary>Combines all actors' statuses into one report, to which <see cref="HealthCheck"/> adds the problems.</summary>
 public static class StatusReporter
 {
-    public static StatusReport Report(RunningMesh mesh, ActorAnswers answers)
+    public static StatusReport Report(RunningMesh mesh, IEnumerable<DaemonFeature> features, ActorAnswers answers)
     {
         Member[] members = [.. answers.Members?.Members.Values ?? []];
         StatusReport report = new(
@@ -35,7 +36,7 @@ public static class StatusReporter
             Underlay = Underlay(mesh.Underlay),
             Mtu = answers.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
         };
-        return Features.All.Aggregate(report, (known, feature) => feature.Status(known, answers));
+        return features.Aggregate(report, (known, feature) => feature.Status(known, answers));
     }
 
     private static string Underlay(UnderlayLink underlay) => string.Create(

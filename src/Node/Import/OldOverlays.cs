@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Docker;
 
 namespace MeshNet.Node.Import;

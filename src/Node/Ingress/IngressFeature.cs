@@ -1,4 +1,5 @@
 using MeshNet.Actors.Ingress;
+using MeshNet.Node.Cli.Networks;
 using MeshNet.Node.Health;
 using MeshNet.Node.Lifecycle;
 
@@ -18,5 +19,15 @@ internal static class IngressFeature
                 IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.LinkUnused,
                 IngressProblems.RangeOverlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
                 IngressProblems.NoListener,
-            ]));
+            ]))
+    {
+        Service = mesh => new MeshIngress(mesh),
+        Routes = control => new IngressApi(control),
+        Commands = (root, context) => root.Add(IngressCommand.Create(context)),
+        Remove = host =>
+        {
+            using IngressKernel kernel = new(host);
+            return kernel.Reconcile([]);
+        },
+    };
 }

@@ -38,7 +38,7 @@ internal static class IngressRules
 
     /// <summary>
     /// DNAT is skipped for local containers, whose addresses other hosts use too, and cannot be used for 127.0.0.1. That traffic reaches the port
-    /// itself, where <see cref="ProxyListener"/> handles it.
+    /// itself, where the proxy handles it.
     /// </summary>
     /// <param name="addresses">Those at which the ports open; none for all.</param>
     /// <param name="uplinks">The indexes of the bridges that lead to other machines.</param>

@@ -1,36 +1,45 @@
+using System.CommandLine;
 using Akka.Actor;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Linux.Overlay;
+using MeshNet.Node.Api;
+using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Docker;
+using MeshNet.Node.Doctor;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Health;
 
 namespace MeshNet.Node.Lifecycle;
 
-/// <summary>All that the daemon knows of a feature. Each is declared in its own folder, and listed in <see cref="Features"/>.</summary>
-/// <param name="Open">Opens its adapters when the host enters a mesh, and says how to start its actor with them.</param>
-/// <param name="Problems">Its sections of the problem reference.</param>
-internal sealed record Feature(Func<HostResources, FeatureActor> Open, params ImmutableArray<ProblemFeature> Problems)
+/// <summary>
+/// Every part of one feature. Each feature declares this in its own folder, and the program's <c>FeatureList</c> is
+/// the only other file that names it.
+/// </summary>
+/// <param name="Open">
+/// Opens the feature's adapters when the host enters a mesh, and says how to start its actor; null if it has none.
+/// </param>
+/// <param name="Problems">The feature's sections of the problem reference.</param>
+public sealed record Feature(Func<HostResources, FeatureActor>? Open, params ImmutableArray<ProblemFeature> Problems)
+    : DaemonFeature
 {
-    /// <summary>What its actor is asked for each status; null if the view has all that the status needs.</summary>
-    public StatusQuestion? Question { get; init; }
+    /// <summary>Adds the feature's commands to <c>meshnet</c>.</summary>
+    public Action<RootCommand, CliContext>? Commands { get; init; }
 
-    /// <summary>Adds its part of <c>meshnet status</c>.</summary>
-    public Func<StatusReport, ActorAnswers, StatusReport> Status { get; init; } = (report, _) => report;
+    public DoctorCheck? Doctor { get; init; }
+
+    /// <summary>Removes what the feature has made on the host, for <c>meshnet reset</c>. It needs no state.</summary>
+    public Func<GatewayHost, KernelResult>? Remove { get; init; }
 }
-
-/// <param name="Whom">Names the actor in the problem that a timeout raises.</param>
-internal sealed record StatusQuestion(string Whom, Func<MeshNodeParts, IActorRef> Actor, object Question);
 
 /// <summary>What the features of a host share while it is in a mesh.</summary>
 /// <param name="Opened">Takes what must be closed when the host leaves the mesh or the daemon stops.</param>
 /// <param name="Warn">Receives warnings for the operator, on any thread.</param>
-internal sealed record HostResources(
+public sealed record HostResources(
     MeshNetSettings Settings, IDurableStore Store, EngineAdapter Engine, OverlayHost Overlays, GatewayHost Gateway, NameServers NameServers, DisposeStack Opened,
     Action<Problem> Warn)
 {

@@ -64,7 +64,7 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
 
     public MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened)
     {
-        IPEndPoint listen = Listen(_current, underlay.Address);
+        IPEndPoint listen = ListenAddress.Of(_current, underlay.Address);
         int inboundMax = Math.Min(_current.Packets.InboundMax, DescriptorBudget.Current.GossipConnections);
         SocketPacketNetwork network = opened.Add(new SocketPacketNetwork(_current.Packets with { Listen = listen, InboundMax = inboundMax }));
         _listen = listen;
@@ -85,23 +85,8 @@ internal sealed class HostAdapters(MeshNetSettings settings, EngineAdapter engin
         NameServers nameServers = opened.Add(new NameServers(dns, handover));
         _nameServers = nameServers;
         HostResources host = new(Resolved, store, engine, overlayHost, gatewayHost, nameServers, opened, warn);
-        return new(store, network, [.. Features.All.Select(feature => feature.Open(host))], new ProcessTable());
-    }
-
-    /// <summary>The wildcard address of the advertised address's family, unless the settings name an address.</summary>
-    public static IPEndPoint Listen(MeshNetSettings current, IPEndPoint reached)
-    {
-        IPAddress listen = current.Packets.Listen.Address;
-        if (listen.AddressFamily != reached.AddressFamily)
-        {
-            bool isAny = listen.Equals(IPAddress.Any) || listen.Equals(IPAddress.IPv6Any);
-            listen = !isAny ? throw ControlException.BadRequest(
-                    $"meshnet.listen-address is {listen}, but this host is reached at {reached.Address}: both must be IPv4, or both IPv6")
-                : reached.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any
-                : IPAddress.Any;
-        }
-
-        return new IPEndPoint(listen, reached.Port);
+        IEnumerable<FeatureActor?> actors = FeatureList.All.Select(feature => feature.Open?.Invoke(host));
+        return new(store, network, [.. actors.OfType<FeatureActor>()], new ProcessTable());
     }
 
     /// <summary>Keeps a settings reload from touching the resources of a stopped mesh.</summary>

@@ -59,20 +59,6 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
         }
     }
 
-    public ImmutableArray<Refusal> ReadRefusals(NetworkId network)
-    {
-        try
-        {
-            using OverlayHost host = OverlayHosts.Open(settings());
-            using OverlayNetwork overlay = host.Open(network.ToString());
-            return overlay.Refusals();
-        }
-        catch (IOException refusal)
-        {
-            throw ControlException.Unavailable($"the counters of denied packets cannot be read from the kernel: {refusal.Message}", refusal);
-        }
-    }
-
     public async Task<SocketError> ConnectAsync(IPEndPoint address, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -96,8 +82,9 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
     /// <summary>The doctor queries the daemon over its socket, like the CLI, so that a stuck part shows up as a timeout.</summary>
     public async Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation)
     {
-        using DaemonClient daemon = new(Path.Combine(settings().RunDirectory, CliContext.SocketName));
-        return await new DoctorRun(settings(), daemon, engine).RunAsync(cancellation).ConfigureAwait(false);
+        using DaemonClient daemon = new(Path.Combine(settings().RunDirectory, OwnSocket.Name));
+        DoctorRun doctor = new(settings(), daemon, engine, FeatureList.Doctor);
+        return await doctor.RunAsync(cancellation).ConfigureAwait(false);
     }
 
     public async Task<string> DescribeEngineAsync(CancellationToken cancellation)

@@ -1,11 +1,13 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Linux.Firewall;
+using MeshNet.Node.Api;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Paths;
 using MeshNet.Node.Trace;
+using MeshNet.Node.Transport;
 using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Lifecycle;
@@ -16,7 +18,7 @@ public interface IMeshAdapters
     /// <summary>Chooses the underlay address for an init or join.</summary>
     /// <param name="advertise">An address with or without a port, or empty.</param>
     /// <param name="contact">The host that is to be joined; null for none.</param>
-    /// <exception cref="Api.ControlException">The address is not one of this host's, or there is none to choose.</exception>
+    /// <exception cref="ControlException">The address is not one of this host's, or there is none to choose.</exception>
     UnderlayLink FindUnderlay(string advertise, IPAddress? contact);
 
     /// <summary>Chooses the current underlay address of a host that already had one.</summary>
@@ -31,7 +33,7 @@ public interface IMeshAdapters
 
     /// <summary>Opens the sockets and kernel handles, registering each for disposal as soon as it is open.</summary>
     /// <param name="warn">Receives warnings for the operator, on any thread.</param>
-    /// <exception cref="Transport.PortException">A port is in use.</exception>
+    /// <exception cref="PortException">A port is in use.</exception>
     /// <exception cref="IOException">A kernel call failed; the message says which.</exception>
     MeshNodeAdapters Open(UnderlayLink underlay, IDurableStore store, Action<Problem> warn, DisposeStack opened);
 
@@ -42,12 +44,8 @@ public interface IMeshAdapters
 public interface IHostDiagnostics
 {
     /// <summary>Reads this host's half of the path between two containers, and probes it from the local one.</summary>
-    /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
+    /// <exception cref="ControlException">A kernel call failed; the message says which.</exception>
     Task<TraceHalf> TraceAsync(TracePath path, ProberClient prober, CancellationToken cancellation);
-
-    /// <summary>The traffic that this host's containers denied on a network within the last hour.</summary>
-    /// <exception cref="Api.ControlException">A kernel call failed; the message says which.</exception>
-    ImmutableArray<Refusal> ReadRefusals(NetworkId network);
 
     /// <summary>Opens a TCP connection to another host's gossip address, and closes it again.</summary>
     Task<SocketError> ConnectAsync(IPEndPoint address, CancellationToken cancellation);

@@ -9,13 +9,14 @@ using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.AdminCluster;
 using MeshNet.Node.Api;
 using MeshNet.Node.Bootstrap;
+using MeshNet.Node.Configuration;
 using MeshNet.Node.DockerApi;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Lifecycle;
 
 /// <summary>Keeps this host's mesh membership consistent in memory, on disk and in the plugin, and sends requests to the mesh's actors.</summary>
-internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IAsyncDisposable
+internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IMeshAccess, IAsyncDisposable
 {
     private readonly ILoggingAdapter _log = context.System.Log;
     private volatile RunningMesh? _mesh;
@@ -25,6 +26,10 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
 
     /// <summary>The mesh that this host is in, if it is in one.</summary>
     public RunningMesh? Inside => _mesh;
+
+    public MeshNetSettings Settings => context.Settings;
+
+    public ImmutableArray<Problem> Problems => ProblemBoard.Of(context.System).Reported;
 
     private DaemonTimes Times => context.Times;
 
@@ -119,6 +124,9 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IA
                 late.InnerException);
         }
     }
+
+    public Task<T> AskAsync<TActor, T>(string whom, object question, CancellationToken cancellation)
+        where TActor : ActorBase => Mesh().Parts.Of<TActor>().AskAsync<T>(whom, question, Times.Answer, cancellation);
 
     public Task<MembershipEvent> AskMembershipAsync(object request, CancellationToken cancellation) =>
         Mesh().Parts.Membership.AskAsync<MembershipEvent>("the membership actor", request, Times.Answer, cancellation);

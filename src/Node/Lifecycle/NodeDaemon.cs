@@ -41,7 +41,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     private readonly NodeRemoval _removal;
     private readonly InvitationIssuer _invitations;
     private readonly MeshTokens _tokens;
-    private readonly Exposures _exposures;
+    private readonly ImmutableArray<object?> _services;
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
     private BootstrapService? _bootstrap;
@@ -55,8 +55,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         _removal = new NodeRemoval(context.Adapters, _presence);
         _invitations = new InvitationIssuer(context, _presence);
         _tokens = new MeshTokens(context, _presence);
-        _exposures = new Exposures(_presence, context.Times.Answer);
-        Clients = new MeshClients(_presence, context.Settings.Tunnel.ClientPort, context.Times.Answer);
+        _services = [.. context.Features.Select(feature => feature.Service?.Invoke(_presence))];
         Hosts = new MeshHosts(_presence);
     }
 
@@ -64,11 +63,13 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public IMeshHosts Hosts { get; }
 
-    public IMeshClients Clients { get; }
+    public IReadOnlyList<DaemonFeature> Features => _context.Features;
 
     public IMeshInvitations Invitations => _invitations;
 
     public IMeshTokens Tokens => _tokens;
+
+    public T Service<T>() => _services.OfType<T>().Single();
 
     /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
     public async Task ResumeAsync()
@@ -87,8 +88,9 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         StatusReport report;
         if (_presence.Inside is { } mesh)
         {
-            answers = await ActorAnswers.GatherAsync(mesh.Parts, _context.Times.Status, cancellation).ConfigureAwait(false);
-            report = Entered(StatusReporter.Report(mesh, answers));
+            answers = await ActorAnswers.GatherAsync(mesh.Parts, Features, _context.Times.Status, cancellation)
+                .ConfigureAwait(false);
+            report = Entered(StatusReporter.Report(mesh, Features, answers));
         }
         else
         {
@@ -247,36 +249,6 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         }
 
         return half with { Underlay = underlay };
-    }
-
-    public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
-        [.. PolicyReport.Of(await ViewAsync(cancellation).ConfigureAwait(false), _context.Settings.Driver.IsPolicyDryRun, _context.Adapters.Diagnostics.ReadRefusals)];
-
-    public async Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation)
-    {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        return BridgeRows.Of(view, ProblemBoard.Of(_context.System).Reported);
-    }
-
-    public async Task<string> ExportBridgeAsync(string name, CancellationToken cancellation)
-    {
-        Block subnet = BridgeRows.SubnetOf(name);
-        await AskAsync<Acknowledged>(new ExportBridge(name, subnet), cancellation).ConfigureAwait(false);
-        return $"exported {name}: the other hosts reach its containers in {subnet}";
-    }
-
-    public Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation) => _exposures.ExposeAsync(request, cancellation);
-
-    public Task<string> UnexposeAsync(string network, CancellationToken cancellation) => _exposures.UnexposeAsync(network, cancellation);
-
-    public async Task<IngressRow[]> IngressAsync(CancellationToken cancellation)
-    {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        return [.. IngressRows.Of(
-            await _presence.Mesh().Parts.Of<IngressActor>()
-                .AskAsync<IngressStatus>("the ingress actor", new GetIngressStatus(), _context.Times.Answer, cancellation).ConfigureAwait(false),
-            view,
-            ProblemBoard.Of(_context.System).Reported)];
     }
 
     private ProberClient Prober() => new(_presence.Mesh().Parts.Transport, _context.Times.Answer);

@@ -17,6 +17,7 @@ using MeshNet.Node.Daemon;
 using MeshNet.Node.Events;
 using MeshNet.Node.Health;
 using MeshNet.Node.Metrics;
+using MeshNet.Node.Transport;
 using MeshNet.Node.Underlay;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
@@ -37,6 +38,11 @@ public sealed record DaemonContext(
     Func<MeshNodeSetup, Props> Node)
 {
     public DaemonTimes Times { get; init; } = new();
+
+    public required IReadOnlyList<DaemonFeature> Features { get; init; }
+
+    /// <summary>Which problems explain others.</summary>
+    public required ImmutableArray<ProblemCause> Causes { get; init; }
 
     /// <summary>This host's event journal.</summary>
     public required EventJournal Events { get; init; }
@@ -120,7 +126,7 @@ public sealed class RunningMesh : IAsyncDisposable
     public SeedName Contact => new(ExternalGiven ?? Underlay.Address.Address.ToString(), Underlay.Address.Port);
 
     /// <summary>Opens the sockets, raises and fsyncs the start epoch, and starts the actors. A failure leaves nothing open.</summary>
-    /// <exception cref="Transport.PortException">The gossip port is in use.</exception>
+    /// <exception cref="PortException">The gossip port is in use.</exception>
     /// <exception cref="StoreException">The identity cannot be used here, or the store is unwritable.</exception>
     public static async Task<RunningMesh> StartAsync(DaemonContext context, CancellationToken cancellation)
     {
@@ -241,7 +247,7 @@ public sealed class RunningMesh : IAsyncDisposable
             _ => new CryptoRandom(),
             adapters)
         {
-            Spread = Instruments.Converged,
+            Spread = Latencies.Converged,
         };
     }
 }

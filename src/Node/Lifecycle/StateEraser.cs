@@ -15,7 +15,7 @@ public static class StateEraser
     [
         NodeIdentityStore.Bucket, "peers", "node", Buckets.Log, Buckets.Replica, Buckets.Watermark, Buckets.Binding, Buckets.Pool,
         Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine, Buckets.Keyring, Buckets.PublicKey,
-        Buckets.Skipped, InvitationIssuer.Bucket, ClientKernel.Bucket,
+        Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
     ];
 
     public static void Erase(IDurableStore store, string stateDirectory)

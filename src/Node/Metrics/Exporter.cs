@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using MeshNet.Node.Api;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using OpenTelemetry;
@@ -15,26 +16,24 @@ internal sealed class Exporter : IDisposable
     private static readonly string[] s_ofRuntime =
         ["dotnet.process.memory.working_set", "dotnet.process.cpu.time", "dotnet.gc.last_collection.heap.size", "dotnet.gc.pause.time"];
 
-    /// <summary>Cardinality limit per instrument; the excess is summed into one series. OpenTelemetry preallocates memory for all of them.</summary>
-    private const int SeriesMax = 200;
-
-    /// <summary>Cardinality limit for instruments labelled by network, which have three series per network.</summary>
-    private const int NetworkSeriesMax = 15_000;
-
-    /// <summary>Cardinality limit for instruments labelled by peer. Every path that a peer has had since the start counts.</summary>
-    private const int PeerSeriesMax = 2_000;
-
-    private readonly Meter _meter = new(Instruments.MeterName);
+    private readonly Meter _meter = new(Latencies.MeterName);
+    private readonly FigureReader _read;
     private readonly MeterProvider _provider;
     private readonly RequestDelegate _serve;
 
     /// <param name="application">An application builder used only for the scrape endpoint.</param>
     /// <param name="latest">Returns the daemon's latest statistics.</param>
-    public Exporter(IApplicationBuilder application, Func<Figures> latest)
+    public Exporter(IApplicationBuilder application, IEnumerable<DaemonFeature> features, Func<Figures> latest)
     {
-        Instruments.Observe(_meter, latest);
+        _read = new(_meter, latest);
+        Instruments.Observe(_read);
+        foreach (DaemonFeature feature in features)
+        {
+            feature.Metrics?.Invoke(_read);
+        }
+
         _provider = Sdk.CreateMeterProviderBuilder()
-            .AddMeter(Instruments.MeterName, RuntimeMeter)
+            .AddMeter(Latencies.MeterName, RuntimeMeter)
             .AddView(View)
             .AddPrometheusExporter(options =>
             {
@@ -56,7 +55,8 @@ internal sealed class Exporter : IDisposable
         _meter.Dispose();
     }
 
-    private static MetricStreamConfiguration View(Instrument instrument) => instrument.Meter.Name == RuntimeMeter && !s_ofRuntime.Contains(instrument.Name)
+    private MetricStreamConfiguration View(Instrument instrument) =>
+        instrument.Meter.Name == RuntimeMeter && !s_ofRuntime.Contains(instrument.Name)
         ? MetricStreamConfiguration.Drop
-        : new() { CardinalityLimit = Instruments.IsPerNetwork(instrument) ? NetworkSeriesMax : Instruments.IsPerPeer(instrument) ? PeerSeriesMax : SeriesMax };
+        : new() { CardinalityLimit = _read.SeriesMaxOf(instrument.Name) };
 }

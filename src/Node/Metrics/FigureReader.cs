@@ -4,8 +4,24 @@ using System.Text.Json;
 namespace MeshNet.Node.Metrics;
 
 /// <summary>Creates observable instruments that read the latest statistics.</summary>
-internal sealed class FigureReader(Meter meter, Func<Figures> latest)
+public sealed class FigureReader(Meter meter, Func<Figures> latest)
 {
+    /// <summary>Cardinality limit for instruments labelled by network, which have three series per network.</summary>
+    public const int NetworkSeriesMax = 15_000;
+
+    /// <summary>Cardinality limit for instruments labelled by peer. Every path that a peer has had since the start counts.</summary>
+    public const int PeerSeriesMax = 2_000;
+
+    /// <summary>Cardinality limit per instrument; the excess is summed into one series. OpenTelemetry preallocates memory for all of them.</summary>
+    private const int SeriesMax = 200;
+
+    private readonly Dictionary<string, int> _limits = [];
+
+    /// <summary>Raises the cardinality limit of these instruments.</summary>
+    public void AllowSeries(int limit, params string[] names) => Array.ForEach(names, name => _limits[name] = limit);
+
+    public int SeriesMaxOf(string name) => _limits.GetValueOrDefault(name, SeriesMax);
+
     public void Gauge(string name, string help, Func<Figures, Values> read) =>
         meter.CreateObservableGauge(name, () => read(latest()), unit: null, help);
 
@@ -18,7 +34,7 @@ internal sealed class FigureReader(Meter meter, Func<Figures> latest)
 }
 
 /// <summary>The values of one instrument, each with its labels. What is not known is left out.</summary>
-internal sealed class Values : List<Measurement<long>>
+public sealed class Values : List<Measurement<long>>
 {
     /// <summary>Concatenates the values of all items.</summary>
     public static Values Of<T>(IEnumerable<T>? items, Func<T, Values> read)

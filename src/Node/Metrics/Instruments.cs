@@ -8,65 +8,31 @@ using MeshNet.Protocol.AdminCluster;
 namespace MeshNet.Node.Metrics;
 
 /// <summary>
-/// All metrics, with name, unit and help. Durations are recorded as they occur, once there is a listener. The rest are read from the daemon's statistics at each
-/// scrape, and count from the daemon's start.
+/// The daemon's own metrics, with name, unit and help. They are read from its statistics at each scrape, and count
+/// from its start. <see cref="Latencies"/> and the features have the others.
 /// </summary>
 public static class Instruments
 {
-    public const string MeterName = "MeshNet";
-
     private const string Addresses = "meshnet.addresses";
     private const string Endpoints = "meshnet.endpoints";
     private const string PeerPaths = "meshnet.peer.path";
     private const string PeerRoundTrips = "meshnet.peer.round_trip";
-    private const string ClientBytes = "meshnet.client";
-    private const string ClientHandshakes = "meshnet.client.last_handshake";
-    private const string Seconds = "s";
     private const string Bytes = "By";
 
     /// <summary>Series by peer grow with the square of the hosts, so larger meshes have them only for the pairs that are not plain.</summary>
     private const int PlainPeersMax = 50;
 
-    private static readonly Meter s_meter = new(MeterName);
-
-    private static readonly Histogram<double> s_convergence = Time(
-        "meshnet.convergence", "Time until all live hosts acknowledged a local change, sampled at most every 10 s.");
-
-    private static readonly Histogram<double> s_pluginCalls = Time(
-        "meshnet.plugin.call.duration", "Latency of Docker plugin calls: done, refused, or failed because of a bug.");
-
-    private static readonly Histogram<double> s_queries = Time(
-        "meshnet.dns.query.duration", "Latency of containers' DNS queries: answered, forwarded, failed, or refused because of overload.");
-
-    private static readonly Histogram<double> s_commits = Time(
-        "meshnet.store.commit.duration", "Latency of writes to the state database: synced, written without a sync, or refused.");
-
-    public static void Converged(TimeSpan after) => s_convergence.Record(after.TotalSeconds);
-
-    /// <param name="since">The start time from <see cref="Stopwatch.GetTimestamp"/>, as in the methods below.</param>
-    public static void PluginCalled(string method, string result, long since) =>
-        s_pluginCalls.Record(Since(since), new("method", method), new("result", result));
-
-    public static void Queried(string result, long since) => s_queries.Record(Since(since), new KeyValuePair<string, object?>("result", result));
-
-    public static void Committed(string result, long since) => s_commits.Record(Since(since), new KeyValuePair<string, object?>("result", result));
-
     /// <summary>Creates the observable instruments. They are disposed with the meter.</summary>
-    internal static void Observe(Meter meter, Func<Figures> latest)
+    internal static void Observe(FigureReader read)
     {
-        FigureReader read = new(meter, latest);
+        read.AllowSeries(FigureReader.NetworkSeriesMax, Addresses, Endpoints);
+        read.AllowSeries(FigureReader.PeerSeriesMax, PeerPaths, PeerRoundTrips);
         ObserveMesh(read);
         ObservePaths(read);
-        ObserveClients(read);
         ObserveAdmin(read);
         ObserveGossip(read);
         ObserveHost(read);
     }
-
-    /// <summary>Whether the instrument has series per network, and so a high cardinality.</summary>
-    internal static bool IsPerNetwork(Instrument instrument) => instrument.Name is Addresses or Endpoints;
-
-    internal static bool IsPerPeer(Instrument instrument) => instrument.Name is PeerPaths or PeerRoundTrips or ClientBytes or ClientHandshakes;
 
     private static void ObserveMesh(FigureReader read)
     {
@@ -107,17 +73,6 @@ public static class Instruments
             Values.Of(Listed(now), known => new() { { (long?)(known.Path.RoundTripMs * 1000), "peer", known.Peer.Name, "id", known.Peer.Id.ToShortString() } }));
 
         static IEnumerable<(Member Peer, PathSummary Path)> Listed(Figures now) => now.Paths.Where(known => now.Paths.Length <= PlainPeersMax || !known.Path.IsPlain());
-    }
-
-    private static void ObserveClients(FigureReader read)
-    {
-        read.Counter(ClientBytes, "Bytes received from and sent to each WireGuard client of this host.", now => Values.Of(now.Told?.Of<ClientsStatus>()?.Traffic, client => new()
-        {
-            { client.Value.Received, "client", client.Key, "direction", "received" },
-            { client.Value.Sent, "client", client.Key, "direction", "sent" },
-        }), Bytes);
-        read.Duration(ClientHandshakes, "Unix time of each client's last handshake; 0 if it has had none.", now => Values.Of(
-            now.Told?.Of<ClientsStatus>()?.Traffic, client => new() { { (client.Value.LastHandshake?.ToUnixTimeMilliseconds() ?? 0) * 1000, "client", client.Key } }));
     }
 
     private static void ObserveAdmin(FigureReader read)
@@ -172,9 +127,4 @@ public static class Instruments
             { now.Told?.Driver?.Refused.Spoofed, "sender", "spoofed" },
         });
     }
-
-    private static double Since(long timestamp) => Stopwatch.GetElapsedTime(timestamp).TotalSeconds;
-
-    private static Histogram<double> Time(string name, string help) => s_meter.CreateHistogram(
-        name, Seconds, help, tags: null, new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.0001, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10] });
 }

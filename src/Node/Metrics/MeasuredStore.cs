@@ -28,7 +28,7 @@ internal sealed class MeasuredStore(IDurableStore store) : IDurableStore
         }
         finally
         {
-            Instruments.Committed(result, since);
+            Latencies.Committed(result, since);
         }
     }
 }

@@ -37,7 +37,7 @@ internal sealed class MetricsPage(IMeshControl control) : IDisposable
     {
         lock (_gate)
         {
-            return _exporter ??= new Exporter(routes.CreateApplicationBuilder(), () => _latest!);
+            return _exporter ??= new Exporter(routes.CreateApplicationBuilder(), control.Features, () => _latest!);
         }
     }
 }

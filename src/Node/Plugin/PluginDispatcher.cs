@@ -54,7 +54,7 @@ public sealed class PluginDispatcher(IPluginHandler handler, Action<string, Exce
         }
         finally
         {
-            Instruments.PluginCalled(name, result, since);
+            Latencies.PluginCalled(name, result, since);
         }
     }
 

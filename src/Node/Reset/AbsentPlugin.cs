@@ -5,6 +5,7 @@ using MeshNet.Linux.Neighbours;
 using MeshNet.Node.ActorRuntime;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Logging;
 using MeshNet.Node.Plugin;

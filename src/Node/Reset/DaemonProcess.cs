@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MeshNet.Node.Cli;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Storage;
 using Tmds.Linux;
 

@@ -6,6 +6,7 @@ using MeshNet.Linux.Overlay;
 using MeshNet.Node.Bridges;
 using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Ingress;
+using MeshNet.Node.Lifecycle;
 
 namespace MeshNet.Node.Reset;
 
@@ -13,7 +14,7 @@ namespace MeshNet.Node.Reset;
 /// Removes everything that MeshNet created on a host, and nothing else, identifying it by names and marks alone. It needs no state, daemon or Docker, and is
 /// idempotent. Running containers lose their mesh interfaces.
 /// </summary>
-public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
+public sealed class HostReset(OverlayHost overlays, GatewayHost gateway, IEnumerable<Feature> features)
 {
     private readonly ImmutableArray<string>.Builder _removed = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder _failures = ImmutableArray.CreateBuilder<string>();
@@ -21,9 +22,13 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway)
     /// <param name="paths">Our files and directories: state, run directory, sockets.</param>
     public ResetReport Run(params IEnumerable<string> paths)
     {
-        using IngressKernel ingress = new(gateway);
-        KernelResult result = new GatewayKernel(gateway).Remove().Add(new EngineGatewayRules(gateway).Remove()).Add(new BridgeKernel(gateway).Remove());
-        result.Add(ingress.Reconcile([])).Add(OverlayCleanup.RemoveAll(overlays));
+        KernelResult result = new();
+        foreach (Feature feature in features.Where(feature => feature.Remove is not null))
+        {
+            result.Add(feature.Remove!(gateway));
+        }
+
+        result.Add(OverlayCleanup.RemoveAll(overlays));
         _removed.AddRange(result.Edits);
         _failures.AddRange(result.Faults.Select(fault => fault.Message));
 

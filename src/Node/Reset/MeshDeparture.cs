@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MeshNet.Node.Api;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Clients;
 using MeshNet.Node.Configuration;
@@ -20,7 +21,7 @@ internal sealed class MeshDeparture(MeshNetSettings settings, IEnumerable<string
     public async Task RunAsync(CancellationToken cancellation)
     {
         using Process? started = DaemonProcess.IsRunning(settings.StateDirectory) ? null : DaemonProcess.Start(daemonArguments);
-        using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, CliContext.SocketName));
+        using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, OwnSocket.Name));
         string name = "NAME";
         try
         {
@@ -96,7 +97,7 @@ internal sealed class MeshDeparture(MeshNetSettings settings, IEnumerable<string
         }
 
         foreach (string route in own.Where(endpoint => endpoint.IsHost).Select(exposure => $"/meshnet/exposures/{Uri.EscapeDataString(exposure.Network)}")
-            .Union(own.Where(endpoint => endpoint.IsClient).Select(client => $"{ClientRoutes.Path}/{Uri.EscapeDataString(client.Name)}")))
+            .Union(own.Where(endpoint => endpoint.IsClient).Select(client => $"{ClientPaths.Local}/{Uri.EscapeDataString(client.Name)}")))
         {
             output.WriteLine((await RetryAsync(limit => daemon.DeleteAsync(route, limit), cancellation).ConfigureAwait(false)).Message);
         }

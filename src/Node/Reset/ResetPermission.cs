@@ -1,5 +1,6 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
+using MeshNet.Node.Api;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Contracts;
@@ -30,7 +31,7 @@ internal static class ResetPermission
     {
         if (DaemonProcess.IsRunning(settings.StateDirectory))
         {
-            using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, CliContext.SocketName));
+            using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, OwnSocket.Name));
             StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
             return status.NodeId.Length == 0 ? null : $"this host is {status.Node} in mesh {status.ClusterId}";
         }

@@ -15,8 +15,8 @@ public static class TraceCheck
         .. Arrive(to, from),
         .. Missing(from, to),
         .. Probes(from, to),
-        .. ClientChecks.Policy(from.Half, to.Half),
-        .. ClientChecks.Policy(to.Half, from.Half),
+        .. ClientSteps.Policy(from.Half, to.Half),
+        .. ClientSteps.Policy(to.Half, from.Half),
     ];
 
     /// <summary>Out of the container, through its host, and on to the underlay.</summary>
@@ -28,7 +28,7 @@ public static class TraceCheck
         }
 
         yield return half.Client is { } client
-            ? ClientChecks.Tunnel(half, client)
+            ? ClientSteps.Tunnel(half, client)
             : TraceStep.Of(half.Node, half.Own.Name, Describe(half.Container), EndpointCheck.Container(half) ?? EndpointCheck.Port(half));
         yield return TraceStep.Of(half.Node, $"network {half.Network.Name}", DescribeNetwork(half), EndpointCheck.Peer(half, to.Half));
         if (half.Underlay is { } underlay)
@@ -89,13 +89,3 @@ public static class TraceCheck
 /// <param name="Half">Null if the host did not respond.</param>
 /// <param name="Error">Why there is no report.</param>
 public sealed record TraceAnswer(string Node, TraceHalf? Half, string Error = "");
-
-/// <summary>One step of the path.</summary>
-/// <param name="Node">The step's host, where its fault is to be fixed.</param>
-/// <param name="Matter">Such as "path to web".</param>
-/// <param name="Seen">What was observed.</param>
-/// <param name="Fault">Null if the step is healthy.</param>
-public sealed record TraceStep(string Node, string Matter, string Seen, Finding? Fault)
-{
-    public static TraceStep Of(string node, string matter, string seen, Problem? fault) => new(node, matter, seen, fault is null ? null : Finding.Of(fault));
-}

@@ -41,6 +41,12 @@ public static class Buckets
 
     /// <summary>Node → its pinned public key.</summary>
     public const string PublicKey = "public-key";
+
+    /// <summary>The invitations that this host has issued.</summary>
+    public const string Invitation = "invitation";
+
+    /// <summary>The private key of the device that WireGuard clients connect to.</summary>
+    public const string Clients = "clients";
 }
 
 /// <summary>Reads the rows of one of the store's buckets, in the order of their keys.</summary>

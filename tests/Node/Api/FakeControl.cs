@@ -1,15 +1,21 @@
 using MeshNet.Node.Api;
+using MeshNet.Node.Bridges;
 using MeshNet.Node.Contracts;
 using MeshNet.Node.Doctor;
 using MeshNet.Node.Events;
+using MeshNet.Node.Expose;
+using MeshNet.Node.Ingress;
+using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Metrics;
 using MeshNet.Node.Paths;
+using MeshNet.Node.Policy;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Api;
 
 /// <summary>A daemon whose members are the test's.</summary>
-internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients
+internal sealed class FakeControl
+    : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
 
@@ -99,7 +105,9 @@ internal sealed class FakeControl : IMeshControl, IMeshInvitations, IMeshTokens,
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
 
-    public IMeshClients Clients => this;
+    public IReadOnlyList<DaemonFeature> Features => FeatureList.All;
+
+    public T Service<T>() => (T)(object)this;
 
     Task<ClientConfiguration> IMeshClients.AddAsync(ClientRequest request, CancellationToken cancellation) =>
         Task.FromResult(new ClientConfiguration(request.Name, ["10.0.0.9/24"], ["10.0.0.1"], 1280, request.PublicKey, "192.0.2.10:7950", ["10.0.0.0/24"]));

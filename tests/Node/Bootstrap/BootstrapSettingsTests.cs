@@ -1,6 +1,7 @@
 using MeshNet.Hocon;
 using MeshNet.Linux.Host;
 using MeshNet.Node.Bootstrap;
+using MeshNet.Node.Cli.Keys;
 using MeshNet.Node.Configuration;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Node.Underlay;
@@ -65,11 +66,11 @@ public sealed class BootstrapSettingsTests : IDisposable
     [Fact]
     public void A_secret_gives_one_key_however_its_line_ends_and_a_token_gives_none_to_found_with()
     {
-        string secret = SecretFile.Generate();
+        string secret = SharedSecret.Generate();
         ClusterSecret key = SecretFile.Parse(secret, isExposed: false).Shared!;
 
         Assert.Equal(key, SecretFile.Parse($"{secret}\r\n", isExposed: false).Shared);
-        Assert.NotEqual(key, SecretFile.Parse(SecretFile.Generate(), isExposed: false).Shared);
+        Assert.NotEqual(key, SecretFile.Parse(SharedSecret.Generate(), isExposed: false).Shared);
         Assert.Null(SecretFile.Parse(new JoinToken(new(1), key).Print(), isExposed: false).Shared);
     }
 
@@ -83,7 +84,7 @@ public sealed class BootstrapSettingsTests : IDisposable
     [InlineData("\u200BWORD\u00A0", false)]
     public void A_secret_gives_one_key_however_it_is_saved_and_remembers_the_key_of_its_whole_text(string form, bool wasAccepted)
     {
-        string word = $"{SecretFile.Generate()}#==";
+        string word = $"{SharedSecret.Generate()}#==";
         SecretFile bare = SecretFile.Parse(word, isExposed: false);
         SecretFile saved = SecretFile.Parse(form.Replace("WORD", word, StringComparison.Ordinal), isExposed: false);
 

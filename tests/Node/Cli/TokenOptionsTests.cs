@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Node.Cli;
 using MeshNet.Node.Cli.Keys;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

@@ -72,6 +72,8 @@ internal sealed class DaemonWorld : IDisposable
         EventJournal events = new(_directory.Path, "rim", TimeProvider.System, _system.Log);
         DaemonContext context = new(_system, started.Settings, Disk, Identities, new("this machine", "", []), Adapters, _ => PropsFactory.Create(() => new ScriptedActor(node)))
         {
+            Features = FeatureList.All,
+            Causes = ProblemRegistry.Causes,
             Times = Times,
             Events = events,
             Reload = new SettingsReload(started, Load, _ => { }, () => null, _system.Log),
@@ -241,8 +243,6 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics
         Task.FromResult<ImmutableArray<Diagnosis>>([new("clock", "synchronized", [])]);
 
     public Task<TraceHalf> TraceAsync(TracePath path, ProberClient prober, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
-
-    public ImmutableArray<Refusal> ReadRefusals(NetworkId network) => [];
 
     public Task<string> DescribeEngineAsync(CancellationToken cancellation) => Task.FromResult("version 29.1");
 }

@@ -99,7 +99,7 @@ public sealed class HostChecksTests
             [.. ProblemRegistry.Types.Select(type => new ProblemDetail(type.Code, "warning", "", "it is broken", "meshnet doctor", "") { Inspects = true })];
         Finding[] findings =
         [
-            .. HostChecks.Status(HostState.Ready, problems, []).Findings,
+            .. Status(HostState.Ready, problems, []).Findings,
             .. HostChecks.Paths([Good with { Paths = AllOpen with { DatagramOut = false, VxlanOut = false } }], Ports).Findings,
         ];
 
@@ -121,15 +121,15 @@ public sealed class HostChecksTests
     [Fact]
     public void What_the_daemon_calls_a_problem_is_one()
     {
-        Assert.True(HostChecks.Status("ready", [], []).IsHealthy);
-        Assert.False(HostChecks.Status("ready", [ProblemDetail.OfText("the disk is full")], []).IsHealthy);
+        Assert.True(Status("ready", [], []).IsHealthy);
+        Assert.False(Status("ready", [ProblemDetail.OfText("the disk is full")], []).IsHealthy);
     }
 
     [Fact]
     public void Only_a_remedy_that_the_daemon_sent_as_a_command_is_one()
     {
-        Assert.Equal("", Only(HostChecks.Status("ready", [ProblemDetail.OfText("container a: run 'docker rm a'")], [])).Command);
-        Finding finding = Only(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", (host: "node2", address: "192.0.2.2")))], []));
+        Assert.Equal("", Only(Status("ready", [ProblemDetail.OfText("container a: run 'docker rm a'")], [])).Command);
+        Finding finding = Only(Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", (host: "node2", address: "192.0.2.2")))], []));
         Assert.Equal(("host-unreachable", MemberProblems.Unreachable.Help, ""), (finding.Code, finding.Repair, finding.Command));
     }
 
@@ -141,7 +141,7 @@ public sealed class HostChecksTests
         Finding finding = Only(paths);
         Assert.Contains("it is off or cut off", finding.What, StringComparison.Ordinal);
         Assert.DoesNotContain("firewall", finding.What + finding.Repair, StringComparison.Ordinal);
-        Assert.Empty(HostChecks.Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", (host: "node2", address: "192.0.2.2")))], paths.Findings).Findings);
+        Assert.Empty(Status("ready", [ProblemDetail.Of(MemberProblems.Unreachable.Raise("node2", (host: "node2", address: "192.0.2.2")))], paths.Findings).Findings);
     }
 
     private static Finding Only(Diagnosis diagnosis)
@@ -155,4 +155,8 @@ public sealed class HostChecksTests
         Assert.True(Block.TryParse(subnet, out Block block));
         return block;
     }
+
+    private static Diagnosis Status(
+        string state, ImmutableArray<ProblemDetail> problems, ImmutableArray<Finding> checks) =>
+        HostChecks.Status(ProblemRegistry.Types, state, problems, checks);
 }

@@ -160,10 +160,10 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         // From the first request on somebody listens.
         await Scrape();
         long since = Stopwatch.GetTimestamp();
-        Instruments.Converged(TimeSpan.FromMilliseconds(3));
-        Instruments.PluginCalled("IpamDriver.RequestAddress", "done", since);
-        Instruments.Queried("answered", since);
-        Instruments.Committed("synced", since);
+        Latencies.Converged(TimeSpan.FromMilliseconds(3));
+        Latencies.PluginCalled("IpamDriver.RequestAddress", "done", since);
+        Latencies.Queried("answered", since);
+        Latencies.Committed("synced", since);
     }
 
     private async Task<string> Scrape()

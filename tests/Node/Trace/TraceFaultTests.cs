@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MeshNet.Linux.Tests.Overlay;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Dns;
 using MeshNet.Node.Trace;
 

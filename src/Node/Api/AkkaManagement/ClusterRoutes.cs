@@ -37,7 +37,7 @@ public static class ClusterRoutes
         RequestDelegate alive = _ => Task.CompletedTask;
         routes.MapGet("/cluster/members", members).Returns<ClusterMembers>().Describe("Lists the members");
         routes.MapGet(MemberPath, member).Returns<ClusterMember>().Describe("Shows a member", MemberAddress);
-        routes.MapGet("/cluster/domain-events", events).AsStream().Returns<string>(EventRoutes.StreamType)
+        routes.MapGet("/cluster/domain-events", events).AsStream().Returns<string>(EventRequests.StreamType)
             .Describe("Streams membership events in Akka's format", new RouteParameter("type", "Event types or groups; default: all", "MemberEvent") { Type = "array" })
             .WithDescription("Server-sent events: first the current state, then each change. An idle stream gets a comment every 10 s. A slow client is disconnected.");
         routes.MapGet("/bootstrap/seed-nodes", seeds).Returns<SeedNodes>().Describe("Lists members that a new host can join");

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Reset;
 using MeshNet.Node.Storage;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Plugin;
 

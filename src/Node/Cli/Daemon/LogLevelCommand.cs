@@ -11,7 +11,7 @@ public static class LogLevelCommand
     public static Command Create(CliContext context)
     {
         Argument<string> level = new("level") { Description = "debug, info, warning or error" };
-        level.CompletionSources.Add([.. LogLevels.All.Select(known => known.Name)]);
+        level.CompletionSources.Add("debug", "info", "warning", "error");
         Command command = new("log-level", "Change the daemon's log level, until it restarts or its settings are reloaded") { level, context.Json };
         AllHosts hosts = AllHosts.AddTo(command);
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>

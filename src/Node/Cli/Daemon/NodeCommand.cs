@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Storage;
 

@@ -2,10 +2,12 @@ using System.CommandLine;
 using Docker.DotNet;
 using MeshNet.Linux.Overlay;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Driver;
 using MeshNet.Node.GatewayBridge;
+using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Reset;
 
 namespace MeshNet.Node.Cli.Daemon;
@@ -54,7 +56,8 @@ public static class ResetCommand
         failures = failures.AddRange(Print(output, await RemoveNetworksAsync(settings, engine, networks, cancellation).ConfigureAwait(false)));
         using OverlayHost overlays = OverlayHosts.Open(settings);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
-        ResetReport host = new HostReset(overlays, gateway).Run(settings.RunDirectory, settings.PluginSocket, settings.StateDirectory);
+        ResetReport host = new HostReset(overlays, gateway, FeatureList.All)
+            .Run(settings.RunDirectory, settings.PluginSocket, settings.StateDirectory);
         failures = failures.AddRange(Print(output, host));
         if (!failures.IsEmpty)
         {

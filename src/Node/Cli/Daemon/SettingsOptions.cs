@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Hocon;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli.Daemon;
 

@@ -6,6 +6,7 @@ using MeshNet.Node.Contracts;
 using MeshNet.Node.Daemon;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Doctor;
+using MeshNet.Node.Lifecycle;
 
 namespace MeshNet.Node.Cli.Diagnostics;
 
@@ -33,7 +34,8 @@ public static class DoctorCommand
         using DaemonClient daemon = context.Connect(parsed);
         using DockerClient docker = EngineClient.Open(used.DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
-        Diagnosis[] all = [.. await new DoctorRun(used, daemon, engine).RunAsync(cancellation).ConfigureAwait(false)];
+        DoctorRun doctor = new(used, daemon, engine, FeatureList.Doctor);
+        Diagnosis[] all = [.. await doctor.RunAsync(cancellation).ConfigureAwait(false)];
         context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(output, all));
         string[] failed = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
         if (failed.Length > 0)

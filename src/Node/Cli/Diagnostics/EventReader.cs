@@ -48,11 +48,11 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
 
     private async Task ReadToEndAsync(Func<EventRow, Task> take, CancellationToken cancellation)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, EventRoutes.PathSince(all, Start()));
-        request.Headers.Accept.ParseAdd(EventRoutes.StreamType);
+        using HttpRequestMessage request = new(HttpMethod.Get, EventRequests.PathSince(all, Start()));
+        request.Headers.Accept.ParseAdd(EventRequests.StreamType);
         if (_lastId.Length > 0)
         {
-            request.Headers.Add(EventRoutes.LastEventId, _lastId);
+            request.Headers.Add(EventRequests.LastEventId, _lastId);
         }
 
         using Stream stream = await daemon.OpenAsync(request, cancellation).ConfigureAwait(false);

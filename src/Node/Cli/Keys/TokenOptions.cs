@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MeshNet.Node.Configuration;
+using MeshNet.Node.Contracts;
 using OwnCommandLine = MeshNet.Linux.Processes.OwnCommandLine;
 
 namespace MeshNet.Node.Cli.Keys;

@@ -8,9 +8,15 @@ namespace MeshNet.Node.Cli.Networks;
 /// <summary><c>meshnet client add|ls|rm</c>.</summary>
 public static class ClientCommands
 {
-    public static Command Create(CliContext context) => new("client", "Let laptops and phones reach containers over WireGuard") { Add(context), List(context), Remove(context) };
+    public static Command Create(CliContext context, Func<ClientKeys> makeKeys) =>
+        new("client", "Let laptops and phones reach containers over WireGuard")
+        {
+            Add(context, makeKeys),
+            List(context),
+            Remove(context),
+        };
 
-    private static Command Add(CliContext context)
+    private static Command Add(CliContext context, Func<ClientKeys> makeKeys)
     {
         Argument<string> name = new("name");
         Option<string[]> networks = new("--network") { Description = "A network that it may reach; repeatable", Required = true };
@@ -21,7 +27,7 @@ public static class ClientCommands
         Command command = new("add", "Add a client to this host and print its configuration") { name, networks, publicKey, ttl, endpoint, qr, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
-            WireGuardSecret? secret = parsed.GetValue(publicKey) is null ? WireGuardSecret.Make() : null;
+            ClientKeys? secret = parsed.GetValue(publicKey) is null ? makeKeys() : null;
             if (secret is null && parsed.GetValue(qr))
             {
                 throw new CliException("the apps import a QR code only with the private key in it: leave out --qr or --public-key");
@@ -30,13 +36,13 @@ public static class ClientCommands
             ClientRequest request = new(
                 parsed.GetValue(name)!,
                 [.. parsed.GetValue(networks)!.SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))],
-                parsed.GetValue(publicKey) ?? $"{secret!.ToPublic()}",
+                parsed.GetValue(publicKey) ?? secret!.Public,
                 parsed.GetValue(ttl) is { } text ? (int)CliDuration.Parse(ttl.Name, text).TotalSeconds : 0,
                 parsed.GetValue(endpoint) ?? "");
             using DaemonClient daemon = context.Connect(parsed);
             ClientConfiguration added = await daemon.PostAsync(
-                ClientRoutes.Path, request, RequestJson.Default.ClientRequest, ModelJson.Default.ClientConfiguration, cancellation).ConfigureAwait(false);
-            added = added with { Text = ClientText.File(added, secret is null ? null : Convert.ToBase64String(secret.Bytes)) };
+                ClientPaths.Local, request, RequestJson.Default.ClientRequest, ModelJson.Default.ClientConfiguration, cancellation).ConfigureAwait(false);
+            added = added with { Text = ClientText.File(added, secret?.Private) };
             context.Show(parsed, added, ModelJson.Default.ClientConfiguration, output => Array.ForEach(added.Text.TrimEnd().Split('\n'), output.WriteLine));
             if (parsed.GetValue(qr))
             {
@@ -52,7 +58,7 @@ public static class ClientCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            ClientRow[] clients = await daemon.GetAsync(ClientRoutes.MeshWidePath, ModelJson.Default.ClientRowArray, cancellation).ConfigureAwait(false);
+            ClientRow[] clients = await daemon.GetAsync(ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, cancellation).ConfigureAwait(false);
             context.Show(parsed, clients, ModelJson.Default.ClientRowArray, output =>
                 Table.Print(output, ["NAME", "HOST", "NETWORKS", "ADDRESSES", "HANDSHAKE", "RECEIVED", "SENT", "EXPIRES"], clients.Select(Cells)));
         }));
@@ -72,7 +78,7 @@ public static class ClientCommands
             }
 
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.DeleteAsync($"{ClientRoutes.Path}/{Uri.EscapeDataString(client)}", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.DeleteAsync($"{ClientPaths.Local}/{Uri.EscapeDataString(client)}", cancellation).ConfigureAwait(false);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;
@@ -107,3 +113,6 @@ public static class ClientCommands
         _ => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e9:0.0} GB"),
     };
 }
+
+/// <summary>A client's key pair in base64. The daemon never sees the private key.</summary>
+public sealed record ClientKeys(string Private, string Public);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Docker.DotNet;
 using MeshNet.Actors.Docker;
 using MeshNet.Node.Cli.Daemon;
+using MeshNet.Node.Contracts;
 using MeshNet.Node.Docker;
 using MeshNet.Node.Import;
 

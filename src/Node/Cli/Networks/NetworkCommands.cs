@@ -14,8 +14,6 @@ public static class NetworkCommands
         Make(context),
         NetworkApplyCommand.Create(context),
         Remove(context),
-        ExposeCommands.Expose(context),
-        ExposeCommands.Unexpose(context),
     };
 
     private static Command List(CliContext context)

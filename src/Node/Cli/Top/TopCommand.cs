@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MeshNet.Node.Contracts;
 
 namespace MeshNet.Node.Cli.Top;
 
